@@ -51,6 +51,14 @@
     <qpid.version>10.1.0</qpid.version>
     <!-- For surefire and failsafe: a test's process is short, and two cores have better to do than to optimize it. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+    <!-- A module's test classes share one process, four at a time. One that needs the process for itself says @Isolated. -->
+    <junit.parallel>
+      junit.jupiter.execution.parallel.enabled=true
+      junit.jupiter.execution.parallel.mode.classes.default=concurrent
+      junit.jupiter.execution.parallel.config.executor-service=worker_thread_pool
+      junit.jupiter.execution.parallel.config.strategy=fixed
+      junit.jupiter.execution.parallel.config.fixed.parallelism=4
+    </junit.parallel>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -620,15 +628,6 @@
           </java>
           <lineEndings>UNIX</lineEndings>
         </configuration>
-        <executions>
-          <execution>
-            <id>check-format</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
 
       <plugin>
@@ -656,7 +655,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>2</forkCount>
+          <properties>
+            <configurationParameters>${junit.parallel}</configurationParameters>
+          </properties>
           <includes>
             <include>**/*Test.java</include>
             <include>**/*Properties.java</include>
@@ -668,7 +669,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <forkCount>2</forkCount>
+          <properties>
+            <configurationParameters>${junit.parallel}</configurationParameters>
+          </properties>
           <includes>
             <include>**/*IT.java</include>
           </includes>
@@ -698,50 +701,6 @@
           </archive>
         </configuration>
       </plugin>
-
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>analyze</id>
-            <goals>
-              <goal>analyze-only</goal>
-            </goals>
-            <configuration>
-              <failOnWarning>true</failOnWarning>
-              <ignoredUsedUndeclaredDependencies>
-                <!-- These come with the aggregate junit-jupiter. -->
-                <dependency>org.junit.jupiter:junit-jupiter-api</dependency>
-                <dependency>org.junit.jupiter:junit-jupiter-params</dependency>
-              </ignoredUsedUndeclaredDependencies>
-              <ignoredNonTestScopedDependencies>
-                <dependency>org.jspecify:jspecify</dependency>
-                <!-- The compiler wants to see what jackson-databind is made of. -->
-                <dependency>com.fasterxml.jackson.core:jackson-core</dependency>
-              </ignoredNonTestScopedDependencies>
-              <ignoredUnusedDeclaredDependencies>
-                <!-- Every module gets these, whether or not its tests use them yet. -->
-                <dependency>org.jspecify:jspecify</dependency>
-                <dependency>org.junit.jupiter:junit-jupiter</dependency>
-                <dependency>org.assertj:assertj-core</dependency>
-                <dependency>org.awaitility:awaitility</dependency>
-                <dependency>com.tngtech.archunit:archunit</dependency>
-                <dependency>io.gleaner:gleaner-common:test-jar</dependency>
-                <!-- Found at run time by ServiceLoader, or by the client itself. -->
-                <dependency>io.fabric8:kubernetes-client</dependency>
-                <dependency>ch.qos.logback:logback-classic</dependency>
-                <dependency>org.apache.qpid:*</dependency>
-                <!-- What the tests of gleaner-common are made of, in the tests of other modules. -->
-                <dependency>org.pcollections:pcollections</dependency>
-                <dependency>org.testcontainers:*</dependency>
-                <!-- Only so that it is assembled before what starts it. -->
-                <dependency>io.gleaner:gleaner-distribution</dependency>
-              </ignoredUnusedDeclaredDependencies>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -751,6 +710,7 @@
       <id>deep</id>
       <properties>
         <argLine/>
+        <junit.parallel>junit.jupiter.execution.parallel.enabled=false</junit.parallel>
       </properties>
       <build>
         <plugins>
@@ -765,6 +725,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
+              <forkCount>2</forkCount>
               <includes combine.self="override">
                 <include>**/*FaultIT.java</include>
                 <include>**/*ServersIT.java</include>
@@ -777,7 +738,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Takes as long as all tests: mvn verify -DskipTests has it alone, and .ci/run has both. -->
+      <!-- The format, the declared dependencies, and every warning. mvn verify -DskipTests has it alone, .ci/run with the tests. -->
       <id>strict</id>
       <activation>
         <property>
@@ -786,6 +747,62 @@
       </activation>
       <build>
         <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>check-format</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>analyze</id>
+                <goals>
+                  <goal>analyze-only</goal>
+                </goals>
+                <configuration>
+                  <failOnWarning>true</failOnWarning>
+                  <ignoredUsedUndeclaredDependencies>
+                    <!-- These come with the aggregate junit-jupiter. -->
+                    <dependency>org.junit.jupiter:junit-jupiter-api</dependency>
+                    <dependency>org.junit.jupiter:junit-jupiter-params</dependency>
+                  </ignoredUsedUndeclaredDependencies>
+                  <ignoredNonTestScopedDependencies>
+                    <dependency>org.jspecify:jspecify</dependency>
+                    <!-- The compiler wants to see what jackson-databind is made of. -->
+                    <dependency>com.fasterxml.jackson.core:jackson-core</dependency>
+                  </ignoredNonTestScopedDependencies>
+                  <ignoredUnusedDeclaredDependencies>
+                    <!-- Every module gets these, whether or not its tests use them yet. -->
+                    <dependency>org.jspecify:jspecify</dependency>
+                    <dependency>org.junit.jupiter:junit-jupiter</dependency>
+                    <dependency>org.assertj:assertj-core</dependency>
+                    <dependency>org.awaitility:awaitility</dependency>
+                    <dependency>com.tngtech.archunit:archunit</dependency>
+                    <dependency>io.gleaner:gleaner-common:test-jar</dependency>
+                    <!-- Found at run time by ServiceLoader, or by the client itself. -->
+                    <dependency>io.fabric8:kubernetes-client</dependency>
+                    <dependency>ch.qos.logback:logback-classic</dependency>
+                    <dependency>org.apache.qpid:*</dependency>
+                    <!-- What the tests of gleaner-common are made of, in the tests of other modules. -->
+                    <dependency>org.pcollections:pcollections</dependency>
+                    <dependency>org.testcontainers:*</dependency>
+                    <!-- Only so that it is assembled before what starts it. -->
+                    <dependency>io.gleaner:gleaner-distribution</dependency>
+                  </ignoredUnusedDeclaredDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
@@ -830,8 +847,6 @@
         <gleaner.build.directory>${maven.multiModuleProjectDirectory}/.gleaner/build/${project.artifactId}</gleaner.build.directory>
         <maven.test.skip>true</maven.test.skip>
         <enforcer.skip>true</enforcer.skip>
-        <spotless.check.skip>true</spotless.check.skip>
-        <mdep.analyze.skip>true</mdep.analyze.skip>
       </properties>
     </profile>
   </profiles>

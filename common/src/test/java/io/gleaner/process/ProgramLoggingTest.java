@@ -14,8 +14,10 @@ import java.util.ServiceLoader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.Logger;
 
+@Isolated("replaces System.err")
 class ProgramLoggingTest {
   private final LoggerContext logging = new LoggerContext();
 

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -28,24 +28,28 @@ public final class InstalledRedis implements AutoCloseable {
   private static final String BINARY = installed();
 
   private final Path folder;
+  private final Socket reservation;
   private final int port;
   private final List<String> settings;
   private Process process;
 
-  private InstalledRedis(Path folder, int port, List<String> settings) {
+  private InstalledRedis(Path folder, Socket reservation, List<String> settings) {
     this.folder = folder;
-    this.port = port;
+    this.reservation = reservation;
+    this.port = reservation.getLocalPort();
     this.settings = settings;
     this.process = launch();
   }
 
   /** Starts one that syncs before every answer; further settings as on Redis' command line. */
   public static InstalledRedis start(String... settings) {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    try {
+      // Bound, but not listening: the server may have the port, and nobody else is given it.
+      Socket reservation = new Socket();
+      reservation.setReuseAddress(true);
+      reservation.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       Path folder = Files.createTempDirectory("redis-");
-      int port = free.getLocalPort();
-      free.close();
-      InstalledRedis redis = new InstalledRedis(folder, port, List.of(settings));
+      InstalledRedis redis = new InstalledRedis(folder, reservation, List.of(settings));
       redis.awaitUp();
       return redis;
     } catch (IOException e) {
@@ -148,7 +152,7 @@ public final class InstalledRedis implements AutoCloseable {
   @Override
   public void close() {
     kill();
-    try {
+    try (reservation) {
       remove(folder);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -186,7 +190,6 @@ public final class InstalledRedis implements AutoCloseable {
 
   private void awaitUp() {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
         .pollInterval(Duration.ofMillis(10))
         .ignoreExceptions()
         .until(

@@ -2,9 +2,12 @@ package io.gleaner.ledger.redis;
 
 import org.junit.jupiter.api.Test;
 
-/** The scripts do what the rules say, on the Redis that the tests bring along. */
+/**
+ * The scripts do what the rules say, on the installed Redis; {@link RedisLedgerServersIT} tries
+ * more seeds.
+ */
 class LedgerScriptsProperties {
-  private static final int SEEDS = 40;
+  private static final int SEEDS = 10;
 
   @Test
   void everyReplyAndTheWholeStateAreThoseOfTheRules() {

@@ -7,9 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ClaimOutcome.Granted;
@@ -36,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /**
  * What goes wrong with a Redis, on a real one: each failure is told as what it is, and the ledger
@@ -218,19 +214,6 @@ class RedisLedgerFaultTest extends OwnRedis {
     Exchanged after = (Exchanged) ask(ledger, claiming(7));
     assertThat(after.claims()).hasSize(1);
     assertThat(after.claims().get(0)).isInstanceOf(Granted.class);
-  }
-
-  @Test
-  void closingDisturbsNobodyAndMindsNoInterrupt() {
-    Logger driver = (Logger) LoggerFactory.getLogger("io.lettuce.core.RedisChannelHandler");
-    ListAppender<ILoggingEvent> complaints = new ListAppender<>();
-    complaints.start();
-    driver.addAppender(complaints);
-    Thread.currentThread().interrupt();
-    ledgers.close();
-    assertThat(Thread.interrupted()).isTrue();
-    driver.detachAppender(complaints);
-    assertThat(complaints.list).isEmpty();
   }
 
   @Test

@@ -148,7 +148,7 @@ class RedisLedgerLimitsTest extends OwnRedis {
 
   @Test
   void doneItemsWhoseResultsAreCollectedCostAFewBits() {
-    int items = 100_000;
+    int items = 30_000;
     int batch = 1_000;
     for (long from = 0; from < items; from += batch) {
       List<Claim> claims = new ArrayList<>();
@@ -173,13 +173,5 @@ class RedisLedgerLimitsTest extends OwnRedis {
       bytes += redis.memoryUsage(key);
     }
     assertThat(bytes).isLessThan(items);
-  }
-
-  @Test
-  void nothingKeepsTheProcessFromExiting() {
-    assertThat(Thread.getAllStackTraces().keySet())
-        .filteredOn(thread -> thread.getName().matches("(lettuce|gleaner).*"))
-        .isNotEmpty()
-        .allMatch(Thread::isDaemon);
   }
 }

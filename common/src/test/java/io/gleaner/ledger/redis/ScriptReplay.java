@@ -36,8 +36,8 @@ final class ScriptReplay implements AutoCloseable {
   private static final int CLIENTS = 3;
   private static final int STEPS = 120;
 
-  /** So many times the seeds are enough for everything to be seen. */
-  private static final int MOST_TIMES = 5;
+  /** So many seeds more are enough for everything to be seen. */
+  private static final int MOST_MORE = 200;
 
   private final RedisLedgers ledgers;
   private final RedisClient client;
@@ -62,7 +62,7 @@ final class ScriptReplay implements AutoCloseable {
     for (long seed = first; seed < first + seeds || !seen.keySet().containsAll(wanted); seed++) {
       assertThat(seed)
           .as("the seed by which all of these were seen: %s; those were: %s", wanted, seen)
-          .isLessThan(first + (long) MOST_TIMES * seeds);
+          .isLessThan(first + seeds + MOST_MORE);
       replay(seed);
     }
   }

@@ -25,7 +25,7 @@ class CliArchitectureTest {
                   "io.gleaner.coordinator.picture"))
           .toList();
 
-  private final JavaClasses classes =
+  private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .withImportOption(location -> !location.contains("-tests.jar"))
@@ -33,18 +33,18 @@ class CliArchitectureTest {
 
   @Test
   void everyRuleOfTheDesignHolds() {
-    ArchitectureRules.checkEverywhere(classes);
+    ArchitectureRules.checkEverywhere(CLASSES);
   }
 
   @Test
   void thePureCoreStaysPure() {
-    ArchitectureRules.pure(PURE).check(classes);
+    ArchitectureRules.pure(PURE).check(CLASSES);
   }
 
   @Test
   void onlyTheCommandLineKnowsTheWorker() {
     JavaClasses others =
-        classes.that(
+        CLASSES.that(
             DescribedPredicate.not(
                 JavaClass.Predicates.resideInAPackage("io.gleaner.coordinator.cli")));
     ArchitectureRules.independent("io.gleaner.coordinator..", "io.gleaner.worker..").check(others);

@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scripts that deploy: what is no argument of theirs is told, and makes nothing. */
+@Isolated("starts a file that it has just written: a fork in between would keep that busy")
 class ScriptsTest {
   @TempDir private Path folder;
 

@@ -14,7 +14,9 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("starts a file that it has just written: a fork in between would keep that busy")
 class RedisBinaryTest {
   @TempDir Path home;
   private StateFolder job;

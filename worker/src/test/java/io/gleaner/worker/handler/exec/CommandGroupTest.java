@@ -18,9 +18,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Nothing of an item outlives its ending. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Isolated("kills all processes of the tests' worker")
 class CommandGroupTest {
   private static final String CHILDREN =
       "sleep 1000 & (sleep 1001 & sleep 1002 & echo $$ $! >>\"$1\"; wait) & echo $! >>\"$1\"; ";

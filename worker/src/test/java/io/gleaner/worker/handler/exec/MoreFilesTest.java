@@ -8,11 +8,13 @@ import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.worker.handler.posix.HandlerGuard;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What commands write to GLEANER_MORE. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Isolated("looks at the folder of the tests' worker")
 class MoreFilesTest {
   private static Commands writing(String command) {
     return Commands.of("sh", "-c", command, "sh");
