@@ -4,6 +4,7 @@ import io.gleaner.item.WorkItem;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reads a Job's ledger without changing it, for reports and for the collector. Calls block; they
@@ -15,9 +16,10 @@ public interface LedgerReading {
 
   /**
    * Results that wait, in the order of finishing and from a number on: so many bytes, but at least
-   * one. They are only shown, and only discarded, behind a barrier passed after this call.
+   * one. They are only shown, and only discarded, behind a barrier passed after this call. Redis is
+   * not asked again while the stream is read.
    */
-  List<ItemResult> results(long from, long maxBytes);
+  Stream<ItemResult> results(long from, long maxBytes);
 
   /** What workers hold now, in no order; nothing if that is more than {@code most}. */
   List<ItemInHand> inHand(int most);

@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A connection to a {@link MemoryLedgerServer}. Answers are there when the call returns. */
@@ -100,7 +101,7 @@ public final class MemoryLedger implements Ledger, LedgerReading {
   }
 
   @Override
-  public List<ItemResult> results(long from, long maxBytes) {
+  public Stream<ItemResult> results(long from, long maxBytes) {
     LedgerState state = read();
     long first = Math.max(from, state.resultsFrom);
     List<ItemResult> page = new ArrayList<>();
@@ -113,7 +114,7 @@ public final class MemoryLedger implements Ledger, LedgerReading {
       }
       page.add(result);
     }
-    return page;
+    return page.stream();
   }
 
   @Override

@@ -201,7 +201,7 @@ abstract class WorkingRules extends FillingRules {
     assertThat(letter.failures())
         .extracting(FailedAttempt::worker, FailedAttempt::error)
         .containsExactly(tuple("a", "lost with its worker"), tuple("b", "lost with its worker"));
-    assertThat(reading(ledger).results(0, 1_000).get(0).done()).isFalse();
+    assertThat(reading(ledger).results(0, 1_000).toList().get(0).done()).isFalse();
   }
 
   @Test
@@ -262,7 +262,7 @@ abstract class WorkingRules extends FillingRules {
     granted(ledger, "b", 7);
     pass(LEASE + 1);
     committed(ledger, "c", commit(granted(ledger, "c", 7)));
-    List<FailedAttempt> earlier = reading(ledger).results(0, 1).get(0).earlier();
+    List<FailedAttempt> earlier = reading(ledger).results(0, 1).toList().get(0).earlier();
     assertThat(earlier)
         .extracting(FailedAttempt::worker, FailedAttempt::exitCode, FailedAttempt::error)
         .containsExactly(tuple("a", 9, "it went wröng"), tuple("b", -1, "lost with its worker"));

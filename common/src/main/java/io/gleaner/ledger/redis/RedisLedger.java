@@ -135,7 +135,7 @@ public final class RedisLedger implements Ledger, LedgerReading {
   }
 
   @Override
-  public List<ItemResult> results(long from, long maxBytes) {
+  public Stream<ItemResult> results(long from, long maxBytes) {
     ReplyFields in = read(new ScriptCall(LuaScript.RESULTS, "").number(from).number(maxBytes));
     in.number();
     boolean lost = in.text().equals("lost");
@@ -147,13 +147,9 @@ public final class RedisLedger implements Ledger, LedgerReading {
                   + " and run it again")
               .formatted(first, job));
     }
-    List<ItemResult> results = new ArrayList<>();
-    for (byte[] value : in.array().all(ReplyFields::blob)) {
-      results.addAll(ResultBlob.results(first + results.size(), value));
-    }
     // Of a chunk some may be known already.
-    results.removeIf(result -> result.number() < from);
-    return results;
+    return ResultBlob.results(first, in.array().all(ReplyFields::blob))
+        .filter(result -> result.number() >= from);
   }
 
   @Override

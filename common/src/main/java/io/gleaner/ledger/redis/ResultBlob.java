@@ -8,6 +8,8 @@ import io.gleaner.ledger.ItemResult;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Results in the ledger, one of an item or all of a chunk: how many, what they count towards the
@@ -49,6 +51,18 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
       start = outcome.startedAt();
     }
     return LedgerBlobs.written(buffer);
+  }
+
+  /** Of neighbours, each read in its turn: all at once would outlive the young generation. */
+  static Stream<ItemResult> results(long first, List<byte[]> blobs) {
+    AtomicLong next = new AtomicLong(first);
+    return blobs.stream()
+        .mapMulti(
+            (blob, reader) -> {
+              List<ItemResult> results = results(next.get(), blob);
+              next.addAndGet(results.size());
+              results.forEach(reader);
+            });
   }
 
   /** The results of one value; the first one's number, its place among all, is not in there. */

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.config.JobName;
@@ -15,7 +14,6 @@ import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +28,6 @@ record ResultLine(String uid, long index, long number, String status) {
 
   private static final Set<String> STATUSES = Set.of("done", "failed", "retried");
 
-  /** With room to become "retried" in its place. */
-  private static final String FAILED = "\"failed\" ";
-
-  /** So much more than a string's quotes is round bytes in base64. */
-  private static final int BASE64_BEGINNING = "{\"base64\":}".length();
-
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(
@@ -49,84 +41,6 @@ record ResultLine(String uid, long index, long number, String status) {
     } catch (IOException e) {
       throw new UncheckedIOException("reading from memory", e);
     }
-  }
-
-  /**
-   * By hand, in half of a generator's time: one thread writes all results. Neither a uid nor a
-   * Job's name has anything to be escaped.
-   */
-  static byte[] encode(String job, String uid, ItemResult outcome) {
-    // A character for each byte.
-    StringBuilder line = new StringBuilder(256 + outcome.item().size() + outcome.output().size());
-    line.append("{\"index\":").append(outcome.index());
-    line.append(",\"status\":").append(outcome.done() ? "\"done\"" : FAILED);
-    line.append(",\"uid\":\"").append(uid).append("\",\"number\":").append(outcome.number());
-    line.append(",\"job\":\"").append(job);
-    appendBytes(line.append("\",\"item\":"), outcome.item());
-    line.append(",\"attempt\":").append(outcome.attempt());
-    appendText(line.append(",\"worker\":"), Bytes.utf8(outcome.worker()));
-    line.append(",\"exitCode\":").append(outcome.exitCode());
-    line.append(",\"startedAtMillis\":").append(outcome.startedAt());
-    line.append(",\"durationMillis\":").append(outcome.durationMillis());
-    appendBytes(line.append(",\"output\":"), outcome.output());
-    if (outcome.file().isThere()) {
-      appendBytes(line.append(",\"file\":"), outcome.file().name());
-    }
-    if (!outcome.error().isEmpty() && !outcome.done()) {
-      appendText(line.append(",\"error\":"), Bytes.utf8(outcome.error()));
-    }
-    if (!outcome.earlier().isEmpty()) {
-      Bytes earlier = Bytes.utf8(Trees.JSON.valueToTree(outcome.earlier()).toString());
-      line.append(",\"earlier\":").append(earlier.latin1());
-    }
-    return Bytes.latin1(line.append("}\n").toString()).array();
-  }
-
-  private static void appendBytes(StringBuilder line, Bytes bytes) {
-    if (isPlain(bytes)) {
-      line.append('"').append(bytes.latin1()).append('"');
-    } else if (!isShorterInBase64(bytes) && bytes.isUtf8()) {
-      appendText(line, bytes);
-    } else {
-      String base64 = Base64.getEncoder().encodeToString(bytes.array());
-      line.append("{\"base64\":\"").append(base64).append("\"}");
-    }
-  }
-
-  private static void appendText(StringBuilder line, Bytes text) {
-    JsonStringEncoder encoder = JsonStringEncoder.getInstance();
-    Bytes escaped = isPlain(text) ? text : Bytes.wrap(encoder.quoteAsUTF8(text.text()));
-    line.append('"').append(escaped.latin1()).append('"');
-  }
-
-  /** Whether it is ASCII that stands for itself in a string. */
-  private static boolean isPlain(Bytes bytes) {
-    for (byte b : bytes.array()) {
-      if (b < ' ' || b == '"' || b == '\\') {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /**
-   * In a string a control character takes six bytes. Those that texts have are not counted, so that
-   * a text stays one: they end lines and columns, and begin colors.
-   */
-  private static boolean isShorterInBase64(Bytes bytes) {
-    int escaped = 0;
-    int colors = 0;
-    for (byte b : bytes.array()) {
-      colors += b == '\033' ? 1 : 0;
-      escaped += b >= 0 && b < ' ' && "\n\r\t\033".indexOf(b) < 0 ? 1 : 0;
-    }
-    // No color takes less than three bytes.
-    return 3 * colors > bytes.size() || 5 * escaped > bytes.size() / 3 + BASE64_BEGINNING;
-  }
-
-  /** How a failed item's line begins once a newer one follows: to be written over it. */
-  static byte[] retried(long index) {
-    return Bytes.utf8("{\"index\":" + index + ",\"status\":\"retried\"").array();
   }
 
   /** Reads the beginning of a line; null if it does not begin as ours do. */
@@ -219,7 +133,7 @@ record ResultLine(String uid, long index, long number, String status) {
   }
 
   /** For what is rare: a mapper is slow to be made, and to read. */
-  private static final class Trees {
+  static final class Trees {
     static final JsonMapper JSON = new JsonMapper(ResultLine.JSON.copy());
   }
 }

@@ -37,6 +37,7 @@ public final class ResultLog implements Results.Sink {
   private final Path file;
   private final String job;
   private final EarlierResults earlier;
+  private final ResultEncoder encoder;
 
   /** Where the newest outcomes of items begin that are failures. */
   private final ItemOffsets failures = new ItemOffsets();
@@ -48,6 +49,7 @@ public final class ResultLog implements Results.Sink {
   private @Nullable LineReader anywhere;
   private List<Entry> unsynced = new ArrayList<>();
   private List<Entry> recent = List.of();
+  private boolean isRead;
   private long lines;
   private long highest;
   private long next;
@@ -58,6 +60,7 @@ public final class ResultLog implements Results.Sink {
     this.file = file;
     this.job = job;
     this.earlier = earlier;
+    this.encoder = new ResultEncoder(job, earlier.uid());
     this.highest = known - 1;
     this.next = known;
     this.end = bytes;
@@ -181,7 +184,7 @@ public final class ResultLog implements Results.Sink {
     // Whatever had failed was put back with the next list.
     long superseded = earlier.has(index) ? failure : failures.put(index, failure);
     if (superseded != ItemOffsets.NONE && written != null) {
-      written.overwrite(superseded, ResultLine.retried(index));
+      written.overwrite(superseded, ResultEncoder.retried(index));
     }
     int bit = Math.toIntExact(index);
     highest = Math.max(highest, index);
@@ -217,8 +220,8 @@ public final class ResultLog implements Results.Sink {
     }
     AppendChannel out = writer();
     long offset = out.length();
-    out.append(ResultLine.encode(job, earlier.uid(), outcome));
-    if (out.length() - end <= RECENT_BYTES) {
+    out.append(encoder.encode(outcome));
+    if (isRead && out.length() - end <= RECENT_BYTES) {
       unsynced.add(new Entry(offset, out.length(), outcome));
     }
     note(offset, outcome.done() ? "done" : "failed", index, outcome.number());
@@ -249,6 +252,7 @@ public final class ResultLog implements Results.Sink {
     long to;
     List<Entry> known;
     synchronized (this) {
+      isRead = true;
       to = end;
       known = recent;
     }

@@ -7,6 +7,7 @@ import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -82,7 +83,7 @@ public final class Collector {
     caughtUp = true;
     Duration pause = SHORTEST_PAUSE;
     while (!collected.requested()) {
-      if (collectOnce() > 0) {
+      if (collectOnce()) {
         pause = SHORTEST_PAUSE;
       } else {
         collected.pause(pause);
@@ -95,7 +96,7 @@ public final class Collector {
   private void catchUp() {
     // What is kept already, for a file that has less.
     results.sync();
-    while (collectOnce() > 0) {
+    while (collectOnce()) {
       // There may be more.
     }
     if (results.hasFailures() && !session.summary().view().phase().terminal()) {
@@ -107,31 +108,40 @@ public final class Collector {
     }
   }
 
-  /** Takes what waits now, up to a few megabytes, and returns how many results that were. */
-  private int collectOnce() {
+  /** Takes what waits now, up to a few megabytes; false if there was nothing. */
+  private boolean collectOnce() {
     // A result may be kept only when no crash of Redis can take it back. The first of them may be
     // kept already, by a collector that was killed before it could discard them.
-    List<ItemResult> page =
-        session.durably(() -> session.read(ledger -> ledger.results(discarded, PAGE_BYTES)));
-    List<ItemResult> fresh =
-        page.stream().filter(result -> result.number() >= results.next()).toList();
-    boolean withFiles = page.stream().anyMatch(result -> result.file().isThere());
-    (withFiles ? files.place(fresh) : fresh).forEach(results::add);
-    if (!fresh.isEmpty()) {
+    long fresh = results.next();
+    // From the first file on they wait for each other: one sync of a folder does for all.
+    List<ItemResult> withFiles = new ArrayList<>();
+    session
+        .durably(() -> session.read(ledger -> ledger.results(discarded, PAGE_BYTES)))
+        .forEach(
+            result -> {
+              if (result.file().isThere() || !withFiles.isEmpty()) {
+                withFiles.add(result);
+              } else if (result.number() >= fresh) {
+                results.add(result);
+              }
+            });
+    files
+        .place(withFiles.stream().filter(result -> result.number() >= fresh).toList())
+        .forEach(results::add);
+    if (results.next() > fresh) {
       results.sync();
     }
-    if (withFiles) {
-      files.clean(page);
-    }
+    files.clean(withFiles);
     long through = results.next();
+    boolean any = through > discarded;
     long breaks = session.calls().breaks();
     // A restart of Redis can bring discarded results back: they would fill up the room for others.
-    if (through > discarded || (through > 0 && breaks != breaksAtDiscard)) {
+    if (any || (through > 0 && breaks != breaksAtDiscard)) {
       session.asLeader(token -> new LedgerRequest.Discard(token, through));
       discarded = through;
       breaksAtDiscard = breaks;
     }
-    return page.size();
+    return any;
   }
 
   private void print() {
