@@ -5,9 +5,9 @@ import java.util.Locale;
 /** What a figure says, and how it is written. */
 public enum Column {
   /** Items, or commands. */
-  RATE("items a second", "%,.0f"),
+  RATE("items/s", "%,.0f"),
   /** Processor time of everybody. */
-  CPU("CPU µs an item", "%.1f"),
+  CPU("CPU µs/item", "%.1f"),
   /** RabbitMQ's part of it. */
   CPU_BROKER("broker", "%.1f"),
   /** Redis' part of it. */
@@ -25,31 +25,31 @@ public enum Column {
   /** Milliseconds to the first item. */
   START("ms to the first claim", "%.0f"),
   /** Milliseconds from a program's start to its end. */
-  RUN("ms in all", "%,.0f"),
+  RUN("elapsed ms", "%,.0f"),
   /** Its processor time in milliseconds, with all that it has started. */
-  RUN_CPU("CPU ms in all", "%,.0f"),
+  RUN_CPU("CPU ms", "%,.0f"),
   /** Resident memory of one process with its children. */
   MEMORY("MB each", "%.1f"),
   /** Processor time of all, in milliseconds a second. */
-  IDLE("CPU ms a second, all", "%.1f"),
+  IDLE("total CPU ms/s", "%.1f"),
   /** Seconds until all is published. */
   FILLING("s to fill", "%,.1f"),
   /** Seconds from the start of the workers to their end. */
   DRAINING("s to drain", "%,.1f"),
   /** RabbitMQ's memory when all waits in it. */
-  BROKER_MEMORY("broker, MB when full", "%,.0f"),
+  BROKER_MEMORY("broker MB when full", "%,.0f"),
   /** Redis' memory at the end, with all results. */
-  LEDGER_MEMORY("Redis, MB at the end", "%,.0f"),
+  LEDGER_MEMORY("final Redis MB", "%,.0f"),
   /** Redis' memory for the Job without its results. */
-  LEDGER("ledger, bytes an item", "%.3f"),
+  LEDGER("ledger bytes/item", "%.3f"),
   /** RabbitMQ's and Redis' processor time. */
-  SERVERS("servers, CPU µs an item", "%.2f"),
+  SERVERS("server CPU µs/item", "%.2f"),
   /** RabbitMQ's processor time for a worker that waits. */
-  WAITING_BROKER("broker, CPU µs a second a waiting worker", "%.0f"),
+  WAITING_BROKER("broker CPU µs/s per idle worker", "%.0f"),
   /** Redis' processor time for a worker that waits. */
-  WAITING_LEDGER("Redis, CPU µs a second a waiting worker", "%.0f"),
+  WAITING_LEDGER("Redis CPU µs/s per idle worker", "%.0f"),
   /** RabbitMQ's memory for a worker that waits. */
-  WAITING_MEMORY("broker, kB a waiting worker", "%.0f");
+  WAITING_MEMORY("broker kB per idle worker", "%.0f");
 
   private final String title;
   private final String format;

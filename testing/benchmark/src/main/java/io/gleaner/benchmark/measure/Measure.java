@@ -5,31 +5,31 @@ public enum Measure {
   /** Publishing. */
   FILL(
       "Fill",
-      "5,000,000 items of 64 bytes, confirmed, into a quorum queue; into Redis for BullMQ. The"
-          + " second half counts, so slower peers get fewer, some seconds' worth."),
+      "Publishing 5,000,000 items of 64 bytes, with confirms, to a quorum queue (BullMQ: to"
+          + " Redis). Slower peers get fewer. The second half is timed."),
   /** Taking out with nothing to do. */
   DRAIN(
       "Drain",
-      "The same items taken out and acknowledged, in Gleaner's case for a Java handler that does"
-          + " nothing. Two workers each. The second half counts."),
+      "Consuming and acknowledging the same items; Gleaner runs an empty Java handler. The"
+          + " second half is timed."),
   /** The rest of an item's way. */
   RESULTS(
       "Results",
-      "3,000,000 such items, from a program's start to its end: their results are collected into a file, or a whole run fills, drains and collects them on the same processors."),
+      "3,000,000 such items, from program start to exit: collecting their results alone,"
+          + " and whole runs."),
   /** Programs started. */
   COMMANDS("Commands", "The program `true` for each item, two at once."),
   /** What a person waits for who tries it. */
-  RUN("A short run", "Ten lines and `echo`, two at once: from the program's start to its end."),
+  RUN("A short run", "`echo` for ten lines, two at once, from program start to exit."),
   /** Many items for each start of a program. */
   STREAM(
-      "A program for many items",
-      "A Python program that echoes, two at once: as a stream handler, which answers for each item,"
-          + " and by programs that hand out many lines at once, and know of them together how they"
-          + " ended."),
+      "One program for many items",
+      "A Python echo program, two at once. Gleaner tracks every item; the peers track only"
+          + " whole batches."),
   /** A disk that is waited for. */
   SYNC(
       "A Redis that syncs once a second",
-      "6,000 items of 30 ms, eight at once. The second half counts."),
+      "6,000 items of 30 ms, eight at once. The second half is timed."),
   /** Long items. */
   COARSE(
       "Coarse items",
@@ -40,8 +40,7 @@ public enum Measure {
   /** The first second. */
   START(
       "Start",
-      "From the start of the program to its first item; of a plain JVM, until both servers have"
-          + " answered."),
+      "From program start to the first item (plain JVM: until both servers have answered)."),
   /** Waiting. */
   IDLE(
       "Idle",
@@ -49,20 +48,19 @@ public enum Measure {
           + " server."),
   /** What becomes of items of all lengths. */
   LENGTHS(
-      "Time that an item takes",
-      "Handlers that take so long, 2 at once up to 0.1 ms, 16 up to 10 ms, else 64. The ideal is"
-          + " that nothing but them takes time. The second half counts."),
+      "Item duration",
+      "Concurrency is 2 up to 0.1 ms, 16 up to 10 ms, then 64. The ideal has no overhead."
+          + " The second half is timed."),
   /** What an item costs as there are more of them. */
   ITEMS(
       "Number of items",
-      "Numbers, filled, and then drained by 2 workers from their start to their end; CPU is that of"
-          + " the second half. Nobody collects the results; the ledger is what the Job needs in Redis"
-          + " beside them."),
+      "Filled, then drained by 2 workers, including their startup; CPU covers the second"
+          + " half. Results stay in Redis; the ledger column excludes them."),
   /** What the servers spend on many workers. */
   WORKERS(
       "Number of workers",
-      "Workers that share two processes. First they wait, then items are published, which they"
-          + " drain meanwhile.");
+      "Workers share two processes. They idle first, then drain items as these are"
+          + " published.");
 
   private final String title;
   private final String method;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.DoubleFunction;
 import java.util.stream.Collectors;
 
 /** The report as Markdown: a table for each measure, whose figures stand beside their goals. */
@@ -16,9 +17,15 @@ public final class BenchmarkReport {
       """
       # Benchmarks
 
-      Written by `.ci/bench`. Contenders take turns on one RabbitMQ and one Redis. Figures are medians with the lowest
-      and the highest. ÷ is Gleaner's figure divided by the other's. CPU is the processor time of servers and programs
-      together. A goal in bold was missed.
+      Written by `.ci/bench`. Contenders take turns on the same servers. Figures are medians (lowest–highest).
+      ÷ is the first row's figure divided by this row's. CPU time includes the servers. Missed goals are bold.
+      """;
+
+  private static final String HEAD_OF_CURVES =
+      """
+      # Curves
+
+      Written by `.ci/bench --curves`, in the notation of the [benchmarks](benchmarks.md).
       """;
 
   /** Told in a sentence, of Gleaner alone. */
@@ -38,7 +45,7 @@ public final class BenchmarkReport {
    */
   public static String of(List<String> facts, List<Race> races) {
     BenchmarkReport report = new BenchmarkReport();
-    report.line(HEAD);
+    report.line(races.stream().allMatch(race -> race.measure().curve()) ? HEAD_OF_CURVES : HEAD);
     facts.forEach(fact -> report.line("- " + fact));
     for (Race race : races) {
       report.race(race);
@@ -75,7 +82,8 @@ public final class BenchmarkReport {
   private static String cell(Race race, Entry entry, Column column, boolean ratio) {
     Optional<Spread> measured = ratio ? race.ratio(entry, column) : entry.spread(column);
     List<String> said = new ArrayList<>();
-    measured.map(spread -> ratio ? ratio(spread) : show(column, spread)).ifPresent(said::add);
+    DoubleFunction<String> format = ratio ? BenchmarkReport::ratio : column::show;
+    measured.map(spread -> show(spread, format)).ifPresent(said::add);
     for (Goal goal : entry.goals()) {
       if (goal.column() == column && goal.kind().ratio() == ratio) {
         said.add(
@@ -98,9 +106,7 @@ public final class BenchmarkReport {
         : Optional.of(
             String.format(
                 Locale.ROOT,
-                "Of the CPU µs of \"%s\" the broker takes %.0f %%, Redis %.0f %%. Redis' one thread"
-                    + " is full at %,d,000 items a second.",
-                own.name(),
+                "First row's CPU: broker %.0f%%, Redis %.0f%%. Redis would saturate at %,d,000 items/s.",
                 100 * median(own, Column.CPU_BROKER) / all,
                 100 * redis / all,
                 Math.round(MILLIS / redis)));
@@ -114,18 +120,16 @@ public final class BenchmarkReport {
     return entry.absent() == null ? entry.name() : entry.name() + " (" + entry.absent() + ")";
   }
 
-  private static String show(Column column, Spread spread) {
-    return String.format(
-        Locale.ROOT,
-        "%s (%s–%s)",
-        column.show(spread.median()),
-        column.show(spread.low()),
-        column.show(spread.high()));
+  private static String ratio(double ratio) {
+    return String.format(Locale.ROOT, "%.2f", ratio);
   }
 
-  private static String ratio(Spread spread) {
-    return String.format(
-        Locale.ROOT, "%.2f (%.2f–%.2f)", spread.median(), spread.low(), spread.high());
+  /** The median, and the range unless it would only repeat the median. */
+  private static String show(Spread spread, DoubleFunction<String> format) {
+    String median = format.apply(spread.median());
+    String low = format.apply(spread.low());
+    String high = format.apply(spread.high());
+    return low.equals(high) ? median : median + " (" + low + "–" + high + ")";
   }
 
   private static String row(List<String> cells) {

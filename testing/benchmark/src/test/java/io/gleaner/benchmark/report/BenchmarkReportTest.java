@@ -46,12 +46,27 @@ class BenchmarkReportTest {
   }
 
   @Test
+  void aRangeIsShownOnlyWhereRepetitionsDiffer() {
+    Race race = race(entry("Gleaner", List.of(), 10, 40), entry("peer", List.of(HALF), 20, 20.1));
+    assertThat(report(race))
+        .contains("| Gleaner | 25 (10–40) |")
+        .contains("| peer | 20 | 1.25 (0.50–1.99), goal ≥ 0.5 |");
+  }
+
+  @Test
+  void curvesHaveATitleOfTheirOwn() {
+    Entry gleaner = entry("Gleaner", List.of(), 10);
+    assertThat(report(race(gleaner))).startsWith("# Benchmarks\n");
+    assertThat(report(new Race(Measure.ITEMS, List.of(gleaner)))).startsWith("# Curves\n");
+  }
+
+  @Test
   void aGoalIsReachedOrNot() {
     Entry gleaner = entry("Gleaner", List.of(), 10);
     assertThat(report(race(gleaner, entry("peer", List.of(HALF), 20))))
-        .contains("| peer | 20 (20–20) | 0.50 (0.50–0.50), goal ≥ 0.5 |");
+        .contains("| peer | 20 | 0.50, goal ≥ 0.5 |");
     assertThat(report(race(gleaner, entry("peer", List.of(HALF), 21))))
-        .contains("0.48 (0.48–0.48), **goal ≥ 0.5** |");
+        .contains("| 0.48, **goal ≥ 0.5** |");
   }
 
   @Test
@@ -76,17 +91,15 @@ class BenchmarkReportTest {
     Sample sample =
         new Sample(Map.of(Column.CPU, 40.0, Column.CPU_BROKER, 10.0, Column.CPU_LEDGER, 20.0));
     assertThat(report(race(new Entry("Gleaner", List.of(), List.of(sample), null))))
-        .contains(
-            "Of the CPU µs of \"Gleaner\" the broker takes 25 %, Redis 50 %. Redis' one"
-                + " thread is full at 50,000 items a second.")
-        .contains("|  | CPU µs an item |\n");
+        .contains("First row's CPU: broker 25%, Redis 50%. Redis would saturate at 50,000 items/s.")
+        .contains("|  | CPU µs/item |\n");
   }
 
   @Test
   void tablesStandApartFromTheTextBeforeThem() {
     assertThat(report(race(entry("Gleaner", List.of(), 10))))
         .contains("\n\n- Date: today\n")
-        .contains("\n\n|  | items a second |\n|---|---|\n")
+        .contains("\n\n|  | items/s |\n|---|---|\n")
         .endsWith("|\n");
   }
 }
