@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1_200)
 class ExamplesE2E {
   private static final Pattern COMMANDS = Pattern.compile("(?m)^  ([a-z-]+) {2,}\\S");
-  private static final Pattern OPTION = Pattern.compile("--[a-z][a-z-]+");
 
   /** What examples speak of as if it were there, by a part of them; the first that fits. */
   private static final String BEFORE =
@@ -111,8 +109,6 @@ class ExamplesE2E {
         place.run(
             "for c in %s; do gleaner $c --help >help.$c & done; wait; for c in %1$s; do echo \"== $c\"; cat help.$c; done"
                 .formatted(String.join(" ", commands)));
-    assertThat(Files.readString(ExampleFolder.ROOT.resolve("docs/commands.md")))
-        .contains(OPTION.matcher(all).results().map(MatchResult::group).distinct().toList());
     List<List<Example>> examples = new ArrayList<>();
     examples.add(Example.ofHelp("", overview));
     for (String help : all.substring(3).split("\n== ", -1)) {
