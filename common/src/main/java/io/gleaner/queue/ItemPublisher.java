@@ -24,12 +24,6 @@ public interface ItemPublisher extends AutoCloseable {
    */
   void publish(List<WorkItem> chunk);
 
-  /**
-   * Before the first item: no limit of our own shall wait for workers to make room. For items that
-   * only move here from the ledger, perhaps while no worker runs.
-   */
-  default void ignoreLimit() {}
-
   /** All published with an index below this is confirmed. For any thread; it never shrinks. */
   long confirmedBelow();
 

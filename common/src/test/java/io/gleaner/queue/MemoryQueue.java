@@ -44,6 +44,11 @@ public final class MemoryQueue {
     return publisher;
   }
 
+  /** The same: this queue always has room. */
+  public ItemPublisher publisher(String uid, boolean awaitsRoom) {
+    return publisher(uid);
+  }
+
   public synchronized ItemConsumer consumer() {
     MemoryConsumer consumer = new MemoryConsumer(this);
     consumers.add(consumer);

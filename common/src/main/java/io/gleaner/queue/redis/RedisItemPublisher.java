@@ -29,17 +29,17 @@ final class RedisItemPublisher implements ItemPublisher {
 
   private final RedisQueue queue;
   private final String uid;
+  private final long mostBytes;
   private final ConfirmWindow window;
   private final Semaphore windowBytes = new Semaphore(WINDOW_BYTES);
 
   /** Used where answers arrive, one after the other. */
   private boolean full;
 
-  private volatile long mostBytes = MOST_BYTES;
-
-  RedisItemPublisher(RedisQueue queue, String uid, int window) {
+  RedisItemPublisher(RedisQueue queue, String uid, int window, boolean awaitsRoom) {
     this.queue = queue;
     this.uid = uid;
+    this.mostBytes = awaitsRoom ? MOST_BYTES : Long.MAX_VALUE;
     this.window = new ConfirmWindow(window);
   }
 
@@ -65,11 +65,6 @@ final class RedisItemPublisher implements ItemPublisher {
                     bound((Long) answer.get(0));
                   }
                 });
-  }
-
-  @Override
-  public void ignoreLimit() {
-    mostBytes = Long.MAX_VALUE;
   }
 
   @Override

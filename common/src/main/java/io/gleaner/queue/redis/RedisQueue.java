@@ -27,9 +27,13 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
     return new RedisQueue(job, RedisKeyspace.connect(redis, "queue:" + job, clientName));
   }
 
-  /** A publisher on this connection, which stays open when the publisher is closed. */
-  public ItemPublisher publisher(String uid) {
-    return new RedisItemPublisher(this, uid, RedisItemPublisher.WINDOW);
+  /**
+   * A publisher on this connection, which stays open when the publisher is closed.
+   *
+   * @param awaitsRoom whether it waits for workers while the queue is large
+   */
+  public ItemPublisher publisher(String uid, boolean awaitsRoom) {
+    return new RedisItemPublisher(this, uid, RedisItemPublisher.WINDOW, awaitsRoom);
   }
 
   @Override

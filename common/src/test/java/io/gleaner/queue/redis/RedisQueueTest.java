@@ -144,8 +144,7 @@ class RedisQueueTest extends QueueContract {
   void whatIsPutBackWaitsForNoWorker() {
     admin.create();
     Bytes large = Bytes.wrap(new byte[1 << 20]);
-    try (ItemPublisher publisher = ((RedisQueue) admin).publisher(UID)) {
-      publisher.ignoreLimit();
+    try (ItemPublisher publisher = ((RedisQueue) admin).publisher(UID, /* awaitsRoom= */ false)) {
       for (int i = 0; i < 140; i++) {
         publisher.publish(new WorkItem(i, large));
       }
@@ -168,7 +167,7 @@ class RedisQueueTest extends QueueContract {
   }
 
   private int sentWithoutAnAnswer(int size, int most) throws InterruptedException {
-    ItemPublisher publisher = ((RedisQueue) admin).publisher(UID);
+    ItemPublisher publisher = ((RedisQueue) admin).publisher(UID, true);
     AtomicInteger sent = new AtomicInteger();
     Thread filler =
         new Thread(
@@ -201,7 +200,7 @@ class RedisQueueTest extends QueueContract {
     public ItemPublisher publisher(String uid, int window) {
       RedisQueue own = RedisQueue.connect(REDIS.uri(), job, "test");
       opened.add(own);
-      return new RedisItemPublisher(own, uid, window);
+      return new RedisItemPublisher(own, uid, window, true);
     }
 
     @Override

@@ -12,14 +12,19 @@ import io.gleaner.queue.amqp.AmqpQueueAdmin;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.queue.redis.RedisQueue;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * A coordinator's ways to a Job's queue: {@code admin} for one thread at a time, and what makes a
  * publisher for the Job of a uid.
  */
-public record QueueAccess(QueueAdmin admin, Function<String, ItemPublisher> publishers)
-    implements AutoCloseable {
+public record QueueAccess(QueueAdmin admin, Publishers publishers) implements AutoCloseable {
+  /** Makes publishers. */
+  @FunctionalInterface
+  public interface Publishers {
+    /** Without {@code awaitsRoom} no limit of our own waits for workers: perhaps none runs. */
+    ItemPublisher open(String uid, boolean awaitsRoom);
+  }
+
   /** Access to the servers' queue, which connects when first used, under the name {@code id}. */
   public static QueueAccess to(
       Endpoints servers, JobName job, QueueType type, String id, Consumer<String> notices) {
@@ -31,7 +36,7 @@ public record QueueAccess(QueueAdmin admin, Function<String, ItemPublisher> publ
     String queue = servers.queueOf(job);
     return new QueueAccess(
         new AmqpQueueAdmin(connections, queue, type, id, notices),
-        uid -> new AmqpItemPublisher(connections, queue, uid, id, notices));
+        (uid, awaitsRoom) -> new AmqpItemPublisher(connections, queue, uid, id, notices));
   }
 
   /**

@@ -60,8 +60,8 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
     boolean unused =
         retry.insist(
             () -> {
-              try (ItemPublisher publisher = queue.publishers().apply(session.uid())) {
-                publisher.ignoreLimit();
+              try (ItemPublisher publisher =
+                  queue.publishers().open(session.uid(), /* awaitsRoom= */ false)) {
                 items.forEach(publisher::publish);
                 publisher.flush();
                 return true;
@@ -79,7 +79,7 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
     if (job.total() <= job.mark()) {
       return count;
     }
-    try (ItemPublisher publisher = queue.publishers().apply(session.uid())) {
+    try (ItemPublisher publisher = queue.publishers().open(session.uid(), /* awaitsRoom= */ true)) {
       for (long from = job.mark(); from < job.total(); from += FOUND_AT_ONCE) {
         long first = from;
         for (WorkItem item : session.read(it -> it.found(first, first + FOUND_AT_ONCE))) {

@@ -28,7 +28,7 @@ class BlockedFillerTest {
   @Test
   void aFillerThatABrokerBlocksDoesNotHoldUpTheNextOne() throws Exception {
     BlockedPublisher blocked = new BlockedPublisher();
-    QueueAccess access = new QueueAccess(stage.queue.admin(), uid -> blocked);
+    QueueAccess access = new QueueAccess(stage.queue.admin(), (uid, awaitsRoom) -> blocked);
     StopSignal stop = new StopSignal();
     try (JobSession session = stage.open("a");
         Results results = stage.files.openResults(folder.resolve("results"))) {

@@ -227,7 +227,8 @@ class FillerTest {
 
   @Test
   void the_mark_is_moved_every_thousand_items_also_where_confirms_come_late() {
-    QueueAccess late = new QueueAccess(stage.queue.admin(), LatePublisher::new);
+    QueueAccess late =
+        new QueueAccess(stage.queue.admin(), (uid, awaitsRoom) -> new LatePublisher(uid));
     StopSignal clock = new StopSignal();
     int[] passed = {0};
     StopToken pacing = duration -> ++passed[0] % 1_000 != 999 || clock.pause(Duration.ofMillis(25));
