@@ -33,7 +33,7 @@ public interface LedgerReading {
   /** The indexes of all of them, ascending. */
   List<Long> indexesToRepublish();
 
-  /** Found items that are not done, below {@code to}: nobody but the ledger has their bodies. */
+  /** The first found items in a range that are not done: nobody but the ledger has their bodies. */
   List<WorkItem> found(long from, long to);
 
   /** Which items are done, dead, or on their way back from there: no filler need publish them. */

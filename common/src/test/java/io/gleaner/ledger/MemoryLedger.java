@@ -162,7 +162,7 @@ public final class MemoryLedger implements Ledger, LedgerReading {
 
   @Override
   public List<WorkItem> found(long from, long to) {
-    return read().found.subMap(from, to).entrySet().stream()
+    return read().found.subMap(from, Math.max(from, to)).entrySet().stream()
         .map(entry -> new WorkItem(entry.getKey(), entry.getValue().body()))
         .toList();
   }

@@ -40,6 +40,7 @@ public final class RedisLedger implements Ledger, LedgerReading {
   /** Ten of the largest items. */
   private static final long LETTERS_BYTES = 80L << 20;
 
+  private static final long FOUND_BYTES = 16L << 20;
   private static final int BYTES = 4 << 20;
 
   private final String job;
@@ -198,13 +199,17 @@ public final class RedisLedger implements Ledger, LedgerReading {
 
   @Override
   public List<WorkItem> found(long from, long to) {
-    // In front of its body stands, in digits, who has found it.
-    return bodies(
-        "f",
-        LongStream.range(from, to).boxed().toList(),
-        Long.MAX_VALUE,
-        (index, value) ->
-            new WorkItem(index, Bytes.latin1(Bytes.wrap(value).latin1().split(" ", 2)[1])));
+    List<WorkItem> some = List.of();
+    for (long at = from; at < to && some.isEmpty(); at += MOST_BODIES) {
+      List<Long> next = LongStream.range(at, to).limit(MOST_BODIES).boxed().toList();
+      some = bodies("f", next, FOUND_BYTES, RedisLedger::foundItem);
+    }
+    return some;
+  }
+
+  /** In front of its body stands, in digits, who has found it. */
+  private static WorkItem foundItem(long index, byte[] value) {
+    return new WorkItem(index, Bytes.latin1(Bytes.wrap(value).latin1().split(" ", 2)[1]));
   }
 
   /** One that was taken out between the two reads is not there any more. */

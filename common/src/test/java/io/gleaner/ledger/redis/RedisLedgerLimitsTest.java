@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.Claim;
 import io.gleaner.ledger.ClaimOutcome.Granted;
 import io.gleaner.ledger.Commit;
@@ -173,5 +174,19 @@ class RedisLedgerLimitsTest extends OwnRedis {
       bytes += redis.memoryUsage(key);
     }
     assertThat(bytes).isLessThan(items);
+  }
+
+  @Test
+  void ofLargeItemsThatWereFoundOnlySomeAreReadAtOnce() {
+    redis.configSet("appendfsync", "no");
+    String found = "gleaner:{" + JOB + "}:found";
+    String body = "0 " + "x".repeat(8 << 20);
+    // Behind a long stretch of those that are done.
+    for (int index = 5_000; index < 5_005; index++) {
+      redis.hset(found, String.valueOf(index), body);
+    }
+    assertThat(ledger.found(0, 9_000)).extracting(WorkItem::index).containsExactly(5_000L, 5_001L);
+    assertThat(ledger.found(5_004, 9_000)).extracting(WorkItem::index).containsExactly(5_004L);
+    assertThat(ledger.found(5_005, 9_000)).isEmpty();
   }
 }

@@ -19,7 +19,6 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.OutputSettings;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
-import java.util.stream.LongStream;
 
 /**
  * What {@code --update} does before a Job is opened: the one that is there makes room for the next
@@ -89,10 +88,9 @@ record ListUpdate(
   /** What items have found and is not done would be lost: it is in no list. */
   private void requireNoneFound(JobSession session) {
     JobSummary seen = session.summary();
-    int some = 1_000;
+
     require(
-        LongStream.iterate(seen.mark(), from -> from < seen.total(), from -> from + some)
-            .allMatch(from -> session.read(it -> it.found(from, from + some)).isEmpty()),
+        session.read(it -> it.found(seen.mark(), seen.total())).isEmpty(),
         ("Items of job %s have found others, which are in no list, and not all of these are done:"
                 + " run it to its end without --update first.")
             .formatted(servers.job()));

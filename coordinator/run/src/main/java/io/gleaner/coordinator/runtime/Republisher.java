@@ -17,7 +17,6 @@ import java.util.stream.LongStream;
  * only forgets that once they are. Killed at any point, the next coordinator resumes the list.
  */
 public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry) {
-  private static final int FOUND_AT_ONCE = 1_000;
 
   /**
    * Puts dead letters back (all if none are named) and what an earlier call left unfinished;
@@ -80,9 +79,11 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
       return count;
     }
     try (ItemPublisher publisher = queue.publishers().open(session.uid(), /* awaitsRoom= */ true)) {
-      for (long from = job.mark(); from < job.total(); from += FOUND_AT_ONCE) {
+      for (long from = job.mark(); from < job.total(); ) {
         long first = from;
-        for (WorkItem item : session.read(it -> it.found(first, first + FOUND_AT_ONCE))) {
+        List<WorkItem> some = session.read(it -> it.found(first, job.total()));
+        from = some.isEmpty() ? job.total() : some.get(some.size() - 1).index() + 1;
+        for (WorkItem item : some) {
           if (!settled.get(Math.toIntExact(item.index()))) {
             publisher.publish(item);
             count++;
