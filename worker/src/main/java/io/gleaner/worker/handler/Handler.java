@@ -2,6 +2,7 @@ package io.gleaner.worker.handler;
 
 import io.gleaner.ledger.AttemptOutcome;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Runs items: the port between a worker's life and what it runs. Safe for use by any thread. */
 public interface Handler extends AutoCloseable {
@@ -22,6 +23,14 @@ public interface Handler extends AutoCloseable {
 
   /** Ends what a slot has begun {@link Assignment#ahead}, and waits for that. Between attempts. */
   default void takeBack(int slot) {}
+
+  /**
+   * What a person must mend before any item can be run; null unless that has shown. From then on an
+   * attempt that fails says nothing about its item.
+   */
+  default @Nullable String defect() {
+    return null;
+  }
 
   /** Kills what still runs, waits for it to end, and frees the handler's threads. */
   @Override

@@ -185,6 +185,14 @@ final class Slots {
 
     private void ended(AttemptOutcome outcome) {
       synchronized (Slots.this) {
+        String defect = outcome.kind() == AttemptOutcome.Kind.DONE ? null : handler.defect();
+        if (defect != null) {
+          mailbox.post(new WorkerEvent.HandlerUnusable(defect));
+          withdraw();
+          // It was no attempt, whether the item stands alone or in a chunk.
+          leave(new WorkerEvent.HandlerNotStarted(grant));
+          return;
+        }
         outcomes.add(outcome);
         output += outcome.size();
         boolean chunk = Chunk.is(grant.index());
@@ -196,15 +204,17 @@ final class Slots {
           begin();
           return;
         }
-        if (begun) {
-          handler.takeBack(slot);
-        }
-        mailbox.post(
-            chunk ? chunkEnded(false) : new WorkerEvent.HandlerEnded(grant, outcome, micros()));
-        runs.remove(grant);
-        taken.clear(slot);
-        startNext();
+        leave(new WorkerEvent.HandlerEnded(grant, outcome, micros()));
       }
+    }
+
+    /** Frees the slot, and tells how a single item has ended, or how far a chunk has come. */
+    private void leave(WorkerEvent ofItem) {
+      handler.takeBack(slot);
+      mailbox.post(Chunk.is(grant.index()) ? chunkEnded(false) : ofItem);
+      runs.remove(grant);
+      taken.clear(slot);
+      startNext();
     }
 
     private boolean fits(long micros) {

@@ -20,8 +20,7 @@ final class QueueEvents {
     } else if (event instanceof QueueEvent.Down) {
       down(draft);
     } else if (event instanceof QueueEvent.Refused refused) {
-      draft.state.refusal = String.valueOf(refused.why().getMessage());
-      draft.state.stopBy = Math.min(draft.state.stopBy, draft.now);
+      draft.refuse(String.valueOf(refused.why().getMessage()));
     } else if (event instanceof QueueEvent.LaneLost lost) {
       draft.state.lanes = draft.state.lanes.minus(lost.lane());
       forget(draft, id -> id.lane() == lost.lane());

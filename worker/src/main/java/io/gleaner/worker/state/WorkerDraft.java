@@ -68,6 +68,12 @@ final class WorkerDraft {
     state.awaited = state.awaited.minus(kind);
   }
 
+  /** Stops for want of what only a person can give. */
+  void refuse(String why) {
+    state.refusal = why;
+    state.stopBy = Math.min(state.stopBy, now);
+  }
+
   void drop(InFlightItem item) {
     items.remove(item.index());
   }

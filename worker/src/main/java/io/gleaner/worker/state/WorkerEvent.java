@@ -41,6 +41,9 @@ public sealed interface WorkerEvent {
   /** A handler that was to be started has not been, and will not be. */
   record HandlerNotStarted(Grant grant) implements WorkerEvent {}
 
+  /** No item can be run until a person has mended what the sentence says. */
+  record HandlerUnusable(String why) implements WorkerEvent {}
+
   /** A hint: the Job has changed. */
   record JobChanged() implements WorkerEvent {}
 

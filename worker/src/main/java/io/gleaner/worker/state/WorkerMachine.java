@@ -95,6 +95,8 @@ public record WorkerMachine(WorkerSettings settings) {
       if (item != null) {
         Shutdown.release(draft, item, false);
       }
+    } else if (event instanceof WorkerEvent.HandlerUnusable unusable) {
+      draft.refuse(unusable.why());
     } else if (event instanceof WorkerEvent.BarrierPassed passed) {
       Acknowledgements.passed(draft, passed.number());
     } else if (event instanceof WorkerEvent.BarrierBroken) {

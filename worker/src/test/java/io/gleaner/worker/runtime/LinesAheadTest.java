@@ -111,6 +111,14 @@ class LinesAheadTest {
     assertThat(programLives()).isFalse();
   }
 
+  @Test
+  void aProgramThatDoesNotStartHasRunNothingOfTheChunk() throws Exception {
+    start("if ) (", 1);
+    Objects.requireNonNull(mailbox.next(Mailbox.now() + 120_000)).run();
+    assertThat(events.remove(0)).isInstanceOf(WorkerEvent.HandlerUnusable.class);
+    assertThat(ended().outcomes()).isEmpty();
+  }
+
   private Slots held(String cases) {
     Slots slots = start(cases, 1);
     await().forever().until(() -> Files.exists(folder.resolve("held")));

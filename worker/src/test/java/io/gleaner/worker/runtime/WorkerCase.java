@@ -10,6 +10,7 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.MemoryLedgerServer;
 import io.gleaner.queue.ItemPublisher;
 import io.gleaner.queue.MemoryQueue;
+import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.state.WorkerSettings;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +48,7 @@ abstract class WorkerCase {
     return worker("w", handler, slots, ledger, WorkerSettings.UNLIMITED);
   }
 
-  final Worker worker(String id, FakeHandler handler, int slots, Ledger ledger, long maxItems) {
+  final Worker worker(String id, Handler handler, int slots, Ledger ledger, long maxItems) {
     WorkerSettings settings =
         new WorkerSettings(
             id,

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.gleaner.config.Endpoints;
@@ -10,13 +11,16 @@ import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.process.LocalWorkerPool;
 import io.gleaner.coordinator.launch.process.ProcessLauncher;
 import io.gleaner.coordinator.launch.process.StartedWorker;
+import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -85,6 +89,21 @@ class SuspendedRunTest {
     stop.request();
     assertThat(end.get().failure()).isEmpty();
     assertThat(launcher.started).hasSize(2);
+  }
+
+  @Test
+  void aWorkerThatIsWronglyConfiguredEndsTheRunAndLeavesTheJobOpen() {
+    Objects.requireNonNull(launcher.running.get(launcher.started.get(0)))
+        .complete(ExitCode.USAGE.code());
+    await().until(() -> launcher.stopped.size() == 1);
+    endAll();
+    assertThatThrownBy(end::get)
+        .cause()
+        .isInstanceOfSatisfying(
+            GleanerException.class,
+            error -> assertThat(error.kind()).isEqualTo(ErrorKind.CONFIGURATION));
+    assertThat(launcher.started).hasSize(2);
+    assertThat(person.summary().view().phase().terminal()).isFalse();
   }
 
   private WorkerPool.Status run() {

@@ -2,6 +2,8 @@ package io.gleaner.faults.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,19 @@ class StreamRunIT {
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
+
+  @Test
+  void aMistypedScriptIsWrongUsageAndFailsNoItem() throws IOException {
+    try (Coordination here = new Coordination(folder, Map.of())) {
+      assertThat(
+              here.exitOf(
+                  "run", "-p2", "--handler", "stream", "--", "sh", "typo.sh", ":::", "a", "b", "c"))
+          .isEqualTo(2);
+      assertThat(Files.readString(folder.resolve("command.log")))
+          .contains("The stream handler (sh typo.sh) ended before it had read an item")
+          .doesNotContain("has failed (");
+    }
+  }
 
   @Test
   void programsStayACrashCostsOneAttemptAndAllEndByThemselves() {

@@ -103,6 +103,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     boolean stdin = command.itemOnStdin();
     try (PipedProgram program =
         PipedProgram.start(spawner, guard, pipes.get(), file, words, variables, stdin)) {
+      program.letGoInput();
       AttemptOutcome outcome = new Run(program, assignment).toEnd(attempt, watch);
       List<Bytes> items = MoreFiles.take(found, outcome.kind() == Kind.DONE);
       return items.isEmpty() ? outcome : outcome.finding(items);

@@ -74,7 +74,7 @@ final class PipedProgram implements AutoCloseable {
       guard.add(process.pid());
       pipes.toRead(END, process.descriptor());
       PipedProgram program = new PipedProgram(guard, pipes, theirs, process);
-      program.letGo(STDIN);
+
       if (process.descriptor() == Pipes.NONE) {
         program.letGoOutputs();
       }
@@ -89,6 +89,24 @@ final class PipedProgram implements AutoCloseable {
   void letGoOutputs() {
     letGo(STDOUT);
     letGo(STDERR);
+  }
+
+  /** From now on the worker sees when nobody has the input open any more. */
+  void letGoInput() {
+    letGo(STDIN);
+  }
+
+  /** How much it has left in its input; after {@link #finish}, unless that was let go. */
+  int unread() {
+    pipes.close(STDIN);
+    pipes.toRead(STDIN, theirs[STDIN]);
+    theirs[STDIN] = Pipes.NONE;
+    int all = 0;
+    for (int count = 1; count > 0; all += count) {
+      pipes.await(0);
+      count = pipes.read(STDIN);
+    }
+    return all;
   }
 
   /** Waits until a pipe is ready, the program has ended, or so long; below 0: for ever. */

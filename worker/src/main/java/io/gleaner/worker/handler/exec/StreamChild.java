@@ -37,6 +37,9 @@ final class StreamChild {
   /** Whether its last answer has asked for lines ahead. */
   boolean wantsAhead;
 
+  /** Whether it has ended without reading a byte: no item can have killed it. */
+  boolean readNothing;
+
   private final String worker;
   private byte[] request = {};
   private int written;
@@ -117,6 +120,7 @@ final class StreamChild {
       byte[] line = answer();
       if (line != null) {
         heard = true;
+        program.letGoInput();
         // What it wrote before its answer is there by now.
         program.pipes.await(0);
         errors.accept(program.pipes.bytes(), program.pipes.read(STDERR));
@@ -167,7 +171,9 @@ final class StreamChild {
   /** Kills what is left of its group, waits until that is gone, and frees everything. Call once. */
   ExitStatus end() {
     try (program) {
-      return program.finish();
+      ExitStatus status = program.finish();
+      readNothing = !heard && program.unread() == written;
+      return status;
     }
   }
 

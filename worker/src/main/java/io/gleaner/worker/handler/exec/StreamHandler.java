@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.OneLine;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.worker.handler.Assignment;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,10 +25,13 @@ import org.slf4j.LoggerFactory;
  * Keeps one program running for each slot, and gives it the slot's items one after the other, as
  * JSON Lines (docs/stream-handlers.md). A program that fails its item by dying, by taking too long
  * or by an answer that cannot be understood is ended with its whole process group; the next item
- * starts another.
+ * starts another. Where none has ever answered, one that exits without having read its item is a
+ * {@link #defect}.
  */
 public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private static final Logger LOG = LoggerFactory.getLogger(StreamHandler.class);
+
+  private static final int LONGEST_QUOTE = 300;
 
   private final Bytes file;
   private final List<Bytes> words;
@@ -37,6 +42,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
 
   /** The programs that are between two attempts, by slot. */
   private final Map<Integer, StreamChild> idle = new ConcurrentHashMap<>();
+
+  private volatile boolean worked;
+  private volatile @Nullable String defect;
 
   /** A handler that starts nothing yet; in the program's words nothing is replaced. */
   public StreamHandler(
@@ -72,6 +80,11 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     }
   }
 
+  @Override
+  public @Nullable String defect() {
+    return defect;
+  }
+
   /** Programs without an item get the end of their input, and the grace period to end. */
   @Override
   public void close() {
@@ -89,7 +102,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   /** Gives an item to its slot's program, and makes an ending of what came of it. */
   @Override
   protected AttemptOutcome run(ProcessAttempt run, Assignment assignment, Stopwatch watch) {
-    if (run.stopRequested()) {
+    if (run.stopRequested() || defect != null) {
       takeBack(assignment.slot());
       return watch.failed("stopped before it was started");
     }
@@ -97,6 +110,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     try {
       child = program(assignment);
     } catch (SpawnException e) {
+      if (e.exitCode() == SpawnException.NOT_FOUND) {
+        unusable("cannot be started: it is not there, or the program that its first line names");
+      }
       String error = "the program " + name() + " could not be started: " + e.getMessage();
       return watch.failed(Kind.FAILED, e.exitCode(), error, "");
     }
@@ -111,6 +127,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       if (line != null) {
         answer = StreamLines.answer(line, assignment);
         child.wantsAhead = answer.ahead();
+        worked = true;
       }
     } finally {
       run.detach();
@@ -126,6 +143,13 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     }
     if (child.saidTooMuch()) {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, settings.tooLarge(), errors.tail());
+    }
+    if (child.readNothing && status.signal() == 0 && !child.timedOut && !run.stopRequested()) {
+      String said = OneLine.last(errors.tail(), LONGEST_QUOTE);
+      unusable(
+          "ended before it had read an item: "
+              + status.text()
+              + (said.isEmpty() ? "" : ", and said: " + said));
     }
     String error =
         child.timedOut
@@ -152,6 +176,16 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     Pipes pipes = PipedProgram.newPipes();
     return new StreamChild(
         PipedProgram.start(spawner, guard, pipes, file, words, variables, true), settings);
+  }
+
+  /** What has worked before may work again: then the attempt fails as any other. */
+  private void unusable(String what) {
+    if (!worked) {
+      String command = String.join(" ", words.stream().map(Bytes::text).toList());
+      defect =
+          "The stream handler (%s) %s. Mend it, and start again."
+              .formatted(OneLine.of(command, LONGEST_QUOTE), what);
+    }
   }
 
   private String name() {

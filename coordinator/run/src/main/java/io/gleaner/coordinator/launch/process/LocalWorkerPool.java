@@ -11,6 +11,8 @@ import io.gleaner.coordinator.job.ObservedWorker;
 import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.WorkerPool.Status;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -27,6 +29,9 @@ public final class LocalWorkerPool implements WorkerPool {
   private JobSpec spec;
   private JobStatus status = JobStatus.NEW;
   private Instant due = Instant.MIN;
+
+  /** A worker wants what only a person can give: the run ends, and the Job stays as it is. */
+  private boolean refused;
 
   /** A pool without workers yet, which closes the launcher. */
   public LocalWorkerPool(ProcessLauncher launcher, WorkerOrder order, JobSpec spec) {
@@ -54,13 +59,19 @@ public final class LocalWorkerPool implements WorkerPool {
 
   @Override
   public void ended(String id, int exitCode, Instant now) {
-    observed.computeIfPresent(id, (same, worker) -> worker.ended(exitCode, now));
+    refused |= exitCode == ExitCode.USAGE.code();
+    int code = refused ? ExitCode.STOPPED.code() : exitCode;
+    spec = spec.withSuspend(spec.suspend() || refused);
+    observed.computeIfPresent(id, (same, worker) -> worker.ended(code, now));
     reconcile(now);
   }
 
   @Override
   public void tick(JobSummary job, boolean ready, Instant now) {
-    boolean suspended = job.view().suspended();
+    GleanerException.refuseIf(
+        refused && status().atWork() == 0,
+        "No worker can go on until that is mended. No item has failed of it.");
+    boolean suspended = job.view().suspended() || refused;
     if (spec.suspend() != suspended) {
       spec = spec.withSuspend(suspended);
       due = Instant.MIN;
