@@ -182,12 +182,12 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   /** The queue of these lanes is not there: slows down a caller that opens others at once. */
   public final void lost(List<Integer> lanes, String why) {
     S of = session;
-    Consumer<Integer> telling = lane -> tell(new QueueEvent.LaneLost(lane, why));
+
     later(
         misses++,
         () -> {
           if (session == of) {
-            lanes.forEach(telling);
+            lanes.forEach(lane -> tell(new QueueEvent.LaneLost(lane, why)));
           }
         });
   }

@@ -97,7 +97,7 @@ public record AmqpConnections(
   }
 
   /** The same for a Job's queues, in the name of who asks. */
-  AmqpConnections of(String ofJob, String by) {
+  public AmqpConnections of(String ofJob, String by) {
     return new AmqpConnections(address, factory, ofJob, by);
   }
 

@@ -13,17 +13,17 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
   private static final ReconnectDelay RECONNECT =
       new ReconnectDelay(Duration.ofMillis(200), Duration.ofSeconds(5));
 
-  private final AmqpConnections connections;
-  private final MessageMover mover;
+  final AmqpConnections connections;
+  final MessageMover mover;
 
   /** From here on: used on the adapter's thread only. */
   private final RefusalCount logins = new RefusalCount();
 
-  private final RefusalCount lanes = new RefusalCount();
+  final RefusalCount lanes = new RefusalCount();
 
   /** Does not connect yet. The worker's id, in all consumer tags, is new at every process start. */
-  public AmqpItemConsumer(AmqpConnections connections, String job, String worker) {
-    this(connections.of(job, worker), RECONNECT);
+  public AmqpItemConsumer(AmqpConnections connections) {
+    this(connections, RECONNECT);
   }
 
   AmqpItemConsumer(AmqpConnections connections, ReconnectDelay backoff) {
@@ -36,7 +36,7 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
   protected void connect() {
     try {
       Connection connection = connections.open("worker");
-      BrokerSession fresh = new BrokerSession(this, connections, connection, mover, lanes);
+      BrokerSession fresh = new BrokerSession(this, connection);
       logins.worked();
       up(fresh);
       connection.addShutdownListener(cause -> post(() -> ended(fresh, cause)));
@@ -57,7 +57,7 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
 
   @Override
   protected void abandon(BrokerSession broken) {
-    broken.connection().abort(1_000);
+    broken.connection.abort(1_000);
   }
 
   @Override
@@ -65,7 +65,7 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
     mover.close();
     BrokerSession current = session();
     if (current != null) {
-      current.connection().abort(5_000);
+      current.connection.abort(5_000);
     }
   }
 }

@@ -28,15 +28,13 @@ public final class AmqpItemPublisher implements ItemPublisher {
    * Connects.
    *
    * @param uid the Job's uid, written into every message
-   * @param id who publishes, for the connection's name
    * @param notices hears, from other threads, that the broker blocks publishers, and that it stops
    *     to
    * @throws GleanerException transient if the broker does not answer, configuration if it refuses
    *     us
    */
-  public AmqpItemPublisher(
-      AmqpConnections connections, String job, String uid, String id, Consumer<String> notices) {
-    this(connections.of(job, id), uid, notices, WINDOW);
+  public AmqpItemPublisher(AmqpConnections connections, String uid, Consumer<String> notices) {
+    this(connections, uid, notices, WINDOW);
   }
 
   AmqpItemPublisher(

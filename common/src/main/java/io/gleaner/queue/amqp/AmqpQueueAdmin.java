@@ -28,19 +28,13 @@ public final class AmqpQueueAdmin implements QueueAdmin {
    * Does not connect yet.
    *
    * @param type the queues' type on RabbitMQ; another broker ignores it
-   * @param id who asks, for the connection's name
    * @param notices hears that the broker blocks publishers, and that it stops to
    */
-  public AmqpQueueAdmin(
-      AmqpConnections connections,
-      String job,
-      QueueType type,
-      String id,
-      Consumer<String> notices) {
-    this.connections = connections.of(job, id);
+  public AmqpQueueAdmin(AmqpConnections connections, QueueType type, Consumer<String> notices) {
+    this.connections = connections;
     this.type = type;
     this.notices = notices;
-    this.names = QueueNames.of(job);
+    this.names = connections.queues();
   }
 
   @Override

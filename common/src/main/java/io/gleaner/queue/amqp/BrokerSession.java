@@ -27,30 +27,18 @@ import org.slf4j.LoggerFactory;
 final class BrokerSession implements Lanes {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerSession.class);
 
+  final Connection connection;
   private final AmqpItemConsumer consumer;
   private final AmqpConnections connections;
-  private final Connection connection;
-  private final MessageMover mover;
-  private final RefusalCount refusals;
+
   private final String queue;
   private final Map<Integer, Lane> lanes = new ConcurrentHashMap<>();
 
-  BrokerSession(
-      AmqpItemConsumer consumer,
-      AmqpConnections connections,
-      Connection connection,
-      MessageMover mover,
-      RefusalCount refusals) {
+  BrokerSession(AmqpItemConsumer consumer, Connection connection) {
     this.consumer = consumer;
-    this.connections = connections;
+    this.connections = consumer.connections;
     this.connection = connection;
-    this.mover = mover;
-    this.refusals = refusals;
     this.queue = connections.queues().items();
-  }
-
-  Connection connection() {
-    return connection;
   }
 
   void end() {
@@ -71,11 +59,11 @@ final class BrokerSession implements Lanes {
       channel.basicQos(credit, false);
       channel.basicConsume(queue, false, tag(number), false, false, Map.of(), lane);
       consumer.found();
-      refusals.worked();
+      consumer.lanes.worked();
     } catch (IOException | ShutdownSignalException e) {
       lanes.remove(number);
       if (!abandoned(e)) {
-        if (AmqpErrors.forbids(e) && refusals.counts()) {
+        if (AmqpErrors.forbids(e) && consumer.lanes.counts()) {
           String what = "consume from the queue " + queue;
           consumer.refused(AmqpErrors.forbidden(connections.address(), "read", what, e));
         }
@@ -145,7 +133,7 @@ final class BrokerSession implements Lanes {
     Held message = lane == null ? null : lane.held.get(delivery.tag());
     if (lane != null && message != null && !message.moving().getAndSet(true)) {
       tellOf(lane, new QueueEvent.SettingAside(delivery));
-      mover.move(
+      consumer.mover.move(
           to,
           copies.apply(message),
           () -> lane.held.containsKey(delivery.tag()) && lane.getChannel().isOpen(),
@@ -252,12 +240,13 @@ final class BrokerSession implements Lanes {
         String consumerTag, Envelope envelope, BasicProperties properties, byte[] body) {
       DeliveryId id = new DeliveryId(number, envelope.getDeliveryTag());
       held.put(id.tag(), new Held(properties, body, new AtomicBoolean()));
-      ItemMessages.Reading reading = ItemMessages.read(properties);
-      if (reading instanceof ItemMessages.AnItem item) {
-        WorkItem work = new WorkItem(item.index(), Bytes.wrap(body));
-        tellOf(this, new QueueEvent.Delivered(new Delivery(id, item.uid(), work)));
-      } else if (reading instanceof ItemMessages.NoItem broken) {
-        consumer.setAside(id, broken.why());
+      String wrong = ItemMessages.wrong(properties);
+      if (wrong == null) {
+        WorkItem item = new WorkItem(ItemMessages.index(properties), Bytes.wrap(body));
+        tellOf(
+            this, new QueueEvent.Delivered(new Delivery(id, ItemMessages.uid(properties), item)));
+      } else {
+        consumer.setAside(id, wrong);
       }
     }
 

@@ -36,23 +36,25 @@ final class ItemMessages {
         .build();
   }
 
-  static Reading read(@Nullable BasicProperties properties) {
+  /** Why it is no item's message, to go on after "A message was set aside: "; null if it is one. */
+  static @Nullable String wrong(@Nullable BasicProperties properties) {
     Map<String, Object> headers = properties == null ? null : properties.getHeaders();
     if (headers == null) {
-      return new NoItem("it has no headers");
+      return "it has no headers";
     }
     Object uid = headers.get(UID);
     if (!(uid instanceof LongString || uid instanceof String) || uid.toString().isEmpty()) {
-      return new NoItem("its header " + UID + " is " + shown(uid) + ", not a Job's uid");
+      return "its header " + UID + " is " + shown(uid) + ", not a Job's uid";
     }
-    long chunk = index(headers.get(CHUNK));
-    if (chunk >= 0) {
-      return new AnItem(uid.toString(), -1 - chunk);
-    }
-    long index = index(headers.get(INDEX));
-    return index < 0
-        ? new NoItem("its header " + INDEX + " is " + shown(headers.get(INDEX)) + ", not an index")
-        : new AnItem(uid.toString(), index);
+    return number(headers.get(CHUNK)) < 0 && number(headers.get(INDEX)) < 0
+        ? "its header " + INDEX + " is " + shown(headers.get(INDEX)) + ", not an index"
+        : null;
+  }
+
+  /** The index of a message's item or chunk. */
+  static long index(BasicProperties properties) {
+    long chunk = number(properties.getHeaders().get(CHUNK));
+    return chunk >= 0 ? -1 - chunk : number(properties.getHeaders().get(INDEX));
   }
 
   /** The Job's uid on a message of its own. */
@@ -61,7 +63,7 @@ final class ItemMessages {
   }
 
   /** The value of an integer of any of AMQP's sizes; -1 if it is something else. */
-  private static long index(@Nullable Object value) {
+  private static long number(@Nullable Object value) {
     return value instanceof Number number && INTEGERS.contains(value.getClass())
         ? number.longValue()
         : -1;
@@ -98,11 +100,4 @@ final class ItemMessages {
   private static String shown(@Nullable Object value) {
     return value == null ? "missing" : "\"" + OneLine.of(value.toString(), 40) + "\"";
   }
-
-  sealed interface Reading permits AnItem, NoItem {}
-
-  record AnItem(String uid, long index) implements Reading {}
-
-  /** No item's message; {@code why} goes on after "A message was set aside: ". */
-  record NoItem(String why) implements Reading {}
 }

@@ -8,11 +8,13 @@ import io.gleaner.queue.adapter.SessionConsumer;
 import io.gleaner.retry.ReconnectDelay;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Takes messages from the stream whenever a lane has room and a hint says that there are some. */
-public final class RedisItemConsumer extends SessionConsumer<StreamSession> {
+public final class RedisItemConsumer extends SessionConsumer<StreamSession>
+    implements Ledger.Hints {
   private static final ReconnectDelay AGAIN =
       new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(5));
 
@@ -24,8 +26,8 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession> {
   private final String worker;
   private final Duration silence;
 
-  /** From here on: used on the consumer's thread only. */
-  private @Nullable RedisQueue queue;
+  /** From here on: written on the consumer's thread only. */
+  private volatile @Nullable RedisQueue queue;
 
   private int sessions;
 
@@ -53,16 +55,27 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession> {
   @Override
   protected void connect() {
     try {
-      RedisQueue connected = RedisQueue.connect(redis, job, "gleaner-worker-" + worker);
-      queue = connected;
-      connected.space().subscribe(hints(connected));
+      queue = RedisQueue.connect(redis, job, "gleaner-worker-" + worker);
+      queue.space().subscribe(this);
     } catch (GleanerException e) {
       failed(e, e.kind() == ErrorKind.CONFIGURATION);
     }
   }
 
-  private void begin(RedisQueue connected) {
-    up(new StreamSession(this, connected, worker + "-" + ++sessions, silence));
+  @Override
+  public void connected() {
+    RedisQueue of = Objects.requireNonNull(queue);
+    post(() -> up(new StreamSession(this, of, worker + "-" + ++sessions, silence)));
+  }
+
+  @Override
+  public void disconnected(String why) {
+    post(() -> down(why));
+  }
+
+  @Override
+  public void changed() {
+    inSession(current -> current.take(false));
   }
 
   @Override
@@ -83,24 +96,5 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession> {
     if (queue != null) {
       queue.close();
     }
-  }
-
-  private Ledger.Hints hints(RedisQueue of) {
-    return new Ledger.Hints() {
-      @Override
-      public void connected() {
-        post(() -> begin(of));
-      }
-
-      @Override
-      public void disconnected(String why) {
-        post(() -> down(why));
-      }
-
-      @Override
-      public void changed() {
-        inSession(current -> current.take(false));
-      }
-    };
   }
 }

@@ -61,7 +61,7 @@ final class AmqpBackend implements QueueBackend {
   @Override
   public QueueAdmin admin() {
     // Not cut: the test asks it what became of the others.
-    return new AmqpQueueAdmin(uncut(), job, type, "test", notice -> {});
+    return new AmqpQueueAdmin(uncut().of(job, "test"), type, notice -> {});
   }
 
   @Override

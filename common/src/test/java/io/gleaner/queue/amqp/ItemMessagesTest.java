@@ -14,8 +14,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ItemMessagesTest {
   @Test
   void whatIsWrittenIsRead() {
-    assertThat(ItemMessages.read(ItemMessages.properties("u", 5_000_000_000L)))
-        .isEqualTo(new ItemMessages.AnItem("u", 5_000_000_000L));
+    for (long index : new long[] {5_000_000_000L, -3}) {
+      BasicProperties written = ItemMessages.properties("u", index);
+      assertThat(ItemMessages.wrong(written)).isNull();
+      assertThat(ItemMessages.uid(written)).isEqualTo("u");
+      assertThat(ItemMessages.index(written)).isEqualTo(index);
+    }
   }
 
   static Stream<Object> integers() {
@@ -25,15 +29,11 @@ class ItemMessagesTest {
   @ParameterizedTest
   @MethodSource("integers")
   void anyIntegerIsAnIndex(Object seven) {
-    assertThat(
-            ItemMessages.read(
-                headers(
-                    Map.of(
-                        "gleaner-uid",
-                        LongStringHelper.asLongString("u"),
-                        "gleaner-index",
-                        seven))))
-        .isEqualTo(new ItemMessages.AnItem("u", 7));
+    BasicProperties sent =
+        headers(Map.of("gleaner-uid", LongStringHelper.asLongString("u"), "gleaner-index", seven));
+    assertThat(ItemMessages.wrong(sent)).isNull();
+    assertThat(ItemMessages.uid(sent)).isEqualTo("u");
+    assertThat(ItemMessages.index(sent)).isEqualTo(7);
   }
 
   static Stream<Map<String, Object>> notOurs() {
@@ -51,23 +51,20 @@ class ItemMessagesTest {
   @ParameterizedTest
   @MethodSource("notOurs")
   void anythingElseIsNoItem(Map<String, Object> headers) {
-    assertThat(ItemMessages.read(headers(headers))).isInstanceOf(ItemMessages.NoItem.class);
+    assertThat(ItemMessages.wrong(headers(headers))).isNotNull();
   }
 
   @Test
   void aMessageWithoutAnyPropertiesIsNoItem() {
-    assertThat(ItemMessages.read(null)).isInstanceOf(ItemMessages.NoItem.class);
-    assertThat(ItemMessages.read(new BasicProperties()))
-        .isEqualTo(new ItemMessages.NoItem("it has no headers"));
+    assertThat(ItemMessages.wrong(null)).isNotNull();
+    assertThat(ItemMessages.wrong(new BasicProperties())).isEqualTo("it has no headers");
   }
 
   @Test
   void theReasonShowsAForeignValueInShort() {
     Map<String, Object> headers = Map.of("gleaner-uid", "u", "gleaner-index", "x".repeat(500));
-    assertThat(ItemMessages.read(headers(headers)))
-        .isEqualTo(
-            new ItemMessages.NoItem(
-                "its header gleaner-index is \"" + "x".repeat(40) + "…\", not an index"));
+    assertThat(ItemMessages.wrong(headers(headers)))
+        .isEqualTo("its header gleaner-index is \"" + "x".repeat(40) + "…\", not an index");
   }
 
   @Test

@@ -123,7 +123,7 @@ public record WorkerRun(
       return new RedisItemConsumer(endpoints.broker(), job.value(), id, silence);
     }
     return new AmqpItemConsumer(
-        AmqpConnections.to(endpoints.broker(), heartbeat), endpoints.queueOf(job), id);
+        AmqpConnections.to(endpoints.broker(), heartbeat).of(endpoints.queueOf(job), id));
   }
 
   static String host() {

@@ -57,7 +57,7 @@ public final class RealJob implements AutoCloseable {
     ledgers = new RedisLedgers(RedisOptions.of(ledger, "test"));
     coordinator = ledgers.connect(name);
     connections = AmqpConnections.to(URI.create(broker), AmqpConnections.heartbeat(LEASE));
-    admin = new AmqpQueueAdmin(connections, name, QueueType.QUORUM, "test", notice -> {});
+    admin = new AmqpQueueAdmin(connections.of(name, "test"), QueueType.QUORUM, notice -> {});
     admin.create();
     RetryPolicy retry = new RetryPolicy(3, 1, 1);
     long unset = LedgerSpec.UNSET;
@@ -103,7 +103,7 @@ public final class RealJob implements AutoCloseable {
 
   private void publish(String uid, WorkItem... items) {
     try (ItemPublisher publisher =
-        new AmqpItemPublisher(connections, name, uid, "test", notice -> {})) {
+        new AmqpItemPublisher(connections.of(name, "test"), uid, notice -> {})) {
       for (WorkItem item : items) {
         publisher.publish(item);
       }
@@ -132,7 +132,7 @@ public final class RealJob implements AutoCloseable {
   }
 
   ItemConsumer consumer(String worker) {
-    return new AmqpItemConsumer(connections, name, worker);
+    return new AmqpItemConsumer(connections.of(name, worker));
   }
 
   LedgerReply send(LedgerRequest request) {

@@ -32,11 +32,10 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
       RedisQueue queue = RedisQueue.connect(servers.broker(), job.value(), "gleaner-" + id);
       return new QueueAccess(queue, queue::publisher);
     }
-    AmqpConnections connections = AmqpConnections.to(servers.broker());
-    String queue = servers.queueOf(job);
+    AmqpConnections connections = AmqpConnections.to(servers.broker()).of(servers.queueOf(job), id);
     return new QueueAccess(
-        new AmqpQueueAdmin(connections, queue, type, id, notices),
-        (uid, awaitsRoom) -> new AmqpItemPublisher(connections, queue, uid, id, notices));
+        new AmqpQueueAdmin(connections, type, notices),
+        (uid, awaitsRoom) -> new AmqpItemPublisher(connections, uid, notices));
   }
 
   /**

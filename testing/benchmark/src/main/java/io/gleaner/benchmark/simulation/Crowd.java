@@ -88,10 +88,9 @@ public final class Crowd {
             spec ->
                 new AmqpItemConsumer(
                     AmqpConnections.to(
-                        URI.create(broker),
-                        AmqpConnections.heartbeat(Duration.ofMillis(spec.leaseMillis()))),
-                    job,
-                    id),
+                            URI.create(broker),
+                            AmqpConnections.heartbeat(Duration.ofMillis(spec.leaseMillis())))
+                        .of(job, id)),
             handler,
             deadline -> {});
     return () -> {
