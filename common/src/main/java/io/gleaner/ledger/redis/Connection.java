@@ -15,6 +15,7 @@ import io.lettuce.core.protocol.ProtocolKeyword;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -55,8 +56,9 @@ final class Connection {
         redis -> redis.<Object>evalsha(script.sha(), ScriptOutputType.MULTI, keys, arguments));
   }
 
-  CompletableFuture<Object> eval(byte[] text, byte[][] keys, byte[]... arguments) {
-    return command(redis -> redis.<Object>eval(text, ScriptOutputType.MULTI, keys, arguments));
+  CompletableFuture<List<?>> eval(String script, byte[][] keys, byte[]... arguments) {
+    byte[] text = Bytes.utf8(script).array();
+    return command(redis -> redis.<List<?>>eval(text, ScriptOutputType.MULTI, keys, arguments));
   }
 
   <T> CompletableFuture<T> command(

@@ -71,11 +71,11 @@ record NodeFinder(RedisClient client, RedisOptions options) {
 
   /** Whom a sentinel takes for the primary. Most sentinels know no users, so none is named. */
   private CompletableFuture<Host> primary(Host sentinel) {
-    return open(options.sentinel(sentinel, false))
+    return open(options.uri(sentinel, false))
         .exceptionallyCompose(
             error ->
                 RedisErrors.wantsLogin(error)
-                    ? open(options.sentinel(sentinel, true))
+                    ? open(options.uri(sentinel, true))
                     : CompletableFuture.failedFuture(error))
         .thenCompose(
             connection ->
@@ -85,12 +85,13 @@ record NodeFinder(RedisClient client, RedisOptions options) {
   }
 
   CompletableFuture<Connection> open(Host node) {
-    return open(options.keeper(node));
+    RedisURI uri = options.uri(node, true);
+    uri.setDatabase(options.database());
+    return open(uri);
   }
 
   private CompletableFuture<Connection> open(RedisURI uri) {
-    uri.setClientName(options.clientName());
-    uri.setTimeout(options.timeout());
+
     return client
         .connectPubSubAsync(ByteArrayCodec.INSTANCE, uri)
         .toCompletableFuture()

@@ -13,16 +13,14 @@ import java.util.stream.Stream;
  * every method throws {@link io.gleaner.failure.GleanerException}, transient if there was no
  * answer.
  */
-public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper, JobKeys keys)
-    implements AutoCloseable {
+public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements AutoCloseable {
   /**
    * Connects, or fails, as {@link RedisLedgers#connect(URI, String, String)} does. No Job can have
    * the name of a space: there is a colon in it.
    */
   public static RedisKeyspace connect(URI uri, String name, String clientName) {
     RedisLedgers owner = new RedisLedgers(RedisOptions.of(uri, clientName));
-    JobKeys keys = new JobKeys(name);
-    return new RedisKeyspace(owner, owner.only(keys), keys);
+    return new RedisKeyspace(owner, owner.only(new JobKeys(name)));
   }
 
   /** Runs a script on keys of the space. Returns its list as texts, with numbers in digits. */
@@ -39,19 +37,14 @@ public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper, JobKeys ke
    * lists; it fails with what {@link #run} would throw.
    */
   public CompletableFuture<List<?>> send(String script, List<String> keys, byte[]... arguments) {
-    byte[][] names = keys.stream().map(this.keys::named).toArray(byte[][]::new);
-    return keeper.call(
-        session ->
-            session
-                .connection()
-                .eval(Bytes.utf8(script).array(), names, arguments)
-                .thenApply(reply -> (List<?>) reply));
+    byte[][] names = keys.stream().map(keeper.keys::named).toArray(byte[][]::new);
+    return keeper.call(session -> session.connection().eval(script, names, arguments));
   }
 
   /** Listens on a channel while connected, so that scripts see its owner (PUBSUB NUMSUB). */
   public void appear(String channel) {
-    var unused =
-        keeper.call(session -> session.connection().subscribe(keys.named(channel), message -> {}));
+    byte[] name = keeper.keys.named(channel);
+    var unused = keeper.call(session -> session.connection().subscribe(name, message -> {}));
   }
 
   /** Returns when everything that was answered before is safe from a crash of Redis. */

@@ -50,9 +50,9 @@ public final class RedisLedger implements Ledger, LedgerReading {
   private final ClockWatch clock = new ClockWatch();
   private volatile String uid = "";
 
-  RedisLedger(String job, JobKeys keys, SessionKeeper keeper, Runnable closing) {
+  RedisLedger(String job, SessionKeeper keeper, Runnable closing) {
     this.job = job;
-    this.keys = keys;
+    this.keys = keeper.keys;
     this.keeper = keeper;
     this.closing = closing;
   }

@@ -54,7 +54,7 @@ public final class RedisLedgers implements AutoCloseable {
   public static RedisLedger connect(URI uri, String job, String clientName) {
     JobKeys keys = new JobKeys(job);
     RedisLedgers own = new RedisLedgers(RedisOptions.of(uri, clientName));
-    return new RedisLedger(job, keys, own.only(keys), own::close);
+    return new RedisLedger(job, own.only(keys), own::close);
   }
 
   /**
@@ -76,9 +76,8 @@ public final class RedisLedgers implements AutoCloseable {
 
   /** Connects to one Job's ledger; throws as {@link #connect(URI, String, String)} does. */
   public RedisLedger connect(String job) {
-    JobKeys keys = new JobKeys(job);
-    SessionKeeper keeper = keeper(keys);
-    return new RedisLedger(job, keys, keeper, keeper::close);
+    SessionKeeper keeper = keeper(new JobKeys(job));
+    return new RedisLedger(job, keeper, keeper::close);
   }
 
   /** A connection that is the only one here: where it cannot be made, nothing stays open. */
@@ -92,7 +91,7 @@ public final class RedisLedgers implements AutoCloseable {
   }
 
   private SessionKeeper keeper(JobKeys keys) {
-    SessionKeeper keeper = new SessionKeeper(new Connector(nodes, keys), timers);
+    SessionKeeper keeper = new SessionKeeper(nodes, keys, timers);
     open.add(keeper);
     keeper.await(keeper.start());
     return keeper;

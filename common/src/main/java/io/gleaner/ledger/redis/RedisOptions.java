@@ -99,16 +99,12 @@ public record RedisOptions(
     return path.length() < 2 ? 0 : Integer.parseInt(path.substring(1));
   }
 
-  RedisURI keeper(Authority.Host node) {
-    RedisURI uri = sentinel(node, true);
-    uri.setDatabase(database);
-    return uri;
-  }
-
-  /** A sentinel, for the driver; most of them know no users, and want no {@code login}. */
-  RedisURI sentinel(Authority.Host node, boolean login) {
+  /** A node, for the driver; most sentinels know no users, and want no {@code login}. */
+  RedisURI uri(Authority.Host node, boolean login) {
     RedisURI uri = RedisURI.create(node.name(), node.port());
     uri.setSsl(tls);
+    uri.setClientName(clientName);
+    uri.setTimeout(timeout);
     if (login && password != null) {
       uri.setCredentialsProvider(new StaticCredentialsProvider(user, password.toCharArray()));
     }

@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +28,7 @@ final class RedisSession {
   private final Connection apart;
   private final String runId;
   private final Durability durability;
-  private final RedisOptions options;
-  private final byte[][] keys;
-
-  /** The newest barrier of the Job that was seen to pass, in whichever session. */
-  private final AtomicReference<@Nullable Begun> newest;
+  private final SessionKeeper keeper;
 
   private CompletableFuture<@Nullable Void> last = CompletableFuture.completedFuture(null);
 
@@ -46,19 +41,17 @@ final class RedisSession {
       Connection apart,
       String runId,
       Durability durability,
-      Connector origin) {
+      SessionKeeper keeper) {
     this.connection = connection;
     this.apart = apart;
     this.runId = runId;
     this.durability = durability;
-    this.options = origin.nodes().options();
-    this.keys = origin.keys().ofBarrier();
-    this.newest = origin.newest();
+    this.keeper = keeper;
   }
 
   /** This session, unless a barrier was seen to pass and the server has an older state. */
   CompletableFuture<RedisSession> checked() {
-    Begun seen = newest.get();
+    Begun seen = keeper.newest.get();
     return seen == null || seen.uid.isEmpty()
         ? CompletableFuture.completedFuture(this)
         : begin().thenApply(begun -> this);
@@ -112,7 +105,8 @@ final class RedisSession {
 
   private void passed(Begun barrier) {
     if (durability != Durability.VOLATILE) {
-      newest.accumulateAndGet(barrier, (old, now) -> now != null && now.follows(old) ? now : old);
+      keeper.newest.accumulateAndGet(
+          barrier, (old, now) -> now != null && now.follows(old) ? now : old);
     }
   }
 
@@ -124,9 +118,9 @@ final class RedisSession {
    * nothing had happened.
    */
   private CompletableFuture<Begun> begin() {
-    Begun before = newest.get();
+    Begun before = keeper.newest.get();
     return apart
-        .script(LuaScript.BARRIER, keys)
+        .script(LuaScript.BARRIER, keeper.keys.ofBarrier())
         .thenApply(
             answer -> {
               ReplyFields in = new ReplyFields(answer);
@@ -137,7 +131,7 @@ final class RedisSession {
               Begun begun = new Begun(in.text(), in.number(), in.integer());
               if (!begun.uid.isEmpty() && !begun.follows(before)) {
                 throw GleanerException.permanent(
-                    options
+                    keeper.options
                         + " has come back with an older state of this Job than it had confirmed: an"
                         + " old copy of its data was put back, or its disk or another server has"
                         + " lost writes. Items that were acknowledged since may be missing. Give the"
@@ -152,7 +146,7 @@ final class RedisSession {
   private CompletableFuture<@Nullable Void> sync(int replicas) {
     // A little less than the time-out of the connection, so that a slow disk or replica does not
     // cost the connection.
-    long patience = Math.max(1, options.timeout().toMillis() * 9 / 10);
+    long patience = Math.max(1, keeper.options.timeout().toMillis() * 9 / 10);
     CompletableFuture<@Nullable Void> local =
         switch (durability) {
           case ANSWER, VOLATILE -> CompletableFuture.completedFuture(null);
@@ -160,7 +154,7 @@ final class RedisSession {
               apart.waitForSync(patience).thenAccept(count -> inTime(count, 1, SYNCED));
           case TWO_INTERVALS -> watch(null, 0, 0);
         };
-    int wanted = options.durability().wanted(replicas);
+    int wanted = keeper.options.durability().wanted(replicas);
     String brought = "brought the last writes to " + wanted + " of its replicas";
     return wanted == 0
         ? local

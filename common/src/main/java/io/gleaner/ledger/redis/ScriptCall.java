@@ -5,21 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A script and its arguments, added in the order in which the script reads them. */
-final class ScriptCall {
-  private final LuaScript script;
-  private final List<byte[]> arguments = new ArrayList<>();
-
+record ScriptCall(LuaScript script, List<byte[]> words) {
   ScriptCall(LuaScript script, String uid) {
-    this.script = script;
+    this(script, new ArrayList<>());
     text(uid);
   }
 
-  LuaScript script() {
-    return script;
-  }
-
   byte[][] arguments() {
-    return arguments.toArray(byte[][]::new);
+    return words.toArray(byte[][]::new);
   }
 
   ScriptCall text(String value) {
@@ -35,7 +28,7 @@ final class ScriptCall {
   }
 
   ScriptCall blob(byte[] value) {
-    arguments.add(value);
+    words.add(value);
     return this;
   }
 

@@ -1,10 +1,13 @@
 package io.gleaner.ledger.redis;
 
+import io.gleaner.config.Authority.Host;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.redis.RedisSession.Begun;
 import io.gleaner.retry.ReconnectDelay;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -28,9 +31,14 @@ final class SessionKeeper implements AutoCloseable {
   private static final ReconnectDelay BACKOFF =
       new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(5));
 
-  private final Connector connector;
+  final JobKeys keys;
+  final RedisOptions options;
+
+  /** The newest barrier of the Job that was seen to pass, in whichever session. */
+  final AtomicReference<@Nullable Begun> newest = new AtomicReference<>();
+
+  private final NodeFinder nodes;
   private final RedisErrors errors;
-  private final RedisOptions options;
   private final ScheduledExecutorService timer;
   private final List<Ledger.Hints> listeners = new CopyOnWriteArrayList<>();
 
@@ -42,17 +50,64 @@ final class SessionKeeper implements AutoCloseable {
   private boolean closed;
   private int failures;
 
-  SessionKeeper(Connector connector, ScheduledExecutorService timer) {
-    this.connector = connector;
-    this.options = connector.nodes().options();
+  SessionKeeper(NodeFinder nodes, JobKeys keys, ScheduledExecutorService timer) {
+    this.nodes = nodes;
+    this.keys = keys;
+    this.options = nodes.options();
     this.errors = new RedisErrors(options.toString());
     this.timer = timer;
     this.why = GleanerException.unreachable(options + " is not connected yet", null);
   }
 
-  /** Connects; a failure is the caller's. */
+  /** Connects, asks what the server is, sends scripts, subscribes; a failure is the caller's. */
   CompletableFuture<@Nullable Void> start() {
-    return connector.connect(this::heard).thenAccept(this::up);
+    return nodes
+        .follow(node -> opened(node, connection -> greet(node, connection)))
+        .thenAccept(this::up);
+  }
+
+  private CompletableFuture<RedisSession> greet(Host node, Connection connection) {
+    CompletableFuture<Map<String, String>> info =
+        connection.keeps(keys).thenCombine(connection.info(), (here, facts) -> facts);
+    CompletableFuture<Map<String, String>> config = connection.config();
+    CompletableFuture<@Nullable Void> loaded = connection.loadScripts();
+    CompletableFuture<@Nullable Void> subscribed =
+        connection.subscribe(keys.named("hints"), this::heard);
+    // What the server is comes first: it may explain why the rest failed.
+    return info.thenCombine(config, ServerFacts::of)
+        .thenCompose(
+            facts ->
+                CompletableFuture.allOf(loaded, subscribed)
+                    .thenCompose(done -> session(node, connection, facts)))
+        .orTimeout(options.timeout().toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private CompletableFuture<RedisSession> session(
+      Host node, Connection connection, ServerFacts facts) {
+    DurabilityPolicy policy = options.durability();
+    Durability durability = Durability.of(facts, policy);
+    Function<Connection, CompletableFuture<RedisSession>> session =
+        apart -> new RedisSession(connection, apart, facts.runId(), durability, this).checked();
+    // A replica that stands still holds up whatever is behind the question for it.
+    return durability == Durability.WAITAOF_APART || policy.wanted(facts.replicas()) > 0
+        ? opened(node, session)
+        : session.apply(connection);
+  }
+
+  /** Opens a connection, and closes it again where what is to be done with it fails. */
+  private CompletableFuture<RedisSession> opened(
+      Host node, Function<Connection, CompletableFuture<RedisSession>> use) {
+    return nodes
+        .open(node)
+        .thenCompose(
+            connection ->
+                use.apply(connection)
+                    .whenComplete(
+                        (made, error) -> {
+                          if (error != null) {
+                            connection.close();
+                          }
+                        }));
   }
 
   /** Makes a call; every failure reaches the caller as the project's own exception. */
