@@ -80,21 +80,16 @@ public record Endpoints(URI broker, URI ledger) {
     if (broker == null && ledger == null) {
       return Optional.empty();
     }
-    if (broker == null) {
-      throw alone("the ledger", "the broker", "--broker amqp://…", BROKER_VARIABLE);
-    }
-    if (ledger == null) {
-      throw alone("the broker", "the ledger", "--ledger redis://…", LEDGER_VARIABLE);
+    if (broker == null || ledger == null) {
+      String sentence =
+          "Only the %s is configured, the %s is not: give both (add %s or set %s), or neither"
+              + " to run on the embedded servers.";
+      throw GleanerException.configuration(
+          broker == null
+              ? sentence.formatted("ledger", "broker", "--broker amqp://…", BROKER_VARIABLE)
+              : sentence.formatted("broker", "ledger", "--ledger redis://…", LEDGER_VARIABLE));
     }
     return Optional.of(of(broker, ledger));
-  }
-
-  private static GleanerException alone(
-      String given, String missing, String option, String variable) {
-    return GleanerException.configuration(
-        ("Only %s is configured, %s is not: give both (add %s or set %s), "
-                + "or neither to run on the embedded servers.")
-            .formatted(given, missing, option, variable));
   }
 
   private static @Nullable Given first(Map<String, @Nullable String> all, String... sources) {

@@ -3,6 +3,7 @@ package io.gleaner.config;
 import static io.gleaner.failure.GleanerException.refuseIf;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.OneLine;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
@@ -22,14 +23,14 @@ public record JobName(String value) {
     refuseIf(value.isEmpty(), "A Job's name must not be empty.");
     if (value.length() > LONGEST) {
       throw GleanerException.configuration(
-          "A Job's name has at most %d characters, but %s… has %d."
-              .formatted(LONGEST, printable(value.substring(0, 20)), value.length()));
+          "A Job's name has at most %d characters, but '%s'… has %d."
+              .formatted(LONGEST, OneLine.of(value.substring(0, 20), LONGEST), value.length()));
     }
     refuseIf(
         !LABEL.matcher(value).matches(),
-        ("The Job name %s is not valid: use lower-case letters a-z, digits and '-', "
+        ("The Job name '%s' is not valid: use lower-case letters a-z, digits and '-', "
                 + "beginning and ending with a letter or digit (for example my-job-1).")
-            .formatted(printable(value)));
+            .formatted(OneLine.of(value, LONGEST)));
   }
 
   /** Whether a Job can be called so. */
@@ -50,10 +51,5 @@ public record JobName(String value) {
   @Override
   public String toString() {
     return value;
-  }
-
-  /** Keeps a stray newline or escape sequence from reaching the terminal. */
-  private static String printable(String text) {
-    return "'" + text.replaceAll("\\p{Cntrl}", "?") + "'";
   }
 }

@@ -30,7 +30,21 @@ public record StateFolder(JobName job, Path path) {
 
   /** The Job's folder by the environment; a configuration error if that names no home. */
   public static StateFolder of(JobName job, Map<String, String> env) {
-    return new StateFolder(job, UserFolders.state(env).resolve("jobs").resolve(job.value()));
+    return new StateFolder(job, root(env).resolve("jobs").resolve(job.value()));
+  }
+
+  /** Where all of them are, by the XDG specification; a configuration error if no home is known. */
+  public static Path root(Map<String, String> env) {
+    String set = env.getOrDefault("XDG_STATE_HOME", "");
+    // The specification: a path that is not absolute is to be ignored.
+    if (set.startsWith("/")) {
+      return Path.of(set, "gleaner");
+    }
+    String home = env.getOrDefault("HOME", "");
+    GleanerException.refuseIf(
+        !home.startsWith("/"),
+        "No home folder is known: set HOME or XDG_STATE_HOME to an absolute path.");
+    return Path.of(home, ".local/state/gleaner");
   }
 
   /** The path of a file (or folder) in it; nothing is created. */

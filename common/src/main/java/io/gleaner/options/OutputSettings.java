@@ -53,7 +53,7 @@ public record OutputSettings(
 
   /** An item's file; a configuration error if the item does not have what the name has. */
   public Bytes file(ReplacementValues values) {
-    return name(file, values);
+    return joined(words(file).expand(values));
   }
 
   /** The same to be read, not to be written. */
@@ -63,11 +63,7 @@ public record OutputSettings(
 
   /** The file that must be newer for an item to be run; null to run every item. */
   public @Nullable Bytes source(ReplacementValues values) {
-    return whenNewer == null ? null : name(whenNewer, values);
-  }
-
-  private Bytes name(String name, ReplacementValues values) {
-    return joined(words(name).expand(values));
+    return whenNewer == null ? null : joined(words(whenNewer).expand(values));
   }
 
   private static Bytes joined(List<Bytes> words) {

@@ -1,10 +1,13 @@
 package io.gleaner.retry;
 
+import static io.gleaner.failure.GleanerException.refuseIf;
+
 import io.gleaner.config.Quantities;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,58 +28,50 @@ public record FailureRule(boolean within, List<Range> codes, FailureAction actio
    * {@code 75=Wait:30s}. Anything else is a configuration error that says what is wrong.
    */
   public static FailureRule parse(String text) {
-    Matcher parts = TEXT.matcher(text);
-    refuse(!parts.matches(), text, "give exit codes and an action, as in 2,64-78=FailIndex");
-    List<Range> ranges =
-        Arrays.stream(parts.group(2).split(",", -1)).map(range -> range(text, range)).toList();
-    FailureAction action =
-        FailureAction.of(parts.group(3))
-            .orElseThrow(
-                () -> wrong(text, "the action must be Count, FailIndex, Ignore, Wait or FailJob"));
-    Duration pause = pause(text, action, parts.group(4));
-    return new FailureRule(parts.group(1).isEmpty(), ranges, action, pause);
+    try {
+      return read(text);
+    } catch (GleanerException e) {
+      throw GleanerException.configuration(
+          "'" + text + "' is no rule for failures: " + e.getMessage(), e);
+    }
   }
 
-  private static Duration pause(String text, FailureAction action, @Nullable String time) {
+  private static FailureRule read(String text) {
+    Matcher parts = TEXT.matcher(text);
+    refuseIf(!parts.matches(), "give exit codes and an action, as in 2,64-78=FailIndex.");
+    List<Range> ranges =
+        Arrays.stream(parts.group(2).split(",", -1)).map(FailureRule::range).toList();
+    Optional<FailureAction> action = FailureAction.of(parts.group(3));
+    refuseIf(action.isEmpty(), "the action must be Count, FailIndex, Ignore, Wait or FailJob.");
+    Duration pause = pause(action.get(), parts.group(4));
+    return new FailureRule(parts.group(1).isEmpty(), ranges, action.get(), pause);
+  }
+
+  private static Duration pause(FailureAction action, @Nullable String time) {
     if (action != FailureAction.WAIT) {
-      refuse(time != null, text, "only Wait has a time");
+      refuseIf(time != null, "only Wait has a time.");
       return Duration.ZERO;
     }
-    refuse(time == null || time.isEmpty(), text, "Wait needs a time, as in 75=Wait:30s");
-    Duration pause;
-    try {
-      pause = Quantities.duration(String.valueOf(time));
-    } catch (GleanerException e) {
-      throw wrong(text, String.valueOf(e.getMessage()).replaceFirst("\\.$", ""));
-    }
-    refuse(
-        pause.isZero(), text, "the time must be more than 0; Ignore tries again without a pause");
+    refuseIf(time == null || time.isEmpty(), "Wait needs a time, as in 75=Wait:30s.");
+    Duration pause = Quantities.duration(String.valueOf(time));
+    refuseIf(pause.isZero(), "the time must be more than 0; Ignore tries again without a pause.");
     return pause;
   }
 
-  private static Range range(String text, String range) {
+  private static Range range(String range) {
     Matcher bounds = RANGE.matcher(range);
-    refuse(!bounds.matches(), text, "'" + range + "' is no exit code and no range of them");
+    refuseIf(!bounds.matches(), "'" + range + "' is no exit code and no range of them.");
     int first = Integer.parseInt(bounds.group(1));
     int last = bounds.group(2) == null ? first : Integer.parseInt(bounds.group(2));
     boolean codes = first <= last && last <= LARGEST_CODE;
-    refuse(!codes, text, "exit codes go from 0 to 255, the smaller one first");
+    refuseIf(!codes, "exit codes go from 0 to 255, the smaller one first.");
     return new Range(first, last);
-  }
-
-  private static void refuse(boolean wrong, String text, String why) {
-    if (wrong) {
-      throw wrong(text, why);
-    }
-  }
-
-  private static GleanerException wrong(String text, String why) {
-    return GleanerException.configuration("'" + text + "' is no rule for failures: " + why + ".");
   }
 
   /** Whether the rule is about this exit code. */
   public boolean matches(int exitCode) {
-    return codes.stream().anyMatch(range -> range.contains(exitCode)) == within;
+    return codes.stream().anyMatch(range -> range.first <= exitCode && exitCode <= range.last)
+        == within;
   }
 
   /** The rule as {@link #parse} reads it. */
@@ -98,9 +93,6 @@ public record FailureRule(boolean within, List<Range> codes, FailureAction actio
 
   /** Exit codes from one to another. */
   public record Range(int first, int last) {
-    boolean contains(int code) {
-      return first <= code && code <= last;
-    }
 
     @Override
     public String toString() {

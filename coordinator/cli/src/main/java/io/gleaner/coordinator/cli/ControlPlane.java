@@ -3,7 +3,6 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
-import io.gleaner.config.UserFolders;
 import io.gleaner.coordinator.control.Event;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
@@ -79,7 +78,7 @@ record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable closing)
   /** Where the coordinator of this machine keeps its servers' data, and its workers'. */
   static StateFolder folder(Map<String, String> env) {
     return new StateFolder(
-        new JobName("coordinator"), UserFolders.state(env).resolve("coordinator"));
+        new JobName("coordinator"), StateFolder.root(env).resolve("coordinator"));
   }
 
   static KeptItems items(Map<String, String> env) {

@@ -3,7 +3,6 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
-import io.gleaner.config.UserFolders;
 import io.gleaner.coordinator.doctor.Machine;
 import io.gleaner.coordinator.doctor.QueuePolicies;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
@@ -108,7 +107,7 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
 
   /** For as long as it looks. */
   private StateFolder folder() {
-    return new StateFolder(job, UserFolders.state(context.env()).resolve(job.value()));
+    return new StateFolder(job, StateFolder.root(context.env()).resolve(job.value()));
   }
 
   private List<Finding> broker(Endpoints servers) {

@@ -3,7 +3,6 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
-import io.gleaner.config.UserFolders;
 import io.gleaner.coordinator.display.Ages;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
@@ -44,7 +43,7 @@ record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   }
 
   private List<StateFolder> folders() {
-    Path jobs = UserFolders.state(env).resolve("jobs");
+    Path jobs = StateFolder.root(env).resolve("jobs");
     try (Stream<Path> folders = Files.isDirectory(jobs) ? Files.list(jobs) : Stream.empty()) {
       return folders
           .filter(Files::isDirectory)

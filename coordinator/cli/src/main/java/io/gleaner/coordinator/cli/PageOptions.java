@@ -2,7 +2,6 @@ package io.gleaner.coordinator.cli;
 
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
-import io.gleaner.config.UserFolders;
 import io.gleaner.coordinator.page.PageServer;
 import io.gleaner.coordinator.page.Watched;
 import io.gleaner.failure.GleanerException;
@@ -59,7 +58,7 @@ final class PageOptions {
   /** One for each person: an open page goes on with the next run, or the next coordinator. */
   private static String key(Map<String, String> env) {
     // Not in the state folder itself: a volume's is another's, who alone may make it private.
-    Path own = UserFolders.state(env).resolve("page");
+    Path own = StateFolder.root(env).resolve("page");
     StateFolder folder = new StateFolder(new JobName("page"), own).create();
     if (folder.note("key").isEmpty()) {
       folder.write("key", UUID.randomUUID().toString().replace("-", "") + "\n");
