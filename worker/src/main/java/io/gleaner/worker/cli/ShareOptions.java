@@ -1,5 +1,7 @@
 package io.gleaner.worker.cli;
 
+import static io.gleaner.failure.GleanerException.refuseIf;
+
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -45,17 +47,14 @@ final class ShareOptions {
   void check() {
     atLeastOne("--max-items", maxItems);
     atLeastOne("--completions", completions);
-    if (completions != null && maxItems == null) {
-      throw GleanerException.configuration(
-          "--completions says how many workers share the items: give --max-items too, how many"
-              + " items each of them runs.");
-    }
+    refuseIf(
+        completions != null && maxItems == null,
+        "--completions says how many workers share the items: give --max-items too, how many"
+            + " items each of them runs.");
   }
 
   private static void atLeastOne(String option, @Nullable Long number) {
-    if (number != null && number < 1) {
-      throw GleanerException.configuration(option + " must be at least 1, not " + number + ".");
-    }
+    refuseIf(number != null && number < 1, option + " must be at least 1, not " + number + ".");
   }
 
   /** Refuses shares that are too small, before anything is run, if the total is known by then. */
@@ -72,12 +71,11 @@ final class ShareOptions {
     }
     // Rounded up.
     long wanted = -Math.floorDiv(-job.total(), maxItems());
-    if (completions != null && completions < wanted) {
-      throw GleanerException.configuration(
-          "The Job has %d items, and %d completions of %d leave some of them undone: set completions"
-                  .formatted(job.total(), completions, maxItems())
-              + " and --completions to %d.".formatted(wanted));
-    }
+    refuseIf(
+        completions != null && completions < wanted,
+        "The Job has %d items, and %d completions of %d leave some of them undone: set completions"
+                .formatted(job.total(), completions, maxItems())
+            + " and --completions to %d.".formatted(wanted));
     return true;
   }
 

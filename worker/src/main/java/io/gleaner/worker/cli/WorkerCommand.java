@@ -137,10 +137,9 @@ final class WorkerCommand implements Callable<Integer> {
     String worker =
         id != null ? id : WorkerRun.host() + "-" + UUID.randomUUID().toString().substring(0, 8);
     HandlerSettings said = handlerOptions.settings(drain);
-    if (sendOutput && said.output() == null) {
-      throw GleanerException.configuration(
-          "--send-output sends the file that --output names: give that too.");
-    }
+    GleanerException.refuseIf(
+        sendOutput && said.output() == null,
+        "--send-output sends the file that --output names: give that too.");
     HandlerSettings handling = sendOutput ? said.sendingOutput() : said;
     HandlerChoice choice = HandlerChoice.of(handling, command);
     long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();

@@ -27,9 +27,7 @@ public record CommandLine(
    * @throws GleanerException configuration, if there is no command, or none that may be executed
    */
   public static CommandLine resolve(List<Bytes> words, boolean itemOnStdin, boolean columns) {
-    if (words.isEmpty()) {
-      throw GleanerException.configuration("no command was given");
-    }
+    GleanerException.refuseIf(words.isEmpty(), "no command was given");
     Environment environment = Environment.ofThisProcess();
     CommandWords commandWords = CommandWords.of(words, itemOnStdin, columns);
     Bytes program =

@@ -102,10 +102,7 @@ final class StreamLines {
     switch (name) {
       case "index" -> index = whole(name, value, json);
       case "attempt" -> attempt = whole(name, value, json);
-      case "ok" -> {
-        require(value.isBoolean(), "has an ok that is neither true nor false");
-        ok = json.getBooleanValue();
-      }
+      case "ok" -> ok = flag(name, value);
       case "result" -> result = result(value, json);
       case "resultBase64" -> {
         require(value == JsonToken.VALUE_STRING, "has a resultBase64 that is not a string");
@@ -123,10 +120,7 @@ final class StreamLines {
       }
       case "error" -> error = shortened(text(value, json).text(), LONGEST_ERROR);
       case "exitCode" -> exitCode = whole(name, value, json);
-      case "ahead" -> {
-        require(value.isBoolean(), "has an ahead that is neither true nor false");
-        ahead = json.getBooleanValue();
-      }
+      case "ahead" -> ahead = flag(name, value);
       default -> json.skipChildren();
     }
   }
@@ -135,6 +129,11 @@ final class StreamLines {
     if (!right) {
       throw new IllegalArgumentException(wrong);
     }
+  }
+
+  private static boolean flag(String name, JsonToken value) {
+    require(value.isBoolean(), "has an " + name + " that is neither true nor false");
+    return value == JsonToken.VALUE_TRUE;
   }
 
   private static long whole(String name, JsonToken value, JsonParser json) throws IOException {

@@ -1,5 +1,7 @@
 package io.gleaner.worker.handler.java;
 
+import static io.gleaner.failure.GleanerException.refuseIf;
+
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.worker.handler.WorkHandler;
@@ -24,10 +26,9 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
     URL[] urls = new URL[entries.size()];
     for (int i = 0; i < urls.length; i++) {
       Path entry = entries.get(i);
-      if (!Files.isReadable(entry)) {
-        throw GleanerException.configuration(
-            "the handler class path has " + entry + ", which does not exist or cannot be read");
-      }
+      refuseIf(
+          !Files.isReadable(entry),
+          "the handler class path has " + entry + ", which does not exist or cannot be read");
       try {
         urls[i] = entry.toUri().toURL();
       } catch (MalformedURLException e) {
@@ -41,23 +42,17 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
   /** The handler of that name, or the only one there is; else a configuration error. */
   WorkHandler find(@Nullable String name) {
     List<WorkHandler> all = loadAll();
-    if (all.isEmpty()) {
-      throw GleanerException.configuration(
-          "no handler was found in "
-              + text
-              + "; a jar or folder with one names its class in META-INF/services/"
-              + WorkHandler.class.getName());
-    }
+    refuseIf(
+        all.isEmpty(),
+        "no handler was found in %s; a jar or folder with one names its class in META-INF/services/%s"
+            .formatted(text, WorkHandler.class.getName()));
     List<WorkHandler> named =
         all.stream().filter(one -> name == null || one.name().equals(name)).toList();
     if (named.size() == 1) {
       return named.get(0);
     }
     String names = all.stream().map(WorkHandler::name).sorted().collect(Collectors.joining(", "));
-    if (name == null) {
-      throw GleanerException.configuration(
-          "there are several handlers in " + text + "; name one of " + names);
-    }
+    refuseIf(name == null, "there are several handlers in " + text + "; name one of " + names);
     String found = named.isEmpty() ? "no handler" : "more than one handler";
     throw GleanerException.configuration(
         found + " of the name " + name + " in " + text + "; there are " + names);

@@ -4,10 +4,10 @@ import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
 import com.sun.jna.Pointer;
 import io.gleaner.item.Bytes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A process environment as bytes, each {@code NAME=value}. {@link System#getenv} decodes it, and
@@ -27,17 +27,9 @@ public record Environment(List<Bytes> entries) {
             ? process.getFunction("_NSGetEnviron").invokePointer(new Object[0])
             : process.getGlobalVariableAddress("environ");
     Pointer array = variable.getPointer(0);
-    List<Bytes> entries = new ArrayList<>();
-    if (array != null) {
-      for (long at = 0; ; at += Long.BYTES) {
-        Pointer entry = array.getPointer(at);
-        if (entry == null) {
-          break;
-        }
-        entries.add(Bytes.wrap(entry.getByteArray(0, Math.toIntExact(entry.indexOf(0, (byte) 0)))));
-      }
-    }
-    return new Environment(entries);
+    Pointer[] entries = array == null ? new Pointer[0] : array.getPointerArray(0);
+    return new Environment(
+        Stream.of(entries).map(entry -> Bytes.latin1(entry.getString(0, "ISO-8859-1"))).toList());
   }
 
   /** The value of the first variable of that name, each byte a character. */

@@ -16,9 +16,7 @@ public final class ProgramSearch {
 
   /** Itself if it has a slash, else the first in PATH that may be executed; fails if none is. */
   public static Bytes find(Bytes command, Environment environment) {
-    if (command.size() == 0) {
-      throw GleanerException.configuration("the command is empty");
-    }
+    GleanerException.refuseIf(command.size() == 0, "the command is empty");
     String name = command.latin1();
     if (name.indexOf('/') >= 0) {
       String wrong = whatIsWrong(name);
