@@ -93,14 +93,6 @@ record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable closing)
         : new JobFiles(new StateFolder(new JobName(job.name()), folder), job.uid());
   }
 
-  static boolean hasEnded(StoredObject job) {
-    return has(job, "Complete") || has(job, "Failed");
-  }
-
-  static boolean has(StoredObject job, String condition) {
-    return job.status().path("conditions").findValuesAsText("type").contains(condition);
-  }
-
   /** The key of a Job that runs because it was applied, and not in the foreground. */
   static ObjectKey key(JobName job) {
     return new ObjectKey(Kind.WORK_QUEUE_JOB, job.value());

@@ -15,6 +15,7 @@ import io.gleaner.coordinator.page.Report;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import java.io.IOException;
@@ -269,6 +270,9 @@ final class GleanerCommand {
      */
     private void job(JobServers servers, boolean suspended, String word) {
       try (JobSession session = servers.attach(word)) {
+        if (suspended) {
+          requireActive(session.summary(), "suspend");
+        }
         Optional<AppliedCluster> applied = cluster.applied(servers, session.uid());
         try {
           if (!suspended) {
@@ -281,6 +285,17 @@ final class GleanerCommand {
           }
           applied.ifPresent(AppliedCluster::close);
         }
+        if (!suspended) {
+          // Only now: its last items may have ended it while it was suspended, in a cluster too.
+          requireActive(session.summary(), "resume");
+        }
+      }
+    }
+
+    private static void requireActive(JobSummary job, String verb) {
+      if (Verdict.ended(job)) {
+        throw GleanerException.permanent(
+            "%s There is nothing to %s.".formatted(Verdict.sentence(job), verb));
       }
     }
   }

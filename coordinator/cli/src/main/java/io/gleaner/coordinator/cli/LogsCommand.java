@@ -68,7 +68,7 @@ final class LogsCommand extends CommonOptions implements Runnable {
         // Asked before reading: what a worker wrote before its end is there once its end is known.
         boolean ended =
             workers.isEmpty()
-                ? ControlPlane.hasEnded(open.object(target))
+                ? open.object(target).end().isPresent()
                 : workers.stream().allMatch(it -> it.phase().isEnd());
         boolean last = ended || !follow;
         for (WorkerRecord worker : workers) {

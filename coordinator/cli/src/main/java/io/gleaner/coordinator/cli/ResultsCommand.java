@@ -2,6 +2,7 @@ package io.gleaner.coordinator.cli;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.control.StoredObject;
+import io.gleaner.coordinator.job.JobCondition.ConditionType;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.report.Results;
 import io.gleaner.coordinator.runtime.Collector;
@@ -71,14 +72,14 @@ final class ResultsCommand extends CommonOptions implements Callable<Integer> {
       while (true) {
         // Read before the results: once the Job has ended, all are there.
         StoredObject object = control.object(ControlPlane.key(job));
-        boolean over = ControlPlane.hasEnded(object);
+        boolean over = object.end().isPresent();
         results = results == null ? open(object) : results;
         if (results != null) {
           results.refresh();
           results.print(over);
         }
         if (over || !follow) {
-          boolean failed = follow && ControlPlane.has(object, "Failed");
+          boolean failed = follow && object.end().equals(Optional.of(ConditionType.FAILED));
           return failed ? ExitCode.JOB_FAILED : ExitCode.COMPLETE;
         }
         stop.goOnOrThrow(LOOK_AT_STORE);

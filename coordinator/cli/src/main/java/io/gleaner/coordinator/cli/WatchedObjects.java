@@ -63,7 +63,7 @@ record WatchedObjects(
     if (object.status().path("items").path("failed").asLong() > 0) {
       actions.add("retry");
     }
-    if (!ControlPlane.hasEnded(object)) {
+    if (object.end().isEmpty()) {
       actions.add(object.spec().path("suspend").asBoolean() ? "resume" : "suspend");
       if (object.key().kind() != Kind.CRON_JOB) {
         actions.add("scale");

@@ -89,6 +89,25 @@ class ControlCommandsTest {
     assertThat(object(Kind.JOB, "pi").manifest().toString()).contains("\"suspend\":false");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "suspend job/pi,Complete,suspend",
+    "resume job/pi,Failed,resume",
+    "scale job/pi --parallelism 3,Complete,scale"
+  })
+  void a_job_that_has_ended_is_not_changed(String line, String end, String verb) {
+    run(PI, "apply", "-f", "-");
+    out.reset();
+    String status = "{\"conditions\":[{\"type\":\"%s\",\"status\":\"True\"}]}".formatted(end);
+    StoredObject ended =
+        store.replace(object(Kind.JOB, "pi").withStatus(Json.of(status))).orElseThrow();
+    assertThat(run("", line.split(" ", -1))).isEqualTo(1);
+    assertThat(text(out)).isEmpty();
+    assertThat(text(err))
+        .contains("job.batch/pi has ended (%s): there is nothing to %s.".formatted(end, verb));
+    assertThat(object(Kind.JOB, "pi")).isEqualTo(ended);
+  }
+
   @Test
   void a_dry_run_keeps_nothing() {
     assertThat(run(PI, "apply", "-f", "-", "--dry-run")).isZero();

@@ -63,6 +63,18 @@ class ResultsCommandIT {
   }
 
   @Test
+  void aJobThatHasEndedIsNeitherSuspendedNorResumed() {
+    try (InstalledRedis redis = InstalledRedis.start()) {
+      assertThat(gleaner(redis, "fill", ":::", "a")).isZero();
+      assertThat(gleaner(redis, "suspend", "ended")).isZero();
+      assertThat(gleaner(redis, "resume", "ended")).isZero();
+      assertThat(gleaner(redis, "worker", "--", "true")).isZero();
+      assertThat(gleaner(redis, "suspend", "ended")).isEqualTo(1);
+      assertThat(gleaner(redis, "resume", "ended")).isEqualTo(1);
+    }
+  }
+
+  @Test
   void aJobThatWasAppliedIsSuspendedByItsNameAndItsFailureIsNoSuccess() throws Exception {
     String manifest =
         """

@@ -2,8 +2,13 @@ package io.gleaner.coordinator.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.job.JobCondition.ConditionType;
 import io.gleaner.coordinator.job.KubernetesWord;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +42,13 @@ public record StoredObject(
     long next = changed.path("spec").equals(spec()) ? generation : generation + 1;
     return new StoredObject(
         key, uid, resourceVersion, next, createdAt, changed, status, owner, deletion);
+  }
+
+  /** The same with a change of the object at a JSON pointer into its manifest. */
+  public StoredObject edited(String pointer, Consumer<ObjectNode> edit) {
+    ObjectNode changed = manifest.deepCopy();
+    edit.accept(changed.withObject(pointer));
+    return withManifest(changed);
   }
 
   /** The same with another status. */
@@ -92,6 +104,14 @@ public record StoredObject(
   /** The container of its Jobs' template. */
   public JsonNode container() {
     return jobSpec().at("/template/spec/containers/0");
+  }
+
+  /** How a Job has ended, Complete or Failed; empty while it has not, and for a CronJob. */
+  public Optional<ConditionType> end() {
+    List<String> conditions = status.path("conditions").findValuesAsText("type");
+    return Stream.of(ConditionType.COMPLETE, ConditionType.FAILED)
+        .filter(end -> conditions.contains(end.text()))
+        .findFirst();
   }
 
   /** Since when an object is to be deleted. It stays until what goes with it is removed. */

@@ -21,21 +21,21 @@ import java.util.stream.Stream;
 
 /** Changes of objects that are there. Whoever changes them meanwhile is not overwritten. */
 public record Changing(ObjectStore store) {
-  /** Suspends an object, or resumes it. */
+  /** Suspends an object, or resumes it; a Job that has ended is refused. */
   public void suspend(ObjectKey key, boolean suspend) {
-    edit(key, manifest -> manifest.withObjectProperty("spec").put("suspend", suspend));
+    editSpec(key, suspend ? "suspend" : "resume", spec -> spec.put("suspend", suspend));
   }
 
-  /** Sets how many workers a Job may have; a CronJob, which has none, is refused. */
+  /** Sets how many workers a Job may have; a CronJob, or a Job that has ended, is refused. */
   public void scale(ObjectKey key, int parallelism) {
     if (key.kind() == Kind.CRON_JOB) {
       throw GleanerException.configuration(
           key + " has no workers of its own: scale its Jobs, or change its jobTemplate.");
     }
-    edit(
+    editSpec(
         key,
-        manifest -> {
-          ObjectNode spec = manifest.withObjectProperty("spec");
+        "scale",
+        spec -> {
           if (key.kind() == Kind.JOB) {
             JobSpecJson.fillCounts(spec);
           }
@@ -52,17 +52,25 @@ public record Changing(ObjectStore store) {
   public String retry(ObjectKey key, List<Long> indexes) {
     String id = UUID.randomUUID().toString();
     String request = new RetryRequest(id, indexes).text();
-    edit(key, it -> it.withObject("/metadata/annotations").put(RetryRequest.ANNOTATION, request));
+    change(
+        key,
+        it ->
+            it.edited(
+                "/metadata/annotations", notes -> notes.put(RetryRequest.ANNOTATION, request)));
     return id;
   }
 
-  private void edit(ObjectKey key, Consumer<ObjectNode> edit) {
+  /** No controller would ever do what is then wanted of a Job that has ended. */
+  private void editSpec(ObjectKey key, String verb, Consumer<ObjectNode> edit) {
     change(
         key,
         object -> {
-          ObjectNode manifest = object.manifest().deepCopy();
-          edit.accept(manifest);
-          return object.withManifest(manifest);
+          if (object.end().isPresent()) {
+            throw GleanerException.permanent(
+                "%s has ended (%s): there is nothing to %s."
+                    .formatted(key, object.end().get().text(), verb));
+          }
+          return object.edited("/spec", edit);
         });
   }
 
