@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
 import io.gleaner.config.SizeLimits;
+import io.gleaner.coordinator.control.RetryRequest;
 import io.gleaner.coordinator.runtime.EndNotice.EndListener;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.options.HandlerSettings;
@@ -29,7 +30,7 @@ record WorkQueueRules(ManifestField object, JsonNode spec) {
     ObjectNode json = (ObjectNode) object.get("spec").json();
     WorkQueueRules check = new WorkQueueRules(object, json);
     // It is also the name of a queue and a folder.
-    check.read("metadata.name", () -> name.isEmpty() ? name : new JobName(name));
+    read(object.get("metadata").get("name"), () -> name.isEmpty() ? name : new JobName(name));
     ManifestReader.jobErrors(object, name, "spec", WorkQueueSpec.job(json));
     LocalMeaning.ofTemplate(
         object.get("spec").get("template"), !check.spec.path("handler").has("classpath"));
@@ -38,14 +39,15 @@ record WorkQueueRules(ManifestField object, JsonNode spec) {
     check.retries();
     check.limits();
     check.end();
+    check.retryRequest();
   }
 
   /** Tells why a reading refuses a field. */
-  private void read(String field, Supplier<Object> reading) {
+  private static void read(ManifestField field, Supplier<Object> reading) {
     try {
       var unused = reading.get();
     } catch (GleanerException | IllegalArgumentException e) {
-      object.problem(field, String.valueOf(e.getMessage()));
+      field.problem(String.valueOf(e.getMessage()));
     }
   }
 
@@ -134,10 +136,8 @@ record WorkQueueRules(ManifestField object, JsonNode spec) {
         duration(spec.path("retryDelay"), Duration.ofMillis(usual.initialDelayMillis()));
     Duration longest = duration(spec.path("maxRetryDelay"), delay);
     must(longest.compareTo(delay) >= 0, "maxRetryDelay", "must not be shorter than retryDelay.");
-    JsonNode rules = spec.path("onExit");
-    for (int i = 0; i < rules.size(); i++) {
-      String rule = WorkQueueSpec.rule(rules.get(i));
-      read("spec.onExit[" + i + "]", () -> FailureRule.parse(rule));
+    for (ManifestField rule : object.get("spec").get("onExit").parts()) {
+      read(rule, () -> FailureRule.parse(WorkQueueSpec.rule(rule.json())));
     }
   }
 
@@ -154,13 +154,22 @@ record WorkQueueRules(ManifestField object, JsonNode spec) {
     must(waiting >= 1, "maxWaitingResultBytes", "must be at least 1 byte.");
   }
 
+  private void retryRequest() {
+    ManifestField request = object.get("metadata").get("annotations").get(RetryRequest.ANNOTATION);
+    if (request.isSet()) {
+      read(request, () -> RetryRequest.parse(request.text()));
+    }
+  }
+
   private void end() {
     must(
         !spec.has("onEnd") || !spec.has("onEndUrl"),
         "onEnd",
         "names a command, onEndUrl a web server: one of them is told of the end.");
     if (spec.has("onEndUrl")) {
-      read("spec.onEndUrl", () -> EndListener.url(URI.create(spec.get("onEndUrl").asText())));
+      read(
+          object.get("spec").get("onEndUrl"),
+          () -> EndListener.url(URI.create(spec.get("onEndUrl").asText())));
     }
   }
 }

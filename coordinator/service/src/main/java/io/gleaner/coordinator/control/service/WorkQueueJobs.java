@@ -36,22 +36,29 @@ final class WorkQueueJobs {
     if (runs.containsKey(object.uid())) {
       return;
     }
-    boolean deleted = object.deletion() != null;
-    QueueJob job = QueueJob.of(object);
-    JobStatus status = JobStatusJson.read(object.status());
-    boolean wanted = deleted || hasWork(job, status, object.status(), live);
-    if (!wanted && !changesByItself(job.spec().job(), status)) {
+    if (object.deletion() != null) {
+      // Whatever its manifest says: one that cannot be read must be able to go.
+      start(stores, object);
       return;
     }
-    WorkQueueRun run = new WorkQueueRun(stores, object, setting, clock);
-    if (!wanted) {
-      run.rest(null);
-    } else if (!deleted && runs.size() >= most) {
-      run.rest("It waits: %d Jobs run already.".formatted(most));
+    QueueJob job = QueueJob.of(object);
+    JobStatus status = JobStatusJson.read(object.status());
+    if (!hasWork(job, status, object.status(), live)) {
+      if (changesByItself(job.spec().job(), status)) {
+        new WorkQueueRun(stores, object, setting, clock).rest(null);
+      }
+    } else if (runs.size() >= most) {
+      new WorkQueueRun(stores, object, setting, clock)
+          .rest("It waits: %d Jobs run already.".formatted(most));
     } else {
-      runs.put(object.uid(), run);
-      DaemonThreads.named("workqueuejob " + object.key().name()).newThread(run).start();
+      start(stores, object);
     }
+  }
+
+  private void start(Stores stores, StoredObject object) {
+    WorkQueueRun run = new WorkQueueRun(stores, object, setting, clock);
+    runs.put(object.uid(), run);
+    DaemonThreads.named("workqueuejob " + object.name()).newThread(run).start();
   }
 
   /** Those that run, as they were seen last. From any thread. */

@@ -46,6 +46,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
 
   private final Stores stores;
   private final ObjectKey key;
+  private final JobName name;
   private final String uid;
   private final QueueSetting setting;
   private final Consumer<String> notices;
@@ -60,9 +61,10 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   WorkQueueRun(Stores stores, StoredObject object, QueueSetting setting, InstantSource clock) {
     this.stores = stores;
     this.key = object.key();
+    this.name = new JobName(object.name());
     this.uid = object.uid();
     this.setting = setting;
-    this.notices = sentence -> stores.say("workqueuejob " + key.name() + ": " + sentence);
+    this.notices = sentence -> stores.say("workqueuejob " + name + ": " + sentence);
     this.clock = clock;
     this.workers = new RecordedWorkers(stores, new WorkerSupervisor(stores), uid, null);
     this.pool = new RecordedWorkerPool(stores, object, setting, workers, this, clock);
@@ -130,12 +132,12 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
       return;
     }
     StoredObject object = found.get();
-    QueueJob job = QueueJob.of(object);
     if (object.deletion() != null) {
-      delete(job, object.deletion().policy());
+      delete(object.deletion().policy());
       return;
     }
-    try (QueueAccess queue = setting.servers().queue(job.name(), notices);
+    QueueJob job = QueueJob.of(object);
+    try (QueueAccess queue = setting.servers().queue(name, notices);
         JobSession opened = open(job, queue)) {
       session = opened;
       opened.lead();
@@ -155,7 +157,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   }
 
   private JobSession open(QueueJob job, QueueAccess queue) {
-    JobName name = job.name();
+
     LedgerCalls ledger = setting.servers().ledger(name, stop, notices);
     return ledger.handOver(
         calls -> {
@@ -175,7 +177,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     }
     StopSignal over = new StopSignal();
     StopToken pacing = time -> !over.requested() && stop.pause(time) && !over.requested();
-    try (ItemSource input = setting.items().open(job.name(), uid, job.spec())) {
+    try (ItemSource input = setting.items().open(name, uid, job.spec())) {
       Filler filler = new Filler(opened, queue, input, files, pacing, notices);
       try {
         return running.run(filler, results, pool).job();
@@ -215,7 +217,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   }
 
   /** Killed in between, it is done again. */
-  private void delete(QueueJob job, Deletion.Policy policy) {
+  private void delete(Deletion.Policy policy) {
     if (policy == Deletion.Policy.ORPHAN) {
       workers.orphan();
     } else {
@@ -223,8 +225,8 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
         stop.goOnOrThrow(EVERY);
       }
       // The ledger first, so that no worker goes on that nobody here knows of.
-      if (deleteLedger(job)) {
-        try (QueueAccess queue = setting.servers().queue(job.name(), notices)) {
+      if (deleteLedger()) {
+        try (QueueAccess queue = setting.servers().queue(name, notices)) {
           queue.admin().delete();
         }
       }
@@ -234,11 +236,11 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   }
 
   /** False if the name is another Job's by now, and so is the queue. */
-  private boolean deleteLedger(QueueJob job) {
-    try (LedgerCalls calls = setting.servers().ledger(job.name(), stop, notices)) {
+  private boolean deleteLedger() {
+    try (LedgerCalls calls = setting.servers().ledger(name, stop, notices)) {
       Optional<String> found = calls.read(LedgerReading::summary).map(JobSummary::uid);
       if (found.equals(Optional.of(uid))) {
-        try (JobSession last = JobSession.attach(calls, job.name(), setting.holder())) {
+        try (JobSession last = JobSession.attach(calls, name, setting.holder())) {
           last.delete();
         }
       }
@@ -253,7 +255,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
 
   @Override
   public String putBack(List<Long> indexes) {
-    JobName name = new JobName(key.name());
+
     // A way to the queue of its own: one is for one thread.
     try (QueueAccess queue = setting.servers().queue(name, notices)) {
       return new Republisher(session(), queue, new RetryLoop(stop, sentence -> {})).retry(indexes);

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.control.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.control.Json;
 import io.gleaner.coordinator.control.Kind;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** WorkQueueJobs on threads of their own, with a ledger and a queue in memory. */
@@ -168,6 +170,19 @@ class WorkQueueJobsTest {
     assertThat(town.ledger.connect().summary()).isEmpty();
     assertThat(town.queue.size()).isZero();
     assertThat(kept().folderOf(NAME, UID).path()).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/metadata/annotations,gleaner.io/retry,all of them", "/spec,lease,long"})
+  void aJobThatCannotBeReadCanBeDeleted(String where, String field, String value) {
+    ObjectNode manifest = Json.of(Town.queueManifest(""));
+    manifest.withObject(where).put(field, value);
+    town.create(QUEUE, manifest.toString());
+    until(() -> String.join("", town.said).contains(value));
+
+    delete(Deletion.Policy.BACKGROUND);
+
+    until(() -> town.store.get(QUEUE).isEmpty());
   }
 
   @Test
