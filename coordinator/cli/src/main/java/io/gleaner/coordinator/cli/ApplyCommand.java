@@ -68,7 +68,7 @@ final class ApplyCommand extends CommonOptions implements Runnable {
   private void applyToCluster(List<Manifest> manifests) {
     Endpoints inside = cluster.servers(this);
     List<Wanted> all = manifests.stream().map(manifest -> wanted(manifest, inside)).toList();
-    try (Cluster there = cluster.connect(context.env())) {
+    try (Cluster there = cluster.connect(context, new StopSignal())) {
       all.forEach(wanted -> there.check(wanted.job()));
       for (Wanted wanted : all) {
         String done = dryRun ? "not applied (dry run)" : apply(wanted, there);
@@ -118,7 +118,7 @@ final class ApplyCommand extends CommonOptions implements Runnable {
       session.lead();
       JobFiles files = servers.files(session.uid()).prepare();
       new Filler(session, queue, wanted.items(), files, new StopSignal(), context::say).fill(true);
-      files.keepCluster(there.address());
+      there.address().noteIn(files);
       boolean made = there.submit(wanted.job().withUid(session.uid()));
       return !made ? "unchanged" : session.opened().created() ? "created" : "configured";
     }

@@ -10,6 +10,9 @@ import io.gleaner.coordinator.launch.cluster.ClusterConnector;
 import io.gleaner.coordinator.launch.cluster.ProgressDeadline;
 import io.gleaner.coordinator.runtime.JobRunner;
 import io.gleaner.coordinator.runtime.JobSession;
+import io.gleaner.coordinator.runtime.RetryLoop;
+import io.gleaner.coordinator.runtime.StopSignal;
+import io.gleaner.coordinator.runtime.StopToken;
 import io.gleaner.coordinator.runtime.WorkersElsewhere;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -18,7 +21,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -62,8 +64,13 @@ class ClusterOptions {
     return namespace != null || context != null || kubeconfig != null;
   }
 
-  Cluster connect(Map<String, String> env) {
-    return ClusterConnector.find(env).connect(new ClusterAddress(kubeconfig, context, namespace));
+  /** The cluster that the options name; while it is away it is waited for, until the stop. */
+  Cluster connect(CliContext cli, StopToken stop) {
+    return connect(new ClusterAddress(kubeconfig, context, namespace), cli, stop);
+  }
+
+  private static Cluster connect(ClusterAddress address, CliContext cli, StopToken stop) {
+    return ClusterConnector.find(cli.env()).connect(address, new RetryLoop(stop, cli::say));
   }
 
   /** Refuses options that mean nothing here. */
@@ -83,12 +90,12 @@ class ClusterOptions {
     JobName job = servers.job();
     Optional<Cluster> cluster = Optional.empty();
     if (onKubernetes()) {
-      cluster = Optional.of(connect(context.env()));
+      cluster = Optional.of(connect(context, new StopSignal()));
     } else {
       requireNone();
       try {
-        Optional<ClusterAddress> noted = servers.files(uid).cluster();
-        cluster = noted.map(there -> ClusterConnector.find(context.env()).connect(there));
+        Optional<ClusterAddress> noted = ClusterAddress.notedIn(servers.files(uid));
+        cluster = noted.map(there -> connect(there, context, new StopSignal()));
       } catch (GleanerException e) {
         context.say(
             "the cluster that job %s was applied to is not asked: %s"

@@ -190,7 +190,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
             options.job.activeDeadline,
             cluster.pod(work),
             cluster.after());
-    try (Cluster there = cluster.connect(context.env());
+    try (Cluster there = cluster.connect(context, interruption.stop);
         JobServers servers = JobServers.configured(name, this)) {
       // Before anything is filled: most of what can be refused is refused here.
       there.check(pending);

@@ -1,16 +1,13 @@
 package io.gleaner.coordinator.runtime;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.fill.Spool;
-import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
 import io.gleaner.coordinator.report.EarlierResults;
 import io.gleaner.coordinator.report.ResultLog;
 import io.gleaner.coordinator.report.Results;
 import io.gleaner.disk.DiskSpace;
-import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.RawArguments;
 import java.io.IOException;
@@ -150,22 +147,14 @@ public record JobFiles(StateFolder folder, String uid) {
     }
   }
 
-  /** Which cluster the Job's workers were left to, if that was written down. */
-  public Optional<ClusterAddress> cluster() {
-    Path file = file("cluster");
-    try {
-      return Files.exists(file)
-          ? Optional.of(new JsonMapper().readValue(file.toFile(), ClusterAddress.class))
-          : Optional.empty();
-    } catch (IOException e) {
-      throw GleanerException.configuration(
-          "The file %s cannot be read: remove it.".formatted(file), e);
-    }
+  /** The note of which cluster the Job's workers were left to; need not be there. */
+  public Path cluster() {
+    return file("cluster");
   }
 
-  /** Writes it down; it holds no secret. */
-  public void keepCluster(ClusterAddress cluster) {
-    folder.write(named("cluster"), new JsonMapper().valueToTree(cluster).toString());
+  /** Writes that note. */
+  public void keepCluster(String note) {
+    folder.write(named("cluster"), note);
   }
 
   /** The note of which results were printed at a place. */

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.launch.kubernetes;
 
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.StatusDetails;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -28,17 +29,17 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A namespace of a Kubernetes cluster, and the Jobs of workers in it. */
-record KubernetesCluster(KubernetesClient client, ApiErrors errors, ClusterAddress address)
+record KubernetesCluster(KubernetesClient client, ApiRequests api, ClusterAddress address)
     implements Cluster {
   @Override
   public void check(ClusterJob job) {
-    String missing = errors.call(() -> Rights.missing(client, errors.namespace()));
+    String missing = api.insist(() -> Rights.missing(client));
     if (!missing.isEmpty()) {
-      throw errors.noRight(missing, "");
+      throw api.noRight(missing, "");
     }
-    Job there = errors.call(() -> named(job).get());
+    Job there = api.insist(() -> named(job).get());
     if (there == null) {
-      errors.call(() -> client.resource(JobObject.of(job)).dryRun().create());
+      api.insist(() -> client.resource(JobObject.of(job)).dryRun().create());
     } else {
       requireOurs(there);
     }
@@ -46,24 +47,30 @@ record KubernetesCluster(KubernetesClient client, ApiErrors errors, ClusterAddre
 
   @Override
   public WorkerPool pool(ClusterJob job, WorkerListener listener) {
-    return new KubernetesWorkerPool(this, job, listener);
+    return new KubernetesWorkerPool(this, job, listener, KubernetesWorkerPool.PATIENCE);
   }
 
   @Override
   public boolean submit(ClusterJob job) {
     Job wanted = JobObject.of(job);
-    Job there = errors.call(() -> named(job).get());
+    Job there = api.insist(() -> named(job).get());
     boolean same = there != null && same(requireOurs(there), wanted);
     if (there != null && !same) {
       // What an earlier run has left.
-      errors.call(() -> named(job).withPropagationPolicy(DeletionPropagation.FOREGROUND).delete());
+      api.insist(() -> named(job).withPropagationPolicy(DeletionPropagation.FOREGROUND).delete());
       awaitGone(job);
     }
-    Job owner = same && there != null ? there : errors.call(() -> client.resource(wanted).create());
+    Job owner = same && there != null ? there : api.insist(() -> create(job, wanted));
     // Its pods wait for the Secret, which can only be its own once it is there.
     var secret = client.resource(JobObject.secret(job, owner)).fieldManager(Labels.GLEANER);
-    errors.call(() -> secret.forceConflicts().serverSideApply());
+    api.insist(() -> secret.forceConflicts().serverSideApply());
     return !same;
+  }
+
+  /** An earlier try may have made it, and its answer been lost. */
+  private Job create(ClusterJob job, Job wanted) {
+    Job made = named(job).get();
+    return made != null && same(made, wanted) ? made : client.resource(wanted).create();
   }
 
   private static boolean same(Job there, Job wanted) {
@@ -81,19 +88,19 @@ record KubernetesCluster(KubernetesClient client, ApiErrors errors, ClusterAddre
       throw GleanerException.configuration(
           ("There is a Kubernetes Job %s in namespace %s that Gleaner has not made: delete it, or"
                   + " choose another name (--job).")
-              .formatted(there.getMetadata().getName(), errors.namespace()));
+              .formatted(there.getMetadata().getName(), client.getNamespace()));
     }
     return there;
   }
 
   private void awaitGone(ClusterJob job) {
     long deadline = System.nanoTime() + job.pod().grace().plusSeconds(60).toNanos();
-    while (errors.call(() -> named(job).get()) != null) {
+    while (api.insist(() -> named(job).get()) != null) {
       if (System.nanoTime() > deadline || Thread.currentThread().isInterrupted()) {
         throw GleanerException.permanent(
             ("The Kubernetes Job %s of an earlier run does not go away: see what holds it (kubectl"
                     + " -n %s describe job %s).")
-                .formatted(job.name(), errors.namespace(), job.name()));
+                .formatted(job.name(), client.getNamespace(), job.name()));
       }
       LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
     }
@@ -104,28 +111,28 @@ record KubernetesCluster(KubernetesClient client, ApiErrors errors, ClusterAddre
   }
 
   /** Deletes a Job with its pods, which stop gracefully; not another one of its name. */
-  void delete(ClusterJob job, DeletionPropagation how) {
-    Job there = errors.call(() -> named(job).get());
-    if (there != null && job.uid().equals(there.getMetadata().getAnnotations().get(Labels.UID))) {
-      errors.call(() -> named(job).withPropagationPolicy(how).delete());
-    }
+  List<StatusDetails> delete(ClusterJob job, DeletionPropagation how) {
+    Job there = api.once(() -> named(job).get());
+    return there != null && job.uid().equals(there.getMetadata().getAnnotations().get(Labels.UID))
+        ? api.once(() -> named(job).withPropagationPolicy(how).delete())
+        : List.of();
   }
 
   /** What there is of a Job of ours now; its pods may be there for longer than itself. */
   JobSnapshot look(ClusterJob job) {
     Map<String, String> pods = Map.of("job-name", job.name().value(), Labels.UID, job.uid());
-    return errors.call(() -> JobSnapshot.of(client, named(job).get(), pods));
+    return api.once(() -> JobSnapshot.of(client, named(job).get(), pods));
   }
 
   @Override
   public ClusterJobState look(JobName job, String uid) {
-    @Nullable Job there = find(job, uid);
+    @Nullable Job there = api.once(() -> find(job, uid));
     if (there == null) {
       return ClusterJobState.NONE;
     }
     JobStatus status = Objects.requireNonNullElseGet(there.getStatus(), JobStatus::new);
     Map<String, String> pods = Map.of("controller-uid", there.getMetadata().getUid());
-    JobSnapshot snapshot = errors.call(() -> JobSnapshot.of(client, there, pods));
+    JobSnapshot snapshot = api.once(() -> JobSnapshot.of(client, there, pods));
     return new ClusterJobState(
         true,
         Objects.requireNonNullElse(status.getActive(), 0),
@@ -151,7 +158,7 @@ record KubernetesCluster(KubernetesClient client, ApiErrors errors, ClusterAddre
    */
   @Override
   public boolean suspend(JobName job, String uid, boolean wanted) {
-    @Nullable Job there = find(job, uid);
+    @Nullable Job there = api.insist(() -> find(job, uid));
     if (there == null || isSuspended(there) == wanted) {
       return true;
     }
@@ -175,7 +182,7 @@ record KubernetesCluster(KubernetesClient client, ApiErrors errors, ClusterAddre
 
   private Job patch(Job there, String patch) {
     PatchContext merge = PatchContext.of(PatchType.JSON_MERGE);
-    return errors.call(() -> client.resource(there).patch(merge, patch));
+    return api.insist(() -> client.resource(there).patch(merge, patch));
   }
 
   /**
@@ -185,7 +192,7 @@ record KubernetesCluster(KubernetesClient client, ApiErrors errors, ClusterAddre
    */
   private @Nullable Job find(JobName job, String uid) {
     var jobs = client.resources(Job.class).withLabels(Labels.WORKERS);
-    return errors.call(() -> jobs.list().getItems()).stream()
+    return jobs.list().getItems().stream()
         .filter(there -> Labels.worksOn(there, job, uid))
         .min(Comparator.comparing(there -> !there.getMetadata().getName().equals(job.value())))
         .orElse(null);
@@ -194,7 +201,7 @@ record KubernetesCluster(KubernetesClient client, ApiErrors errors, ClusterAddre
   @Override
   public List<ClusterWorker> workers() {
     var pods = client.resources(Pod.class).withLabel(Labels.JOB).withLabels(Labels.WORKERS);
-    return errors.call(() -> pods.list().getItems()).stream()
+    return api.insist(() -> pods.list().getItems()).stream()
         .map(KubernetesCluster::worker)
         .sorted(Comparator.comparing(ClusterWorker::name))
         .toList();

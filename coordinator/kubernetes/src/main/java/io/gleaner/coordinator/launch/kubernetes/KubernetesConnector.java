@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.gleaner.coordinator.launch.cluster.Cluster;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
 import io.gleaner.coordinator.launch.cluster.ClusterConnector;
+import io.gleaner.coordinator.runtime.RetryLoop;
 import io.gleaner.failure.GleanerException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,18 +20,18 @@ public final class KubernetesConnector implements ClusterConnector {
   private static final int TIMEOUT_MILLIS = 10_000;
 
   @Override
-  public Cluster connect(ClusterAddress address) {
+  public Cluster connect(ClusterAddress address, RetryLoop retry) {
     Config config = read(address);
     config.setConnectionTimeout(TIMEOUT_MILLIS);
     config.setRequestTimeout(TIMEOUT_MILLIS);
-    // What fails is told at once, and tried again by whoever asked.
+    // The client's own tries are silent, and no Ctrl-C ends them.
     config.setRequestRetryBackoffLimit(0);
     return new KubernetesCluster(
         new KubernetesClientBuilder()
             .withConfig(config)
             .withHttpClientFactory(new JdkHttpClientFactory())
             .build(),
-        new ApiErrors(config.getMasterUrl(), config.getNamespace()),
+        new ApiRequests(config.getMasterUrl(), config.getNamespace(), retry),
         new ClusterAddress(
             address.kubeconfig(),
             config.getCurrentContext() == null ? null : config.getCurrentContext().getName(),

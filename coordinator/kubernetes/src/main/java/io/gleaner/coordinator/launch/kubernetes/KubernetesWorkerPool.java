@@ -6,7 +6,8 @@ import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.cluster.Cluster;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.coordinator.launch.cluster.ProgressDeadline;
-import io.gleaner.failure.ErrorKind;
+import io.gleaner.coordinator.runtime.RetryLoop;
+import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
@@ -15,32 +16,34 @@ import java.util.Optional;
 
 /** Workers that a cluster's Job controller keeps running; this makes and deletes the Job. */
 final class KubernetesWorkerPool implements WorkerPool {
-  /** How long pods may take to go that do not count any more: their node may be lost. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  /**
+   * How long a run that is over waits: for pods that do not count any more, whose node may be lost,
+   * and for a cluster that is away to delete the Job.
+   */
+  static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final KubernetesCluster cluster;
   private final ClusterJob job;
   private final WorkerListener listener;
+  private final Duration patience;
   private final JobWatcher watcher;
   private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
-  private boolean begun;
-  private boolean watching;
+  private volatile boolean begun;
   private boolean over;
   private boolean suspended;
   private Instant now = Instant.MIN;
-
-  /** When the cluster is told again what it has not answered; MIN if there is nothing. */
-  private Instant retryAt = Instant.MIN;
 
   /** A pod of a lost node is listed for ever: what it held goes to others by its lease. */
   private Instant givenUpAt = Instant.MAX;
 
   private volatile boolean deleted;
 
-  KubernetesWorkerPool(KubernetesCluster cluster, ClusterJob job, WorkerListener listener) {
+  KubernetesWorkerPool(
+      KubernetesCluster cluster, ClusterJob job, WorkerListener listener, Duration patience) {
     this.cluster = cluster;
     this.job = job;
     this.listener = listener;
+    this.patience = patience;
     this.watcher = new JobWatcher(() -> cluster.look(job), listener);
   }
 
@@ -48,13 +51,13 @@ final class KubernetesWorkerPool implements WorkerPool {
   public void tick(JobSummary seen, boolean ready, Instant time) {
     now = time;
     boolean wanted = seen.view().suspended();
-    boolean toTell = begun ? wanted != suspended || !retryAt.equals(Instant.MIN) : ready;
-    if (toTell && !seen.view().isOver() && !over && !deleted && !now.isBefore(retryAt)) {
+    boolean toTell = begun ? wanted != suspended : ready;
+    if (toTell && !seen.view().isOver() && !over && !deleted) {
       tell(wanted);
     }
     if (seen.view().isOver() && !over) {
       over = true;
-      givenUpAt = now.plus(PATIENCE);
+      givenUpAt = now.plus(patience);
     }
     if (watcher.seen() && watcher.snapshot().job() == null && !over && !deleted) {
       throw GleanerException.permanent(
@@ -82,42 +85,26 @@ final class KubernetesWorkerPool implements WorkerPool {
     return new Status(atWork, finished, failure);
   }
 
-  /**
-   * Makes the Job, once, and suspends or resumes it: its controller then deletes the pods, or makes
-   * them. A cluster that is away for now is asked again at a later tick.
-   */
+  /** Makes the Job, once, and suspends or resumes it: its controller deletes or makes the pods. */
   private void tell(boolean suspend) {
-    try {
-      if (!watching) {
-        // Also where no answer comes: it may have been made.
-        begun = true;
-        cluster.submit(job);
-        watching = true;
-        watcher.start();
-      }
-      if (!cluster.suspend(job.name(), job.uid(), suspend)) {
-        listener.line(job.name().value(), Cluster.NO_SUSPENSION);
-      }
-      suspended = suspend;
-      retryAt = Instant.MIN;
-    } catch (GleanerException e) {
-      if (e.kind() != ErrorKind.TRANSIENT) {
-        throw e;
-      }
-      if (retryAt.equals(Instant.MIN)) {
-        listener.line("", e.getMessage() + " Trying again until it works.");
-      }
-      retryAt = now.plusSeconds(1);
+    if (!begun) {
+      // Also where no answer comes: it may have been made.
+      begun = true;
+      cluster.submit(job);
+      watcher.start();
     }
+    if (!cluster.suspend(job.name(), job.uid(), suspend)) {
+      listener.line(job.name().value(), Cluster.NO_SUSPENSION);
+    }
+    suspended = suspend;
   }
 
   @Override
   public void dismiss(Instant time) {
     now = time;
     if (begun && !deleted) {
-      cluster.delete(job, DeletionPropagation.FOREGROUND);
-      deleted = true;
-      givenUpAt = now.plus(job.pod().grace()).plus(PATIENCE);
+      boolean going = delete(DeletionPropagation.FOREGROUND);
+      givenUpAt = going ? now.plus(job.pod().grace()).plus(patience) : Instant.MIN;
       watcher.lookAgain();
     }
   }
@@ -125,8 +112,7 @@ final class KubernetesWorkerPool implements WorkerPool {
   @Override
   public void killAll() {
     if (begun && !deleted) {
-      deleted = true;
-      cluster.delete(job, DeletionPropagation.BACKGROUND);
+      deleteNow(DeletionPropagation.BACKGROUND);
     }
   }
 
@@ -134,15 +120,34 @@ final class KubernetesWorkerPool implements WorkerPool {
   public void close() {
     watcher.close();
     boolean ended = over || watcher.snapshot().finished();
-    if (!begun || deleted || (ended && job.after().keep())) {
-      return;
+    if (begun && !deleted && !(ended && job.after().keep())) {
+      delete(DeletionPropagation.BACKGROUND);
     }
+  }
+
+  /** Whether it could be deleted. The run may have been asked to stop: this has its own time. */
+  private boolean delete(DeletionPropagation how) {
     try {
-      cluster.delete(job, DeletionPropagation.BACKGROUND);
+      new RetryLoop(new StopSignal(patience), notice -> listener.line("", notice))
+          .insist(() -> cluster.delete(job, how));
+      deleted = true;
+      return true;
+    } catch (GleanerException e) {
+      return deleteNow(how);
+    }
+  }
+
+  /** The last try; if it fails too, that is told. */
+  private boolean deleteNow(DeletionPropagation how) {
+    deleted = true;
+    try {
+      cluster.delete(job, how);
+      return true;
     } catch (GleanerException e) {
       listener.line(
           job.name().value(),
           "the Kubernetes Job %s could not be deleted: %s".formatted(job.name(), e.getMessage()));
+      return false;
     }
   }
 }

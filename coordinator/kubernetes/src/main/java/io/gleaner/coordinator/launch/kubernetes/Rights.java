@@ -41,10 +41,10 @@ final class Rights {
   }
 
   /** Those that the caller has not, as far as the cluster tells: {@code create jobs.batch, ...}. */
-  static String missing(KubernetesClient client, String namespace) {
+  static String missing(KubernetesClient client) {
     try {
       return NEEDED.stream()
-          .filter(right -> !allowed(client, namespace, right))
+          .filter(right -> !allowed(client, right))
           .map(Right::toString)
           .collect(Collectors.joining(", "));
     } catch (KubernetesClientException e) {
@@ -56,10 +56,11 @@ final class Rights {
     }
   }
 
-  private static boolean allowed(KubernetesClient client, String namespace, Right right) {
+  private static boolean allowed(KubernetesClient client, Right right) {
     Map<?, ?> review =
         Serialization.unmarshal(
-            REVIEW.formatted(namespace, right.group(), right.resource(), right.verb()), Map.class);
+            REVIEW.formatted(client.getNamespace(), right.group(), right.resource(), right.verb()),
+            Map.class);
     String answer = client.raw(REVIEWS, "POST", review);
     Map<?, ?> told = client.getKubernetesSerialization().unmarshal(answer, Map.class);
     return told.get("status") instanceof Map<?, ?> status

@@ -4,7 +4,9 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.gleaner.coordinator.launch.cluster.Cluster;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
+import io.gleaner.coordinator.runtime.RetryLoop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,8 @@ final class FakeApiServer implements AutoCloseable {
   private List<String> others = List.of();
   private int made;
   private String busy = "";
+  private int busyTimes;
+  private boolean doneAnyway;
 
   FakeApiServer(@Nullable Job job, boolean suspends) throws IOException {
     this.job = job;
@@ -47,8 +52,8 @@ final class FakeApiServer implements AutoCloseable {
     server.start();
   }
 
-  /** A kubeconfig for it, in a folder. */
-  ClusterAddress address(Path folder) throws IOException {
+  /** Connects by a kubeconfig in a folder. What is tried again is so without a pause. */
+  Cluster connect(Path folder, Consumer<String> notices) throws IOException {
     Path kubeconfig =
         Files.writeString(
             folder.resolve("kubeconfig"),
@@ -61,7 +66,8 @@ final class FakeApiServer implements AutoCloseable {
             current-context: x
             """
                 .formatted(server.getAddress().getPort()));
-    return new ClusterAddress(kubeconfig, null, null);
+    return new KubernetesConnector()
+        .connect(new ClusterAddress(kubeconfig, null, null), new RetryLoop(pause -> true, notices));
   }
 
   synchronized @Nullable Job job() {
@@ -82,9 +88,16 @@ final class FakeApiServer implements AutoCloseable {
     refusal = reason;
   }
 
-  /** From now on this request, and no other, is answered with 503. */
-  synchronized void beBusyFor(String request) {
+  /** The next so many times this request is answered with 503. */
+  synchronized void beBusyFor(String request, int times) {
     busy = request;
+    busyTimes = times;
+  }
+
+  /** The next time this request is carried out, and answered with 503 all the same. */
+  synchronized void loseAnswerTo(String request) {
+    beBusyFor(request, 1);
+    doneAnyway = true;
   }
 
   /** What there is from now on, as JSON. */
@@ -115,9 +128,16 @@ final class FakeApiServer implements AutoCloseable {
   }
 
   private Answer answer(String request, String body, boolean dry) {
-    if (request.equals(busy)) {
+    if (request.equals(busy) && busyTimes-- > 0) {
+      if (doneAnyway) {
+        Answer unused = carryOut(request, body, dry);
+      }
       return status(503, "ServiceUnavailable", "etcd has no leader");
     }
+    return carryOut(request, body, dry);
+  }
+
+  private Answer carryOut(String request, String body, boolean dry) {
     return switch (request) {
       case "POST reviews" -> new Answer(201, "{\"status\":{\"allowed\":true}}");
       case "GET pods" -> list("PodList", pods);

@@ -24,7 +24,7 @@ class KubernetesClusterTest {
   @Test
   void aJobIsSuspendedAndResumedByItsField() throws IOException {
     try (FakeApiServer server = new FakeApiServer(job(), true);
-        Cluster cluster = new KubernetesConnector().connect(server.address(folder))) {
+        Cluster cluster = server.connect(folder, notice -> {})) {
       assertThat(cluster.suspend(THUMBS, UID, true)).isTrue();
       assertThat(spec(server).getSuspend()).isTrue();
       assertThat(cluster.look(THUMBS, UID).suspended()).isTrue();
@@ -39,7 +39,7 @@ class KubernetesClusterTest {
   @Test
   void aServerThatDropsTheFieldIsAskedForNoPodsAndForThemAgain() throws IOException {
     try (FakeApiServer server = new FakeApiServer(job(), false);
-        Cluster cluster = new KubernetesConnector().connect(server.address(folder))) {
+        Cluster cluster = server.connect(folder, notice -> {})) {
       assertThat(cluster.suspend(THUMBS, UID, true)).as("the caller is told").isFalse();
       assertThat(spec(server).getParallelism()).isZero();
       assertThat(cluster.look(THUMBS, UID).suspended()).isTrue();
@@ -65,7 +65,7 @@ class KubernetesClusterTest {
             .endStatus()
             .build();
     try (FakeApiServer server = new FakeApiServer(failed, true);
-        Cluster cluster = new KubernetesConnector().connect(server.address(folder))) {
+        Cluster cluster = server.connect(folder, notice -> {})) {
       ClusterJobState seen = cluster.look(THUMBS, UID);
       assertThat(seen.there()).isTrue();
       assertThat(seen.failure()).contains("BackoffLimitExceeded");
@@ -75,7 +75,7 @@ class KubernetesClusterTest {
   @Test
   void theWorkersOfAManifestAreFoundByWhatTheirPodsWorkOn() throws IOException {
     try (FakeApiServer server = new FakeApiServer(ofManifest(), true);
-        Cluster cluster = new KubernetesConnector().connect(server.address(folder))) {
+        Cluster cluster = server.connect(folder, notice -> {})) {
       assertThat(cluster.look(THUMBS, UID).there()).isTrue();
       assertThat(cluster.look(new JobName("other"), UID).there()).isFalse();
     }
@@ -84,7 +84,7 @@ class KubernetesClusterTest {
   @Test
   void theJobOfThatNameComesBeforeOthersThatWorkOnTheSame() throws IOException {
     try (FakeApiServer server = new FakeApiServer(job(), true);
-        Cluster cluster = new KubernetesConnector().connect(server.address(folder))) {
+        Cluster cluster = server.connect(folder, notice -> {})) {
       server.showBefore(ofManifest());
       assertThat(cluster.suspend(THUMBS, UID, true)).isTrue();
       assertThat(spec(server).getSuspend()).isTrue();
@@ -94,7 +94,7 @@ class KubernetesClusterTest {
   @Test
   void aJobOfAnotherUidOrNameIsNotOurs() throws IOException {
     try (FakeApiServer server = new FakeApiServer(job(), true);
-        Cluster cluster = new KubernetesConnector().connect(server.address(folder))) {
+        Cluster cluster = server.connect(folder, notice -> {})) {
       assertThat(cluster.look(THUMBS, "u2")).isEqualTo(ClusterJobState.NONE);
       assertThat(cluster.look(new JobName("other"), UID)).isEqualTo(ClusterJobState.NONE);
       assertThat(cluster.suspend(THUMBS, "u2", true)).isTrue();

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.launch.kubernetes;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.coordinator.launch.WorkerListener;
@@ -63,7 +64,7 @@ class KubernetesWorkerPoolTest {
   @BeforeEach
   void connect() throws IOException {
     server = new FakeApiServer(null, true);
-    cluster = new KubernetesConnector().connect(server.address(folder));
+    cluster = server.connect(folder, heard.lines::add);
   }
 
   @AfterEach
@@ -138,18 +139,62 @@ class KubernetesWorkerPoolTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"POST jobs", "PATCH secrets/thumbs-gleaner-uris", "GET jobs"})
-  void aClusterThatIsAwayForAMomentIsAskedAgainOnceASecond(String request) {
-    server.beBusyFor(request);
+  void aClusterThatIsAwayForAMomentIsAskedAgain(String request) {
+    server.beBusyFor(request, 3);
     try (WorkerPool pool = begun(JOB)) {
-      pool.tick(ACTIVE, true, Instant.EPOCH.plusMillis(500));
-      pool.tick(ACTIVE, true, Instant.EPOCH.plusSeconds(1));
-      server.beBusyFor("");
-      pool.tick(ACTIVE, true, Instant.EPOCH.plusSeconds(2));
-      pool.tick(ACTIVE, true, Instant.EPOCH.plusSeconds(3));
-
-      assertThat(server.asked(request)).isEqualTo(3);
+      assertThat(pool.status().finished()).isFalse();
+      assertThat(server.asked(request)).isEqualTo(4);
       assertThat(uid()).isEqualTo("made-1");
-      assertThat(heard.lines).singleElement().asString().contains("503", "Trying again");
+      assertThat(heard.lines)
+          .satisfiesExactly(
+              first -> assertThat(first).contains("503", "Trying again"),
+              second -> assertThat(second).isEqualTo("It works again."));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"POST reviews", "GET jobs/thumbs", "POST jobs"})
+  void soItIsInTheCheckBeforeARun(String request) {
+    server.beBusyFor(request, 2);
+    assertThatCode(() -> cluster.check(JOB)).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GET jobs/thumbs", "POST jobs", "PATCH secrets/thumbs-gleaner-uris"})
+  void soItIsWhenAJobIsApplied(String request) {
+    server.beBusyFor(request, 2);
+    assertThat(cluster.submit(JOB)).as("it is new").isTrue();
+    assertThat(uid()).isEqualTo("made-1");
+  }
+
+  @Test
+  void aJobWhoseMakingWasNotAnsweredIsMadeOnce() {
+    server.loseAnswerTo("POST jobs");
+    assertThat(cluster.submit(JOB)).as("it is new").isTrue();
+    assertThat(server.asked("POST jobs")).isEqualTo(1);
+  }
+
+  @Test
+  void aClusterThatHasNeverAnsweredIsNotWaitedFor() {
+    server.close();
+    assertThatThrownBy(() -> cluster.check(JOB)).hasMessageContaining("cannot be reached");
+  }
+
+  @Test
+  void soItIsAtCtrlC() {
+    try (WorkerPool pool = begun(JOB)) {
+      server.beBusyFor("DELETE jobs/thumbs", 1);
+      pool.dismiss(Instant.EPOCH);
+      assertThat(server.job()).isNull();
+    }
+  }
+
+  @Test
+  void aSecondCtrlCEndsTheProgramAlthoughTheJobStays() {
+    try (WorkerPool pool = begun(JOB)) {
+      server.beBusyFor("DELETE jobs/thumbs", 1);
+      pool.killAll();
+      assertThat(heard.lines).singleElement().asString().contains("could not be deleted", "503");
     }
   }
 
@@ -195,11 +240,16 @@ class KubernetesWorkerPoolTest {
 
   @Test
   void aJobThatStaysAfterCtrlCIsToldOf() {
-    try (WorkerPool pool = begun(JOB)) {
+    try (WorkerPool pool =
+        new KubernetesWorkerPool((KubernetesCluster) cluster, JOB, heard, Duration.ZERO)) {
+      pool.tick(ACTIVE, true, Instant.EPOCH);
       server.close();
-      assertThatThrownBy(() -> pool.dismiss(Instant.EPOCH)).isInstanceOf(GleanerException.class);
+      pool.dismiss(Instant.EPOCH);
+      assertThat(pool.status().atWork()).as("nobody waits for its pods").isZero();
     }
-    assertThat(heard.lines).anyMatch(line -> line.contains("thumbs could not be deleted"));
+    assertThat(heard.lines)
+        .filteredOn(line -> line.contains("thumbs could not be deleted"))
+        .hasSize(1);
   }
 
   /** The Job and the Secret, as every launcher makes them; it then looks on, and that is over. */

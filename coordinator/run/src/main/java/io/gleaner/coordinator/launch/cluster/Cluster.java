@@ -1,8 +1,13 @@
 package io.gleaner.coordinator.launch.cluster;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.runtime.JobFiles;
+import io.gleaner.failure.GleanerException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -10,9 +15,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A namespace of a cluster. Every method throws a {@link io.gleaner.failure.GleanerException} whose
- * sentence names the cluster, what it refused, and what to do: configuration where a person must
- * mend or grant something, transient where the cluster does not answer.
+ * A namespace of a cluster. Every method throws a {@link GleanerException} whose sentence names the
+ * cluster, what it refused, and what to do. All but {@link #look} wait for a cluster that is away
+ * for now, unless it has never answered.
  */
 public interface Cluster extends AutoCloseable {
   /** What {@link #suspend} was answered with where the cluster knows no suspension. */
@@ -52,7 +57,25 @@ public interface Cluster extends AutoCloseable {
    * the file's current context, and the context's namespace.
    */
   record ClusterAddress(
-      @Nullable Path kubeconfig, @Nullable String context, @Nullable String namespace) {}
+      @Nullable Path kubeconfig, @Nullable String context, @Nullable String namespace) {
+    /** Writes it down with a Job, for later commands; it holds no secret. */
+    public void noteIn(JobFiles files) {
+      files.keepCluster(new JsonMapper().valueToTree(this).toString());
+    }
+
+    /** That of a Job that was applied to a cluster from this machine. */
+    public static Optional<ClusterAddress> notedIn(JobFiles files) {
+      Path file = files.cluster();
+      try {
+        return Files.exists(file)
+            ? Optional.of(new JsonMapper().readValue(file.toFile(), ClusterAddress.class))
+            : Optional.empty();
+      } catch (IOException e) {
+        throw GleanerException.configuration(
+            "The file %s cannot be read: remove it.".formatted(file), e);
+      }
+    }
+  }
 
   /** A worker in a cluster, by its pod's name; what is not known yet is null or empty. */
   record ClusterWorker(

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.launch.cluster;
 
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
+import io.gleaner.coordinator.runtime.RetryLoop;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.net.URL;
@@ -19,8 +20,11 @@ import java.util.ServiceLoader;
  * not on the class path: its client is large, and no other command is to pay for it.
  */
 public interface ClusterConnector {
-  /** Finds the cluster, and asks it nothing; a configuration error if there is none. */
-  Cluster connect(ClusterAddress address);
+  /**
+   * Finds the cluster, and asks it nothing; a configuration error if there is none. What it does
+   * not answer for now is tried again by the loop.
+   */
+  Cluster connect(ClusterAddress address, RetryLoop retry);
 
   /** That of this program's distribution; a configuration error if it is without one. */
   // The loader is for the rest of the program: what it loaded is still to load more.

@@ -3,23 +3,43 @@ package io.gleaner.coordinator.launch.kubernetes;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.gleaner.coordinator.launch.kubernetes.Rights.Right;
+import io.gleaner.coordinator.runtime.RetryLoop;
 import io.gleaner.failure.GleanerException;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The client's exceptions as sentences. */
-record ApiErrors(String cluster, String namespace) {
+/** Makes requests of an API server, again if it is away, and has sentences for what goes wrong. */
+final class ApiRequests {
   private static final Pattern DENIED =
       Pattern.compile(
           "User \"([^\"]*)\" cannot (\\w+) resource \"([^\"]*)\" in API group \"([^\"]*)\"");
 
-  /** Calls, and translates what is thrown. */
-  <T> T call(Supplier<T> request) {
+  private final String cluster;
+  private final String namespace;
+  private final RetryLoop retry;
+  private volatile boolean answered;
+
+  ApiRequests(String cluster, String namespace, RetryLoop retry) {
+    this.cluster = cluster;
+    this.namespace = namespace;
+    this.retry = retry;
+  }
+
+  /** Asks until there is an answer; the request must bear being made twice. */
+  <T> T insist(Supplier<T> request) {
+    return retry.insist(() -> once(request));
+  }
+
+  /** Asks once, for who asks again anyway. */
+  <T> T once(Supplier<T> request) {
     try {
-      return request.get();
+      T answer = request.get();
+      answered = true;
+      return answer;
     } catch (KubernetesClientException e) {
+      answered |= e.getCode() > 0;
       throw translate(e);
     }
   }
@@ -30,11 +50,15 @@ record ApiErrors(String cluster, String namespace) {
     String said = all.endsWith(".") ? all.substring(0, all.length() - 1) : all;
     String it = "The cluster at " + cluster;
     return switch (e.getCode()) {
-      case -1, 0 ->
-          GleanerException.unreachable(
-              "%s cannot be reached (%s). Check that it runs and that the context is the right one."
-                  .formatted(it, GleanerException.rootMessage(e)),
-              e);
+      case -1, 0 -> {
+        String away =
+            "%s cannot be reached (%s). Check that it runs and that the context is the right one."
+                .formatted(it, GleanerException.rootMessage(e));
+        // One that has never answered may be the wrong one, and is not waited for.
+        yield answered
+            ? GleanerException.unreachable(away, e)
+            : GleanerException.permanent(away, e);
+      }
       case 401 ->
           GleanerException.configuration(
               it + " does not accept the credentials of the kubeconfig: log in again.");
