@@ -59,10 +59,11 @@ public final class CronJobValidation {
       timeZone(zone);
     }
     String policy = spec.path("concurrencyPolicy").asText();
-    List<String> policies = KubernetesWord.texts(ConcurrencyPolicy.values());
+
     // The API server takes an empty one for none.
-    if (!policy.isEmpty() && !policies.contains(policy)) {
-      errors.unsupported("spec.concurrencyPolicy", policy, policies);
+    if (!policy.isEmpty()) {
+      errors.oneOf(
+          "spec.concurrencyPolicy", policy, KubernetesWord.texts(ConcurrencyPolicy.values()));
     }
     notNegative("successfulJobsHistoryLimit");
     notNegative("failedJobsHistoryLimit");

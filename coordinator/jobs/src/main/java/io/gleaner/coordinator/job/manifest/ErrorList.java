@@ -68,8 +68,11 @@ public final class ErrorList {
     }
   }
 
-  /** A word that is none of those that are known. */
-  public void unsupported(String field, String value, List<String> supported) {
+  /** A word that is refused unless it is one of these. */
+  public void oneOf(String field, String value, List<String> supported) {
+    if (supported.contains(value)) {
+      return;
+    }
     String known = String.join(", ", supported.stream().map(ValidationError::quoted).toList());
     add(field, "Unsupported value: %s: supported values: %s".formatted(quoted(value), known));
   }

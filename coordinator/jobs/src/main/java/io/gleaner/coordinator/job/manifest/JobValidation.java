@@ -91,7 +91,7 @@ public final class JobValidation {
         }
       }
     } else {
-      errors.unsupported("spec.completionMode", mode, modes);
+      errors.oneOf("spec.completionMode", mode, modes);
     }
   }
 
@@ -127,9 +127,7 @@ public final class JobValidation {
             ? List.of(PodReplacementPolicy.FAILED.text())
             : KubernetesWord.texts(PodReplacementPolicy.values());
     String policy = spec.path("podReplacementPolicy").asText();
-    if (!supported.contains(policy)) {
-      errors.unsupported("spec.podReplacementPolicy", policy, supported);
-    }
+    errors.oneOf("spec.podReplacementPolicy", policy, supported);
   }
 
   private void restartPolicy() {
@@ -140,8 +138,8 @@ public final class JobValidation {
       errors.required(RESTART_POLICY, "valid values: \"OnFailure\", \"Never\"");
     } else if (!known.contains(policy)) {
       // No pod has it, and no Job's pod has it.
-      errors.unsupported(RESTART_POLICY, policy, List.of("Always", "OnFailure", "Never"));
-      errors.unsupported(RESTART_POLICY, policy, known);
+      errors.oneOf(RESTART_POLICY, policy, List.of("Always", "OnFailure", "Never"));
+      errors.oneOf(RESTART_POLICY, policy, known);
     } else if (spec.has("podFailurePolicy") && !policy.equals("Never")) {
       errors.invalid(
           RESTART_POLICY, policy, "only \"Never\" is supported when podFailurePolicy is specified");

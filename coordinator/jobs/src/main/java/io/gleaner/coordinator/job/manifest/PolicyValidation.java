@@ -59,8 +59,8 @@ record PolicyValidation(ObjectNode spec, ErrorList errors) {
     if (value.isEmpty()) {
       List<String> quoted = supported.stream().map(ValidationError::quoted).toList();
       errors.required(field, "valid values: [" + String.join(" ", quoted) + "]");
-    } else if (!supported.contains(value)) {
-      errors.unsupported(field, value, supported);
+    } else {
+      errors.oneOf(field, value, supported);
     }
   }
 
