@@ -2,6 +2,7 @@ package io.gleaner.ledger;
 
 import io.gleaner.item.Chunk;
 import io.gleaner.retry.RetryPolicy;
+import java.time.Duration;
 
 /**
  * What the ledger must know of a Job to apply its rules; fixed when the Job is opened.
@@ -43,6 +44,9 @@ public record LedgerSpec(
 
   /** The default lease. */
   public static final long DEFAULT_LEASE_MILLIS = 15_000;
+
+  /** AMQP counts heartbeats in whole seconds, and three must fit into a lease. */
+  public static final Duration SHORTEST_LEASE = Duration.ofSeconds(3);
 
   /** The default limit on uncollected results: 64 MiB. */
   public static final long DEFAULT_MAX_WAITING_RESULT_BYTES = 64L << 20;

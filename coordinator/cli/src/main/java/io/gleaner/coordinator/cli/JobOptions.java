@@ -16,9 +16,6 @@ import picocli.CommandLine.Option;
 
 /** Options that the ledger keeps with the Job, as its spec. */
 final class JobOptions {
-  /** AMQP counts heartbeats in whole seconds, and three must fit into a lease. */
-  private static final Duration SHORTEST_LEASE = Duration.ofSeconds(3);
-
   @Option(
       names = "--lease",
       paramLabel = "D",
@@ -107,7 +104,7 @@ final class JobOptions {
 
   /** The Job's spec, with {@link LedgerSpec#parameters}. */
   LedgerSpec spec(String parameters) {
-    require(lease.compareTo(SHORTEST_LEASE) >= 0, "--lease must be at least 3s.");
+    require(lease.compareTo(LedgerSpec.SHORTEST_LEASE) >= 0, "--lease must be at least 3s.");
     require(maxAttempts >= 1, "--max-attempts must be at least 1, not " + maxAttempts + ".");
     require(
         activeDeadline == null || !activeDeadline.isZero(),

@@ -11,10 +11,10 @@ import io.gleaner.config.SizeLimits;
 import io.gleaner.coordinator.control.RetryRequest;
 import io.gleaner.coordinator.runtime.EndNotice.EndListener;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.OutputSettings;
 import io.gleaner.retry.FailureRule;
-import io.gleaner.retry.RetryPolicy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 
 /** The rules of a WorkQueueJob: a Job's, and those of the options of {@code gleaner run}. */
 record WorkQueueRules(ManifestField object, JsonNode spec) {
-  private static final Duration SHORTEST_LEASE = Duration.ofSeconds(3);
+
   private static final List<String> FORMATS = List.of("lines", "nul", "jsonl", "csv");
 
   static void check(ManifestField object, String name) {
@@ -125,15 +125,20 @@ record WorkQueueRules(ManifestField object, JsonNode spec) {
           .ifPresent(why -> wrong("handler.output", why));
       String only = "is for a command that is started for each item.";
       must(!java && !stream, "handler.output", only);
+    } else if (!WorkQueueSpec.haveColumns(spec)) {
+      // Where items have columns it may be one.
+      must(
+          WorkQueueSpec.command(spec).stream()
+              .noneMatch(word -> word.contains(OutputSettings.PLACE)),
+          "handler.output",
+          "is missing, though the command has {output}: say which file that becomes, as in {.}.jpg.");
     }
   }
 
   private void retries() {
-    RetryPolicy usual = RetryPolicy.DEFAULT;
-    long attempts = spec.path("maxAttempts").asLong(usual.maxAttempts());
+    long attempts = spec.path("maxAttempts").asLong(1);
     must(attempts >= 1, "maxAttempts", "must be at least 1, not %d.".formatted(attempts));
-    Duration delay =
-        duration(spec.path("retryDelay"), Duration.ofMillis(usual.initialDelayMillis()));
+    Duration delay = WorkQueueSpec.retryDelay(spec);
     Duration longest = duration(spec.path("maxRetryDelay"), delay);
     must(longest.compareTo(delay) >= 0, "maxRetryDelay", "must not be shorter than retryDelay.");
     for (ManifestField rule : object.get("spec").get("onExit").parts()) {
@@ -142,8 +147,8 @@ record WorkQueueRules(ManifestField object, JsonNode spec) {
   }
 
   private void limits() {
-    Duration lease = duration(spec.path("lease"), Duration.ofSeconds(15));
-    must(lease.compareTo(SHORTEST_LEASE) >= 0, "lease", "must be at least 3s.");
+    Duration lease = WorkQueueSpec.lease(spec);
+    must(lease.compareTo(LedgerSpec.SHORTEST_LEASE) >= 0, "lease", "must be at least 3s.");
     Duration grace = duration(spec.path("handler").path("grace"), Duration.ZERO);
     boolean fits = grace.multipliedBy(5).compareTo(lease) <= 0;
     must(fits, "handler.grace", "must be at most a fifth of the lease.");

@@ -19,10 +19,10 @@ import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.FailureRule;
 import io.gleaner.retry.RetryPolicy;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,9 +63,7 @@ public record WorkQueueSpec(
     ItemFormat format = ItemFormat.valueOf(named.toUpperCase(Locale.ROOT));
     int most = (int) bytes(json.path("maxItemBytes"), SizeLimits.DEFAULT);
     HandlerSettings handler = handler(json.path("handler"), haveColumns(json));
-    JsonNode container = json.at("/template/spec/containers/0");
-    List<String> command = new ArrayList<>(texts(container.path("command")));
-    command.addAll(texts(container.path("args")));
+    List<String> command = command(json);
     String parameters =
         JobParameters.text(format, handler, command.stream().map(Bytes::utf8).toList());
     return new WorkQueueSpec(
@@ -130,14 +128,13 @@ public record WorkQueueSpec(
 
   private static LedgerSpec ledger(JsonNode spec, String parameters, @Nullable Long deadline) {
     RetryPolicy retry = RetryPolicy.DEFAULT;
-    long delay =
-        duration(spec.path("retryDelay"), Duration.ofMillis(retry.initialDelayMillis())).toMillis();
+    long delay = retryDelay(spec).toMillis();
     Duration longest = Duration.ofMillis(Math.max(retry.maxDelayMillis(), delay));
     List<FailureRule> rules =
         spec.path("onExit").valueStream().map(rule -> FailureRule.parse(rule(rule))).toList();
     return new LedgerSpec(
         parameters,
-        duration(spec.path("lease"), Duration.ofMillis(LedgerSpec.DEFAULT_LEASE_MILLIS)).toMillis(),
+        lease(spec).toMillis(),
         new RetryPolicy(
             (int) spec.path("maxAttempts").asLong(retry.maxAttempts()),
             delay,
@@ -150,6 +147,22 @@ public record WorkQueueSpec(
         spec.path("speculate").asBoolean(),
         spec.path("speculate").asBoolean() ? 0 : Chunk.SIZE,
         spec.has("rate") ? Quantities.stepMicros(spec.get("rate").asText()) : 0);
+  }
+
+  static List<String> command(JsonNode spec) {
+    JsonNode container = spec.at("/template/spec/containers/0");
+    return Stream.of("command", "args")
+        .flatMap(part -> texts(container.path(part)).stream())
+        .toList();
+  }
+
+  static Duration lease(JsonNode spec) {
+    return duration(spec.path("lease"), Duration.ofMillis(LedgerSpec.DEFAULT_LEASE_MILLIS));
+  }
+
+  static Duration retryDelay(JsonNode spec) {
+    return duration(
+        spec.path("retryDelay"), Duration.ofMillis(RetryPolicy.DEFAULT.initialDelayMillis()));
   }
 
   /** A rule in the words of {@code --on-exit}. */

@@ -137,6 +137,7 @@ class ManifestReaderTest {
         "lease: 30s|onEndUrl: a b|spec.onEndUrl: Illegal character",
         "lease: 30s|onEndUrl: a/b|spec.onEndUrl: The address that is told of the end must begin",
         "labels: {team: images}|annotations: {gleaner.io/retry: all of them}|f.yaml:5:17: metadata.annotations.gleaner.io/retry: The annotation",
+        "{.}.jpg|{output}|spec.handler.output: is missing, though the command has {output}",
         "name: thumbs|name: a.b|metadata.name: The Job name 'a.b' is not valid"
       })
   void a_mistake_in_a_work_queue_job_is_told(String old, String mistake, String message) {
