@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.control.Kind;
-import io.gleaner.coordinator.control.client.Applying;
+import io.gleaner.coordinator.control.client.Applier;
 import io.gleaner.coordinator.fill.FileItemSource;
 import io.gleaner.coordinator.fill.ItemCursor;
 import io.gleaner.coordinator.fill.ItemSource;
@@ -56,7 +56,7 @@ final class ApplyCommand extends CommonOptions implements Runnable {
     }
     cluster.requireNone();
     try (ControlPlane open = ControlPlane.open(this)) {
-      new Applying(open.objects(), ControlPlane.items(context.env()))
+      new Applier(open.objects(), ControlPlane.items(context.env()))
           .apply(manifests, dryRun, Instant.now())
           .forEach(context::println);
     }

@@ -184,14 +184,14 @@ class ClusterOptions {
         return Optional.empty();
       }
       told.remove("unreachable");
-      state.troubles().forEach(trouble -> tell(trouble.key(), trouble.sentence()));
+      state.problems().forEach(problem -> tell(problem.key(), problem.sentence()));
       CommonOptions.require(
           !absence.exceeded(!state.there() || state.complete(), now),
           ("The cluster has no Kubernetes Job that starts workers for job %s, and not all items are"
                   + " done: it was deleted, or had ended before. What is done is kept; apply it again"
                   + " to go on.")
               .formatted(job));
-      String why = state.troubles().stream().map(WorkerProblem::sentence).findFirst().orElse("");
+      String why = state.problems().stream().map(WorkerProblem::sentence).findFirst().orElse("");
       CommonOptions.require(
           !standstill.exceeded(state.stalled(), now),
           ("No worker of job %s could be started for %d minutes: %s What is done is kept; apply it"

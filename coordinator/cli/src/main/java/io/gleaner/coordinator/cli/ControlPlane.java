@@ -9,9 +9,9 @@ import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.ObjectStore;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerStore;
-import io.gleaner.coordinator.control.client.Changing;
 import io.gleaner.coordinator.control.client.KeptItems;
-import io.gleaner.coordinator.control.client.Names;
+import io.gleaner.coordinator.control.client.ObjectEditor;
+import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.control.redis.RedisStore;
 import io.gleaner.coordinator.display.Description;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
@@ -50,19 +50,19 @@ record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable closing)
     return new ControlPlane(store, store, store::close);
   }
 
-  Changing changing() {
-    return new Changing(objects);
+  ObjectEditor editor() {
+    return new ObjectEditor(objects);
   }
 
   /** The objects that arguments name; each must be there. */
   List<ObjectKey> keys(List<String> words) {
-    List<ObjectKey> keys = Names.applied(words);
+    List<ObjectKey> keys = ObjectNames.applied(words);
     keys.forEach(this::object);
     return keys;
   }
 
   StoredObject object(ObjectKey key) {
-    return Names.object(objects, key);
+    return ObjectNames.object(objects, key);
   }
 
   String describe(StoredObject object) {

@@ -4,8 +4,8 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.control.process.ProcessRunner;
 import io.gleaner.coordinator.control.service.CoordinatorService;
-import io.gleaner.coordinator.control.service.QueueSetting;
-import io.gleaner.coordinator.control.service.QueueSetting.QueueServers;
+import io.gleaner.coordinator.control.service.WorkQueueContext;
+import io.gleaner.coordinator.control.service.WorkQueueContext.QueueServers;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.coordinator.page.PageServer;
@@ -51,8 +51,8 @@ final class CoordinatorCommand extends CommonOptions implements Runnable {
   private void run(Endpoints servers, @Nullable EmbeddedServers own, StopSignal stop) {
     StateFolder folder = ControlPlane.folder(context.env()).create();
     Clock clock = Clock.tickMillis(ZoneId.systemDefault());
-    QueueSetting queues =
-        new QueueSetting(
+    WorkQueueContext queues =
+        new WorkQueueContext(
             QueueServers.at(servers, own != null),
             servers,
             own == null ? null : clock.instant(),

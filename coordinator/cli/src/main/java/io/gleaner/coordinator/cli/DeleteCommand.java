@@ -4,7 +4,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject.Deletion;
-import io.gleaner.coordinator.control.client.Names;
+import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.coordinator.runtime.JobSession;
@@ -71,12 +71,12 @@ final class DeleteCommand extends CommonOptions implements Runnable {
     require(files.names.isEmpty() || words.isEmpty(), "Give names or -f FILE, not both.");
     List<ObjectKey> keys =
         files.names.isEmpty()
-            ? Names.applied(words)
+            ? ObjectNames.applied(words)
             : files.read(context, false).stream().map(Manifest::key).toList();
     try (ControlPlane open = ControlPlane.open(this)) {
       keys.forEach(open::object);
       for (ObjectKey key : keys) {
-        open.changing().delete(key, cascade, Instant.now());
+        open.editor().delete(key, cascade, Instant.now());
         String type = key.kind().inGroup(key.kind().singular());
         context.println("%s \"%s\" deleted".formatted(type, key.name()));
       }

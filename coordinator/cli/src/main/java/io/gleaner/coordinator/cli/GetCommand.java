@@ -8,7 +8,7 @@ import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.client.Names;
+import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.display.ObjectJson;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.display.Tables;
@@ -139,10 +139,10 @@ final class GetCommand extends CommonOptions implements Runnable {
     static Selection parse(List<String> words) {
       Map<Kind, List<String>> wanted = new LinkedHashMap<>();
       if (words.size() == 1 && !words.get(0).contains("/")) {
-        Names.kinds(words.get(0)).forEach(type -> wanted.put(type, List.of()));
+        ObjectNames.kinds(words.get(0)).forEach(type -> wanted.put(type, List.of()));
         return new Selection(wanted, false);
       }
-      List<ObjectKey> keys = Names.keys(words);
+      List<ObjectKey> keys = ObjectNames.keys(words);
       for (ObjectKey key : keys) {
         wanted.computeIfAbsent(key.kind(), kind -> new ArrayList<>()).add(key.name());
       }
@@ -157,7 +157,7 @@ final class GetCommand extends CommonOptions implements Runnable {
             Listed listed = readIfThere(open, type);
             for (String name : names) {
               if (!listed.has(name)) {
-                throw Names.notFound(new ObjectKey(type, name));
+                throw ObjectNames.notFound(new ObjectKey(type, name));
               }
             }
             all.add(listed);

@@ -6,8 +6,8 @@ import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.client.Applying;
-import io.gleaner.coordinator.control.client.Names;
+import io.gleaner.coordinator.control.client.Applier;
+import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.display.Description;
 import io.gleaner.coordinator.display.Tree;
 import io.gleaner.coordinator.durable.FileErrors;
@@ -193,7 +193,7 @@ final class GleanerCommand {
     try (ControlPlane open = ControlPlane.open(common)) {
       CommonOptions.require(parallelism >= 0, "--parallelism must not be negative.");
       for (ObjectKey key : open.keys(words)) {
-        open.changing().scale(key, parallelism);
+        open.editor().scale(key, parallelism);
         context.println(key + " scaled");
       }
     }
@@ -215,12 +215,12 @@ final class GleanerCommand {
               description = "The cronjob whose template is taken.")
           String from) {
     try (ControlPlane open = ControlPlane.open(common)) {
-      ObjectKey source = Names.keys(List.of(from)).get(0);
+      ObjectKey source = ObjectNames.keys(List.of(from)).get(0);
       CommonOptions.require(
           Kind.named(type).equals(Optional.of(Kind.JOB)) && source.kind() == Kind.CRON_JOB,
           "Only a job can be created, and only from a cronjob: gleaner create job NAME"
               + " --from=cronjob/NAME.");
-      new Applying(open.objects(), ControlPlane.items(context.env()))
+      new Applier(open.objects(), ControlPlane.items(context.env()))
           .createFrom(source.name(), name, Instant.now());
       context.println("job.batch/" + name + " created");
     }
@@ -257,7 +257,7 @@ final class GleanerCommand {
       }
       try (ControlPlane open = ControlPlane.open(this)) {
         for (ObjectKey key : open.keys(words)) {
-          open.changing().suspend(key, suspended);
+          open.editor().suspend(key, suspended);
           context.println(key + " " + word);
         }
       }

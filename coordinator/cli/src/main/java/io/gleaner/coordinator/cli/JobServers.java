@@ -193,7 +193,7 @@ record JobServers(
   /** Of a Job that was applied: its coordinator would undo what only the ledger is told. */
   void suspendApplied(boolean suspended) {
     try (ControlPlane control = control()) {
-      control.changing().suspend(ControlPlane.key(job), suspended);
+      control.editor().suspend(ControlPlane.key(job), suspended);
     }
   }
 

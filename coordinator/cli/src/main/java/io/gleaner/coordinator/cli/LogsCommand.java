@@ -4,7 +4,7 @@ import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject.Owner;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.client.Names;
+import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.durable.LineReader;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
@@ -56,14 +56,16 @@ final class LogsCommand extends CommonOptions implements Runnable {
   @Override
   public void run() {
     ObjectKey target =
-        word.contains("/") ? Names.keys(List.of(word)).get(0) : new ObjectKey(Kind.WORKER, word);
+        word.contains("/")
+            ? ObjectNames.keys(List.of(word)).get(0)
+            : new ObjectKey(Kind.WORKER, word);
     Map<String, Long> shown = new HashMap<>();
     try (ControlPlane open = ControlPlane.open(this)) {
       Predicate<WorkerRecord> wanted = wanted(open, target);
       while (true) {
         List<WorkerRecord> workers = open.workers().workers().stream().filter(wanted).toList();
         if (workers.isEmpty() && target.kind() == Kind.WORKER) {
-          throw Names.notFound(target);
+          throw ObjectNames.notFound(target);
         }
         // Asked before reading: what a worker wrote before its end is there once its end is known.
         boolean ended =
@@ -102,7 +104,6 @@ final class LogsCommand extends CommonOptions implements Runnable {
       return from;
     }
     try (FileChannel log = FileChannel.open(file)) {
-
       LineReader lines = new LineReader(file, log, from);
       while (read && lines.next()) {
         show(lines.line(), prefix, "\n");
@@ -110,7 +111,6 @@ final class LogsCommand extends CommonOptions implements Runnable {
       if (read && last && lines.line().length > 0) {
         show(lines.line(), prefix, "");
       }
-
       return lines.end();
     } catch (IOException e) {
       throw GleanerException.permanent(

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.durable.FileErrors;
-import io.gleaner.coordinator.manifest.Documents;
 import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.coordinator.manifest.ManifestReader;
 import io.gleaner.coordinator.manifest.ManifestReader.ManifestFile;
+import io.gleaner.coordinator.manifest.YamlDocuments;
 import io.gleaner.failure.GleanerException;
 import java.io.BufferedInputStream;
 import java.io.File;
@@ -39,7 +39,7 @@ final class ManifestFiles {
       ManifestFile file = new ManifestReader().read(called, bytes(name, context));
       file.warnings().forEach(warnings);
       problems.addAll(file.problems());
-      Beside place = new Beside(name, inCluster, warnings);
+      RelativePaths place = new RelativePaths(name, inCluster, warnings);
       file.manifests().forEach(manifest -> manifests.add(place.located(manifest)));
     }
     CommonOptions.require(
@@ -52,7 +52,7 @@ final class ManifestFiles {
     try (InputStream in = name.equals("-") ? context.in() : Files.newInputStream(Path.of(name))) {
       // One byte more than may be there is enough to know that it is too much. Buffered, because a
       // file's own stream asks for its position, which a pipe has not.
-      return new BufferedInputStream(in).readNBytes(Documents.MOST_BYTES + 1);
+      return new BufferedInputStream(in).readNBytes(YamlDocuments.MOST_BYTES + 1);
     } catch (NoSuchFileException e) {
       throw GleanerException.configuration("There is no file " + name + ".", e);
     } catch (IOException e) {
@@ -65,7 +65,7 @@ final class ManifestFiles {
    * current folder), so that they mean the same wherever the coordinator runs. The object keeps
    * them absolute. What workers in a cluster are told is about their image, and stays as it is.
    */
-  record Beside(String name, boolean inCluster, Consumer<String> warnings) {
+  record RelativePaths(String name, boolean inCluster, Consumer<String> warnings) {
     private static final String CONTAINER = "/template/spec/containers/0";
 
     private Path folder() {

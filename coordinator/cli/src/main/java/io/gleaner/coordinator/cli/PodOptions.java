@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.coordinator.launch.cluster.ClusterJob.WorkerPod;
-import io.gleaner.coordinator.launch.cluster.SeenServers;
+import io.gleaner.coordinator.launch.cluster.PodEndpoints;
 import io.gleaner.coordinator.manifest.WorkQueueSpec;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
@@ -92,7 +92,7 @@ final class PodOptions extends ClusterOptions {
   /** The servers as the cluster sees them; they must be there before any pod is. */
   Endpoints servers(CommonOptions common) {
     Map<String, String> env = common.context.env();
-    return SeenServers.inside(
+    return PodEndpoints.inside(
         common
             .endpoints()
             .orElseThrow(

@@ -51,7 +51,7 @@ final class RetryCommand extends CommonOptions implements Runnable {
   private String ask(JobServers servers, List<Long> indexes) {
     ObjectKey key = ControlPlane.key(job);
     try (ControlPlane control = servers.control()) {
-      String id = control.changing().retry(key, indexes);
+      String id = control.editor().retry(key, indexes);
       long version = 0;
       long asked = System.nanoTime();
       boolean told = false;

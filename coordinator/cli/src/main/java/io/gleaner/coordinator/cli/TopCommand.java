@@ -167,7 +167,7 @@ final class TopCommand extends CommonOptions implements Runnable {
         ObjectKey key = ControlPlane.key(servers.job());
         int now = control.object(key).spec().path("parallelism").asInt(1);
         int wanted = Math.max(0, now + by);
-        control.changing().scale(key, wanted);
+        control.editor().scale(key, wanted);
         return "%d workers are wanted".formatted(wanted);
       }
     }

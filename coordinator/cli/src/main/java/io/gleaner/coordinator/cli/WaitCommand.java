@@ -2,8 +2,8 @@ package io.gleaner.coordinator.cli;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.control.ObjectKey;
-import io.gleaner.coordinator.control.client.Names;
-import io.gleaner.coordinator.control.client.Waiting;
+import io.gleaner.coordinator.control.client.ObjectNames;
+import io.gleaner.coordinator.control.client.WaitCondition;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.runtime.JobRunner;
@@ -66,7 +66,7 @@ final class WaitCommand extends CommonOptions implements Callable<Integer> {
     require(
         wanted != null || !applied, "Say what to wait for: --for=condition=complete, for example.");
     if (wanted != null) {
-      awaitObjects(Waiting.parse(wanted));
+      awaitObjects(WaitCondition.parse(wanted));
     } else {
       StopSignal stop = timeout == null ? new StopSignal() : new StopSignal(timeout);
       JobServers.use(new JobName(words.get(0)), this, servers -> awaitRun(servers, stop));
@@ -74,10 +74,10 @@ final class WaitCommand extends CommonOptions implements Callable<Integer> {
     return verdict.code();
   }
 
-  private void awaitObjects(Waiting waiting) {
+  private void awaitObjects(WaitCondition waiting) {
     Duration limit = timeout == null ? Duration.ofSeconds(30) : timeout;
     try (ControlPlane open = ControlPlane.open(this)) {
-      for (ObjectKey key : Names.applied(words)) {
+      for (ObjectKey key : ObjectNames.applied(words)) {
         if (!waiting.await(open.objects(), key, limit)) {
           throw GleanerException.permanent(
               "timed out waiting for the condition on %s/%s"

@@ -5,8 +5,8 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
-import io.gleaner.coordinator.control.client.Changing;
-import io.gleaner.coordinator.control.client.Names;
+import io.gleaner.coordinator.control.client.ObjectEditor;
+import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.page.Watched;
 import io.gleaner.coordinator.runtime.JobWatch;
@@ -76,17 +76,17 @@ record WatchedObjects(
   @Override
   public String act(String at, String action, int count) {
     ObjectKey key = key(at);
-    Changing changing = objects.changing();
+    ObjectEditor editor = objects.editor();
     switch (action) {
-      case "suspend" -> changing.suspend(key, true);
-      case "resume" -> changing.suspend(key, false);
-      case "delete" -> changing.delete(key, StoredObject.Deletion.Policy.BACKGROUND, Instant.now());
+      case "suspend" -> editor.suspend(key, true);
+      case "resume" -> editor.suspend(key, false);
+      case "delete" -> editor.delete(key, StoredObject.Deletion.Policy.BACKGROUND, Instant.now());
       case "scale" -> {
         CommonOptions.require(count >= 0, "How many workers? 0 or more.");
-        changing.scale(key, count);
+        editor.scale(key, count);
       }
       case "retry" -> {
-        String unused = changing.retry(key, List.of());
+        String unused = editor.retry(key, List.of());
       }
       default -> throw GleanerException.configuration("Nothing here can " + action + ".");
     }
@@ -94,7 +94,7 @@ record WatchedObjects(
   }
 
   private static ObjectKey key(String at) {
-    return Names.applied(List.of(at)).get(0);
+    return ObjectNames.applied(List.of(at)).get(0);
   }
 
   private synchronized JobWatch watch(StoredObject object) {

@@ -92,9 +92,9 @@ class AppliedClusterTest {
       boolean there,
       boolean complete,
       Optional<String> failure,
-      List<WorkerProblem> troubles,
+      List<WorkerProblem> problems,
       boolean stalled) {
-    return new ClusterJobState(there, 1, false, complete, failure, troubles, stalled);
+    return new ClusterJobState(there, 1, false, complete, failure, problems, stalled);
   }
 
   /** A cluster that only shows its state. */

@@ -243,7 +243,7 @@ class ControlCommandsTest {
             null,
             "here",
             log.toString(),
-            WorkerRecord.Phase.SUCCEEDED,
+            WorkerRecord.PodPhase.SUCCEEDED,
             0,
             null,
             null));

@@ -33,7 +33,7 @@ public record CronJobSpec(
     REPLACE
   }
 
-  private record Sent(
+  private record SentCronJobSpec(
       @Nullable String schedule,
       @Nullable String timeZone,
       @Nullable Long startingDeadlineSeconds,
@@ -48,7 +48,7 @@ public record CronJobSpec(
    * GoJson#read}. Values are not checked: {@link CronJobValidation} does that.
    */
   public static CronJobSpec read(JsonNode sent) {
-    Sent spec = GoJson.read("spec", sent, Sent.class);
+    SentCronJobSpec spec = GoJson.read("spec", sent, SentCronJobSpec.class);
     return new CronJobSpec(
         requireNonNullElse(spec.schedule, ""),
         spec.timeZone,
@@ -82,6 +82,6 @@ public record CronJobSpec(
 
   /** The spec without fields that are null, all others of their types. */
   static JsonNode typed(JsonNode sent) {
-    return GoJson.write(GoJson.read("spec", sent, Sent.class));
+    return GoJson.write(GoJson.read("spec", sent, SentCronJobSpec.class));
   }
 }

@@ -34,20 +34,20 @@ public final class JobReconciler {
     if (!spec.isManagedHere() || status.isFinished()) {
       return retained(spec, status, now);
     }
-    Round round = new Round(spec, status, observed, now);
+    JobRound round = new JobRound(spec, status, observed, now);
     if (round.startTime == null && !spec.suspend()) {
       // A Job that is not suspended has a start time, whatever becomes of it.
       round.startTime = now;
     }
-    Counting.take(round);
-    round.ending = Ending.early(round).orElse(null);
+    WorkerCounts.take(round);
+    round.ending = JobEnding.early(round).orElse(null);
     if (round.ending != null) {
       round.active.forEach(round::stop);
     } else {
-      Scaling.scale(round);
-      round.ending = Ending.byCompletions(round).orElse(null);
+      WorkerScaling.scale(round);
+      round.ending = JobEnding.byCompletions(round).orElse(null);
     }
-    Counting.settle(round);
+    WorkerCounts.settle(round);
     if (round.ending != null) {
       round.ending.note(round, open);
     } else {
@@ -57,7 +57,7 @@ public final class JobReconciler {
   }
 
   /** Only a Job that does not end is suspended or resumed. */
-  private static void noteSuspension(Round round) {
+  private static void noteSuspension(JobRound round) {
     if (round.spec.suspend()) {
       round.note(ConditionType.SUSPENDED, true, "JobSuspended", "Job suspended");
       round.startTime = null;

@@ -136,7 +136,7 @@ public final class Course {
 
   /** The indexes that are worked on, have succeeded and have failed, the last two in ranges. */
   Course indexes(List<Integer> active, String completed, @Nullable String failed) {
-    assertThat(Counting.indexes(running())).isEqualTo(IndexRanges.of(active));
+    assertThat(WorkerCounts.indexes(running())).isEqualTo(IndexRanges.of(active));
     assertThat(status.completedIndexes().text()).isEqualTo(completed);
     IndexRanges failedIndexes = status.failedIndexes();
     assertThat(failedIndexes == null ? null : failedIndexes.text()).isEqualTo(failed);

@@ -20,7 +20,7 @@ public interface ProgramRunner {
   void start(WorkerRecord worker, Program program);
 
   /** The worker's current start, if it was made. Once that has ended, nothing is left of it. */
-  Optional<WorkerRecord.Run> look(WorkerRecord worker);
+  Optional<WorkerRecord.ProgramRun> look(WorkerRecord worker);
 
   /** Asks the program to end (SIGTERM), or never to start; false if that is to be tried again. */
   boolean stop(WorkerRecord worker);

@@ -25,12 +25,12 @@ public record WorkerRecord(
     @Nullable Instant stopAskedAt,
     String node,
     String logFile,
-    Phase phase,
+    PodPhase phase,
     int restarts,
-    @Nullable Run run,
+    @Nullable ProgramRun run,
     @Nullable Long graceSeconds) {
   /** How far a worker is. */
-  public enum Phase {
+  public enum PodPhase {
     /** Its program is about to be started. */
     PENDING("Pending"),
     RUNNING("Running"),
@@ -43,7 +43,7 @@ public record WorkerRecord(
 
     private final String text;
 
-    Phase(String text) {
+    PodPhase(String text) {
       this.text = text;
     }
 
@@ -62,14 +62,14 @@ public record WorkerRecord(
    * One start of a worker's program; pid and token are those of what watches over it. The exit code
    * is 128 + n after signal n, and null while it runs or if nobody knows.
    */
-  public record Run(
+  public record ProgramRun(
       long pid,
       String startToken,
       Instant startedAt,
       @Nullable Instant finishedAt,
       @Nullable Integer exitCode) {
-    public Run ended(Instant at, @Nullable Integer code) {
-      return new Run(pid, startToken, startedAt, at, code);
+    public ProgramRun ended(Instant at, @Nullable Integer code) {
+      return new ProgramRun(pid, startToken, startedAt, at, code);
     }
   }
 
@@ -94,12 +94,12 @@ public record WorkerRecord(
   }
 
   /** The same, further on in its life. */
-  public WorkerRecord in(Phase now, int restarted, @Nullable Run lastRun) {
+  public WorkerRecord in(PodPhase now, int restarted, @Nullable ProgramRun lastRun) {
     return with(owner, stopAskedAt, now, restarted, lastRun);
   }
 
   private WorkerRecord with(
-      Owner of, @Nullable Instant asked, Phase in, int starts, @Nullable Run last) {
+      Owner of, @Nullable Instant asked, PodPhase in, int starts, @Nullable ProgramRun last) {
     return new WorkerRecord(
         name,
         uid,

@@ -7,9 +7,9 @@ import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.StoredObject.Owner;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.WorkerRecord.Phase;
-import io.gleaner.coordinator.control.WorkerRecord.Run;
-import io.gleaner.coordinator.control.client.Applying;
+import io.gleaner.coordinator.control.WorkerRecord.PodPhase;
+import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
+import io.gleaner.coordinator.control.client.Applier;
 import io.gleaner.coordinator.cron.CronJobStatus;
 import io.gleaner.coordinator.display.Tables.JobFacts;
 import io.gleaner.coordinator.job.JobCondition;
@@ -68,7 +68,7 @@ public final class Description {
     pairs(0, "Labels", object.manifest().at("/metadata/labels"), "=");
     ObjectNode annotations = object.manifest().deepCopy().withObject("/metadata/annotations");
     // kubectl does not show it either: it is the whole object once more.
-    annotations.remove(Applying.LAST_APPLIED);
+    annotations.remove(Applier.LAST_APPLIED);
     pairs(0, "Annotations", annotations, ": ");
     field("Controlled By", object.owner());
   }
@@ -145,7 +145,7 @@ public final class Description {
     field("Active Jobs", status.active().isEmpty() ? NONE : String.join(", ", status.active()));
   }
 
-  private void worker(WorkerRecord worker, @Nullable Run run) {
+  private void worker(WorkerRecord worker, @Nullable ProgramRun run) {
     field("Name", worker.name());
     field("Node", worker.node());
     field("Start Time", worker.createdAt());
@@ -156,8 +156,8 @@ public final class Description {
     out.line("Containers:");
     out.line(1, "worker:");
     field(2, "Process ID", run == null ? null : run.pid());
-    boolean runs = worker.phase() == Phase.RUNNING && run != null;
-    boolean begins = worker.phase() == Phase.PENDING;
+    boolean runs = worker.phase() == PodPhase.RUNNING && run != null;
+    boolean begins = worker.phase() == PodPhase.PENDING;
     field(2, "State", runs ? "Running" : worker.phase().isEnd() ? "Terminated" : "Waiting");
     field(3, "Reason", runs ? null : begins ? "ContainerCreating" : worker.phase().text());
     if (run != null) {
@@ -165,7 +165,7 @@ public final class Description {
       field(3, "Started", run.startedAt());
       field(3, "Finished", run.finishedAt());
     }
-    field(2, "Ready", truth(worker.phase() == Phase.RUNNING));
+    field(2, "Ready", truth(worker.phase() == PodPhase.RUNNING));
     field(2, "Restart Count", worker.restarts());
   }
 

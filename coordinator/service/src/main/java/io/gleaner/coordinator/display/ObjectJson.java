@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.StoredObject.Owner;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.WorkerRecord.Run;
+import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
 import io.gleaner.coordinator.job.manifest.JobStatusJson;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -51,7 +51,7 @@ public final class ObjectJson {
     if (index != null) {
       status.put("completionIndex", index);
     }
-    Run run = worker.run();
+    ProgramRun run = worker.run();
     if (run != null) {
       status.put("pid", run.pid()).put("startedAt", seconds(run.startedAt()));
       if (run.finishedAt() != null) {

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.WorkerRecord.Phase;
-import io.gleaner.coordinator.control.WorkerRecord.Run;
+import io.gleaner.coordinator.control.WorkerRecord.PodPhase;
+import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
 import io.gleaner.coordinator.cron.CronJobStatus;
 import io.gleaner.coordinator.display.Table.Column;
 import io.gleaner.coordinator.job.JobStatus;
@@ -75,7 +75,7 @@ public final class Tables {
         workers,
         4,
         new Column<>("NAME", WorkerRecord::name),
-        new Column<>("READY", worker -> worker.phase() == Phase.RUNNING ? "1/1" : "0/1"),
+        new Column<>("READY", worker -> worker.phase() == PodPhase.RUNNING ? "1/1" : "0/1"),
         new Column<>("STATUS", WorkerRecord::status),
         new Column<>("RESTARTS", worker -> restarts(worker, now)),
         new Column<>("AGE", worker -> Ages.since(worker.createdAt(), now)),
@@ -101,7 +101,7 @@ public final class Tables {
   }
 
   private static String restarts(WorkerRecord worker, Instant now) {
-    Run run = worker.run();
+    ProgramRun run = worker.run();
     if (worker.restarts() == 0 || run == null) {
       return String.valueOf(worker.restarts());
     }

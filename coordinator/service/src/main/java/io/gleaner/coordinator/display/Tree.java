@@ -3,7 +3,7 @@ package io.gleaner.coordinator.display;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.WorkerRecord.Phase;
+import io.gleaner.coordinator.control.WorkerRecord.PodPhase;
 import io.gleaner.coordinator.display.Tables.JobFacts;
 import java.time.Instant;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class Tree {
           case SUCCEEDED -> "PodCompleted";
           case FAILED -> "PodFailed";
         };
-    String ready = Description.truth(worker.phase() == Phase.RUNNING);
+    String ready = Description.truth(worker.phase() == PodPhase.RUNNING);
     row(first + "Worker/" + worker.name(), ready, reason, worker.status(), worker.createdAt());
   }
 

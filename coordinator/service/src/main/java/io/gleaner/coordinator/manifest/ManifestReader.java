@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads files of manifests: all that is wrong in one is found before anything is done with it. */
 public final class ManifestReader {
-  private final Schema schema = new Schema();
+  private final ManifestSchema schema = new ManifestSchema();
 
   /** Reads a file of YAML or JSON, of one object or several; messages call it by its source. */
   public ManifestFile read(String source, byte[] file) {
     Findings findings = new Findings(source);
     List<Manifest> manifests = new ArrayList<>();
     Map<ObjectKey, ManifestField> seen = new HashMap<>();
-    List<ManifestField> objects = objects(Documents.read(file, findings));
+    List<ManifestField> objects = objects(YamlDocuments.read(file, findings));
     for (ManifestField object : objects) {
       Manifest manifest = manifest(object);
       if (manifest == null) {
@@ -114,7 +114,7 @@ public final class ManifestReader {
     if (kind == null) {
       String known =
           " is not known here: Job and CronJob of batch/v1 and WorkQueueJob of gleaner.io/v1 are.";
-      String meant = Schema.nearest(word.text(), KubernetesWord.texts(Kind.applied()));
+      String meant = ManifestSchema.nearest(word.text(), KubernetesWord.texts(Kind.applied()));
       word.problem(word.text() + known + meant);
     } else if (!kind.apiVersions().contains(version.text())) {
       String versions = String.join(" or ", kind.apiVersions());
@@ -135,10 +135,10 @@ public final class ManifestReader {
     switch (kind) {
       case JOB -> job(object, name, object.get("spec"));
       case CRON_JOB -> cronJob(object, name);
-      case WORK_QUEUE_JOB -> WorkQueueRules.check(object, name);
+      case WORK_QUEUE_JOB -> WorkQueueValidation.check(object, name);
       case WORKER -> throw new IllegalArgumentException("a worker is not applied");
     }
-    LocalMeaning.ofMetadata(metadata);
+    LocalPodValidation.ofMetadata(metadata);
     if (!object.get("status").json().isMissingNode()) {
       object.get("status").ignored();
     }
@@ -150,13 +150,13 @@ public final class ManifestReader {
       // Workers belong to the Job that started them, whatever their labels.
       spec.get("selector").ignored();
     }
-    LocalMeaning.ofTemplate(spec.get("template"), true);
+    LocalPodValidation.ofTemplate(spec.get("template"), true);
   }
 
   private static void cronJob(ManifestField object, String name) {
     ManifestField spec = object.get("spec");
     CronJobValidation.ofNew(name, spec.json()).forEach(e -> object.problem(e.field(), e.message()));
-    LocalMeaning.ofMetadata(spec.get("jobTemplate").get("metadata"));
+    LocalPodValidation.ofMetadata(spec.get("jobTemplate").get("metadata"));
     // Its Jobs are not named yet; their names are checked with its own.
     job(object, "job", spec.get("jobTemplate").get("spec"));
     ManifestField version = object.get("apiVersion");

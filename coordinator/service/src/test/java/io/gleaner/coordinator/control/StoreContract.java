@@ -162,8 +162,9 @@ public abstract class StoreContract {
   void aWorkersNewRecordReplacesItsOldOne() {
     long token = lead("me");
     workers().put(token, worker("a", 1));
-    WorkerRecord.Run run = new WorkerRecord.Run(7, "boot:1", NOW, NOW.plusMillis(5), 143);
-    WorkerRecord ended = worker("a", 1).stopping(NOW).in(WorkerRecord.Phase.FAILED, 3, run);
+    WorkerRecord.ProgramRun run =
+        new WorkerRecord.ProgramRun(7, "boot:1", NOW, NOW.plusMillis(5), 143);
+    WorkerRecord ended = worker("a", 1).stopping(NOW).in(WorkerRecord.PodPhase.FAILED, 3, run);
 
     workers().put(token, ended);
     assertThat(workers().workers()).containsExactly(ended);
@@ -276,7 +277,7 @@ public abstract class StoreContract {
         null,
         "host",
         "pi.log",
-        WorkerRecord.Phase.PENDING,
+        WorkerRecord.PodPhase.PENDING,
         0,
         null,
         300L);

@@ -7,8 +7,8 @@ import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.StoredObject.Owner;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.WorkerRecord.Phase;
-import io.gleaner.coordinator.control.WorkerRecord.Run;
+import io.gleaner.coordinator.control.WorkerRecord.PodPhase;
+import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
 import io.gleaner.coordinator.job.Place;
 import java.time.Instant;
 import java.util.List;
@@ -102,7 +102,8 @@ final class Examples {
         "{\"lastScheduleTime\":\"2026-03-02T10:29:00Z\",\"active\":[{\"name\":\"hello-1\"}]}");
   }
 
-  static WorkerRecord worker(StoredObject job, String suffix, Phase phase, @Nullable Run run) {
+  static WorkerRecord worker(
+      StoredObject job, String suffix, PodPhase phase, @Nullable ProgramRun run) {
     return new WorkerRecord(
         job.key().name() + "-" + suffix,
         "w-" + suffix,
@@ -114,13 +115,13 @@ final class Examples {
         "here",
         "/logs/" + suffix,
         phase,
-        phase == Phase.BACKING_OFF ? 2 : 0,
+        phase == PodPhase.BACKING_OFF ? 2 : 0,
         run,
         null);
   }
 
-  static Run run(@Nullable Integer code) {
-    return new Run(
+  static ProgramRun run(@Nullable Integer code) {
+    return new ProgramRun(
         4711, "t", NOW.minusSeconds(80), code == null ? null : NOW.minusSeconds(25), code);
   }
 }

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.display;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.control.StoredObject;
-import io.gleaner.coordinator.control.WorkerRecord.Phase;
+import io.gleaner.coordinator.control.WorkerRecord.PodPhase;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -51,10 +51,10 @@ class GetTablesTest {
     Table table =
         Tables.workers(
             List.of(
-                Examples.worker(Examples.pi(), "aaaaa", Phase.RUNNING, Examples.run(null)),
-                Examples.worker(Examples.pi(), "bbbbb", Phase.BACKING_OFF, Examples.run(1)),
-                Examples.worker(Examples.pi(), "ccccc", Phase.SUCCEEDED, Examples.run(0)),
-                Examples.worker(Examples.pi(), "ddddd", Phase.RUNNING, Examples.run(null))
+                Examples.worker(Examples.pi(), "aaaaa", PodPhase.RUNNING, Examples.run(null)),
+                Examples.worker(Examples.pi(), "bbbbb", PodPhase.BACKING_OFF, Examples.run(1)),
+                Examples.worker(Examples.pi(), "ccccc", PodPhase.SUCCEEDED, Examples.run(0)),
+                Examples.worker(Examples.pi(), "ddddd", PodPhase.RUNNING, Examples.run(null))
                     .stopping(Examples.NOW)),
             Examples.NOW);
     assertThat(table.text(true, false, ""))
@@ -77,7 +77,7 @@ class GetTablesTest {
             Tree.of(
                 cron,
                 List.of(job, other),
-                List.of(Examples.worker(job, "ccccc", Phase.SUCCEEDED, Examples.run(0))),
+                List.of(Examples.worker(job, "ccccc", PodPhase.SUCCEEDED, Examples.run(0))),
                 Examples.NOW))
         .isEqualTo(
             """
@@ -141,7 +141,8 @@ class GetTablesTest {
             """);
     assertThat(
             Description.of(
-                Examples.worker(Examples.pi(), "x", Phase.FAILED, Examples.run(3)), ZoneOffset.UTC))
+                Examples.worker(Examples.pi(), "x", PodPhase.FAILED, Examples.run(3)),
+                ZoneOffset.UTC))
         .isEqualTo(
             """
             Name:           pi-x

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /** The {@code spec} of a batch/v1 Job as JSON: as its author wrote it, or with defaults. */
 public final class JobSpecJson {
   /** Kubernetes' JobSpec as it is sent, in the order that Go has it in. */
-  private record Sent(
+  private record SentJobSpec(
       @Nullable Integer parallelism,
       @Nullable Integer completions,
       @Nullable Long activeDeadlineSeconds,
-      @Nullable FailurePolicy podFailurePolicy,
-      @Nullable SuccessRules successPolicy,
+      @Nullable SentFailurePolicy podFailurePolicy,
+      @Nullable SentSuccessPolicy successPolicy,
       @Nullable Integer backoffLimit,
       @Nullable Integer backoffLimitPerIndex,
       @Nullable Integer maxFailedIndexes,
@@ -31,21 +31,22 @@ public final class JobSpecJson {
       @Nullable String podReplacementPolicy,
       @Nullable String managedBy) {}
 
-  private record FailurePolicy(@Nullable List<FailureRule> rules) {}
+  private record SentFailurePolicy(@Nullable List<SentFailureRule> rules) {}
 
-  private record FailureRule(
+  private record SentFailureRule(
       @Nullable String action,
-      @Nullable ExitCodes onExitCodes,
-      @Nullable List<Condition> onPodConditions) {}
+      @Nullable SentExitCodes onExitCodes,
+      @Nullable List<SentCondition> onPodConditions) {}
 
-  private record ExitCodes(
+  private record SentExitCodes(
       @Nullable String containerName, @Nullable String operator, @Nullable List<Integer> values) {}
 
-  private record Condition(@Nullable String type, @Nullable String status) {}
+  private record SentCondition(@Nullable String type, @Nullable String status) {}
 
-  private record SuccessRules(@Nullable List<SuccessRule> rules) {}
+  private record SentSuccessPolicy(@Nullable List<SentSuccessRule> rules) {}
 
-  private record SuccessRule(@Nullable String succeededIndexes, @Nullable Integer succeededCount) {}
+  private record SentSuccessRule(
+      @Nullable String succeededIndexes, @Nullable Integer succeededCount) {}
 
   /**
    * What may change in the template of a suspended Job, beside the resources of each container.
@@ -68,7 +69,7 @@ public final class JobSpecJson {
    */
   public static ObjectNode withDefaults(JsonNode sent) {
     JsonNodeFactory json = JsonNodeFactory.instance;
-    ObjectNode spec = GoJson.write(GoJson.read("spec", sent, Sent.class));
+    ObjectNode spec = GoJson.write(GoJson.read("spec", sent, SentJobSpec.class));
     fillCounts(spec);
     // With a limit of its own for each index, the limit for all is as good as none.
     int limit =
@@ -107,7 +108,7 @@ public final class JobSpecJson {
   }
 
   static Object shown(ObjectNode spec, String field) {
-    return GoJson.shown(GoJson.read("spec", spec, Sent.class))
+    return GoJson.shown(GoJson.read("spec", spec, SentJobSpec.class))
         .get(Character.toUpperCase(field.charAt(0)) + field.substring(1));
   }
 

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.launch.kubernetes;
 
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.gleaner.coordinator.launch.kubernetes.Rights.Right;
+import io.gleaner.coordinator.launch.kubernetes.Permissions.Permission;
 import io.gleaner.coordinator.runtime.RetryLoop;
 import io.gleaner.failure.GleanerException;
 import java.util.Objects;
@@ -78,7 +78,7 @@ final class ApiRequests {
   private GleanerException forbidden(String said) {
     Matcher denied = DENIED.matcher(said);
     if (denied.find()) {
-      Right right = new Right(denied.group(4), denied.group(3), denied.group(2));
+      Permission right = new Permission(denied.group(4), denied.group(3), denied.group(2));
       return noRight(right.toString(), denied.group(1));
     }
     if (said.contains("exceeded quota")) {

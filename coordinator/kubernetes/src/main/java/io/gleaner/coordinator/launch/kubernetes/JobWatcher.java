@@ -87,8 +87,8 @@ final class JobWatcher implements AutoCloseable {
           .ifPresent(end -> listener.ended(pod.name(), end.getExitCode()));
     }
     PodProblems.of(now.pods(), now.refusals()).stream()
-        .filter(trouble -> told.add(trouble.key()))
-        .forEach(trouble -> listener.line("", trouble.sentence()));
+        .filter(problem -> told.add(problem.key()))
+        .forEach(problem -> listener.line("", problem.sentence()));
     snapshot = now;
     seen = true;
   }

@@ -33,13 +33,13 @@ record KubernetesCluster(KubernetesClient client, ApiRequests api, ClusterAddres
     implements Cluster {
   @Override
   public void check(ClusterJob job) {
-    String missing = api.insist(() -> Rights.missing(client));
+    String missing = api.insist(() -> Permissions.missing(client));
     if (!missing.isEmpty()) {
       throw api.noRight(missing, "");
     }
     Job there = api.insist(() -> named(job).get());
     if (there == null) {
-      api.insist(() -> client.resource(JobObject.of(job)).dryRun().create());
+      api.insist(() -> client.resource(JobResources.of(job)).dryRun().create());
     } else {
       requireOurs(there);
     }
@@ -52,7 +52,7 @@ record KubernetesCluster(KubernetesClient client, ApiRequests api, ClusterAddres
 
   @Override
   public boolean submit(ClusterJob job) {
-    Job wanted = JobObject.of(job);
+    Job wanted = JobResources.of(job);
     Job there = api.insist(() -> named(job).get());
     boolean same = there != null && same(requireOurs(there), wanted);
     if (there != null && !same) {
@@ -62,7 +62,7 @@ record KubernetesCluster(KubernetesClient client, ApiRequests api, ClusterAddres
     }
     Job owner = same && there != null ? there : api.insist(() -> create(job, wanted));
     // Its pods wait for the Secret, which can only be its own once it is there.
-    var secret = client.resource(JobObject.secret(job, owner)).fieldManager(Labels.GLEANER);
+    var secret = client.resource(JobResources.secret(job, owner)).fieldManager(Labels.GLEANER);
     api.insist(() -> secret.forceConflicts().serverSideApply());
     return !same;
   }

@@ -72,14 +72,14 @@ class PodProblemsTest {
 
   @Test
   void aQuotaIsToldOnceHoweverManyPodsItRefuses() {
-    List<WorkerProblem> troubles =
+    List<WorkerProblem> problems =
         PodProblems.of(
             List.of(),
             List.of(
                 "Error creating: pods \"a\" is forbidden: exceeded quota: small, used: pods=2",
                 "Error creating: pods \"b\" is forbidden: exceeded quota: small, used: pods=2"));
-    assertThat(troubles).extracting(WorkerProblem::key).containsOnly("quota");
-    assertThat(troubles.get(0).sentence()).contains("exceeded quota: small, used: pods=2.", "-p");
+    assertThat(problems).extracting(WorkerProblem::key).containsOnly("quota");
+    assertThat(problems.get(0).sentence()).contains("exceeded quota: small, used: pods=2.", "-p");
   }
 
   @Test

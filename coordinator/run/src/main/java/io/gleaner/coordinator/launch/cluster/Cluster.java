@@ -104,7 +104,7 @@ public interface Cluster extends AutoCloseable {
       boolean suspended,
       boolean complete,
       Optional<String> failure,
-      List<WorkerProblem> troubles,
+      List<WorkerProblem> problems,
       boolean stalled) {
     public static final ClusterJobState NONE =
         new ClusterJobState(false, 0, false, false, Optional.empty(), List.of(), false);

@@ -7,7 +7,7 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.control.ProgramRunner;
 import io.gleaner.coordinator.control.ProgramRunner.Program;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.WorkerRecord.Run;
+import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.LeftoverProcesses;
@@ -116,13 +116,13 @@ public final class ProcessRunner implements ProgramRunner {
   }
 
   @Override
-  public Optional<Run> look(WorkerRecord worker) {
+  public Optional<ProgramRun> look(WorkerRecord worker) {
     Note claim = read(worker, "claim").orElse(null);
     if (claim == null) {
       return Optional.empty();
     }
     String[] words = (claim.text().isEmpty() ? NOBODY : claim.text()).split(" ", 2);
-    Run run = new Run(Long.parseLong(words[0]), words[1], claim.at(), null, null);
+    ProgramRun run = new ProgramRun(Long.parseLong(words[0]), words[1], claim.at(), null, null);
     // Looked at before the exit code: else it might be written between the two looks.
     boolean lives = lives(run);
     Note exit = read(worker, "exit").filter(Note::isWhole).orElse(null);
@@ -140,7 +140,7 @@ public final class ProcessRunner implements ProgramRunner {
 
   @Override
   public boolean stop(WorkerRecord worker) {
-    Optional<Run> run = look(worker);
+    Optional<ProgramRun> run = look(worker);
     if (run.isEmpty()) {
       return claimInstead(worker);
     }
@@ -177,7 +177,7 @@ public final class ProcessRunner implements ProgramRunner {
   }
 
   /** Whether this process is there and has not ended, and not a later one that has its pid. */
-  private static boolean lives(Run run) {
+  private static boolean lives(ProgramRun run) {
     if (run.startToken().equals(NO_TOKEN)) {
       return ProcessHandle.of(run.pid()).map(ProcessHandle::isAlive).orElse(false);
     }

@@ -29,13 +29,13 @@ public final class CoordinatorService {
   private static final Duration RENEW_EVERY = Duration.ofSeconds(3);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
-  private final Stores stores;
+  private final Leader leader;
   private final String holder;
-  private final WorkQueueJobs queueJobs;
+  private final WorkQueueScheduler queueJobs;
   private final Clock clock;
 
   /** Null while it does not lead, as far as it knows. */
-  private @Nullable Reconciliation reconciliation;
+  private @Nullable ControlLoop loop;
 
   private long token;
   private long renewedAt;
@@ -48,28 +48,28 @@ public final class CoordinatorService {
       ObjectStore objects,
       WorkerStore workers,
       ProgramRunner runner,
-      QueueSetting queues,
+      WorkQueueContext queues,
       Clock clock,
       Consumer<String> notices) {
-    this.stores = new Stores(objects, workers, runner, queues.node(), notices, 0);
+    this.leader = new Leader(objects, workers, runner, queues.node(), notices, 0);
     this.holder = queues.holder();
-    this.queueJobs = new WorkQueueJobs(queues, clock, WorkQueueJobs.MOST);
+    this.queueJobs = new WorkQueueScheduler(queues, clock, WorkQueueScheduler.MOST);
     this.clock = clock;
   }
 
   /** Makes one round, if it leads; returns how long to wait for a change before the next one. */
   public Duration tick() {
     try {
-      Reconciliation leading = lead();
+      ControlLoop leading = lead();
       if (leading == null) {
         return LONGEST_PAUSE;
       }
       // Known before the round: what changes during it is not waited for.
-      version = stores.objects().awaitChange(0, Duration.ZERO);
+      version = leader.objects().awaitChange(0, Duration.ZERO);
       Duration wait = leading.round(clock.instant());
       if (failing) {
         failing = false;
-        stores.say("It works again.");
+        leader.say("It works again.");
       }
       return wait.compareTo(LONGEST_PAUSE) < 0 ? wait : LONGEST_PAUSE;
     } catch (StoppedException e) {
@@ -81,7 +81,7 @@ public final class CoordinatorService {
       }
       if (!failing) {
         failing = true;
-        stores.say(e.getMessage() + ". Trying again until it works.");
+        leader.say(e.getMessage() + ". Trying again until it works.");
       }
       return LONGEST_PAUSE;
     }
@@ -90,10 +90,10 @@ public final class CoordinatorService {
   /** Waits for a change of the store, but no longer than that. */
   public void await(Duration wait) {
     try {
-      if (reconciliation == null || failing) {
+      if (loop == null || failing) {
         Thread.sleep(wait.toMillis());
       } else {
-        var unused = stores.objects().awaitChange(version, wait);
+        var unused = leader.objects().awaitChange(version, wait);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -110,10 +110,10 @@ public final class CoordinatorService {
 
   /** Gives the lead back. The workers run on. */
   public void stepDown() {
-    if (reconciliation != null) {
+    if (loop != null) {
       close();
       try {
-        stores.workers().stepDown(token);
+        leader.workers().stepDown(token);
       } catch (GleanerException e) {
         // The lead ends with its time.
         LOG.debug("The lead was not given back", e);
@@ -124,29 +124,29 @@ public final class CoordinatorService {
   private void close() {
     // Without waiting; the workers run on.
     queueJobs.close();
-    reconciliation = null;
+    loop = null;
   }
 
-  private @Nullable Reconciliation lead() {
+  private @Nullable ControlLoop lead() {
     long now = System.nanoTime();
-    if (reconciliation != null && now - renewedAt < RENEW_EVERY.toNanos()) {
-      return reconciliation;
+    if (loop != null && now - renewedAt < RENEW_EVERY.toNanos()) {
+      return loop;
     }
-    LeadReply reply = stores.workers().lead(holder, LEAD);
+    LeadReply reply = leader.workers().lead(holder, LEAD);
     if (reply instanceof LeadReply.Leading leading) {
       renewedAt = now;
       told = false;
-      if (reconciliation == null || token != leading.token()) {
+      if (loop == null || token != leading.token()) {
         close();
         token = leading.token();
-        reconciliation = new Reconciliation(stores.withToken(token), queueJobs, clock.getZone());
+        loop = new ControlLoop(leader.withToken(token), queueJobs, clock.getZone());
       }
-      return reconciliation;
+      return loop;
     }
     close();
     if (!told && reply instanceof LeadReply.LedBy other) {
       told = true;
-      stores.say(
+      leader.say(
           "Another coordinator leads (%s): waiting until that ends.".formatted(other.holder()));
     }
     return null;

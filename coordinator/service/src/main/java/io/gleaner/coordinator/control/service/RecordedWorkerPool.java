@@ -49,10 +49,10 @@ final class RecordedWorkerPool implements WorkerPool {
   /** Of a Job that is not there any more, or is to be deleted: somebody else ends its workers. */
   private static final Status LET_GO = new Status(0, true, Optional.empty());
 
-  private final Stores stores;
+  private final Leader leader;
   private final ObjectKey key;
   private final String uid;
-  private final QueueSetting setting;
+  private final WorkQueueContext context;
   private final RecordedWorkers workers;
   private final AppliedLedger ledger;
   private final InstantSource clock;
@@ -60,7 +60,7 @@ final class RecordedWorkerPool implements WorkerPool {
   private Instant written = Instant.MIN;
   private Status status = new Status(0, false, Optional.empty());
   private @Nullable ObjectNode answer;
-  private @Nullable QueueJob job;
+  private @Nullable WorkQueueJob job;
   private @Nullable ObjectNode manifest;
 
   /** What an applied Job has done in its ledger. */
@@ -73,16 +73,16 @@ final class RecordedWorkerPool implements WorkerPool {
   }
 
   RecordedWorkerPool(
-      Stores stores,
+      Leader leader,
       StoredObject object,
-      QueueSetting setting,
+      WorkQueueContext context,
       RecordedWorkers workers,
       AppliedLedger ledger,
       InstantSource clock) {
-    this.stores = stores;
+    this.leader = leader;
     this.key = object.key();
     this.uid = object.uid();
-    this.setting = setting;
+    this.context = context;
     this.workers = workers;
     this.ledger = ledger;
     this.clock = clock;
@@ -94,8 +94,8 @@ final class RecordedWorkerPool implements WorkerPool {
   }
 
   /** Looks after the workers while the ledger is not known; none is started. */
-  void hold(@Nullable String trouble) {
-    look(null, false, true, trouble);
+  void hold(@Nullable String problem) {
+    look(null, false, true, problem);
   }
 
   /** Whether the status says that the Job has ended, with all its results; else ask again. */
@@ -118,7 +118,7 @@ final class RecordedWorkerPool implements WorkerPool {
   private void look(@Nullable JobSummary seen, boolean ready, boolean open, @Nullable String why) {
     try {
       status =
-          stores
+          leader
               .find(key, uid)
               .filter(object -> object.deletion() == null)
               .map(object -> reconcile(object, seen, ready, open, why))
@@ -136,13 +136,13 @@ final class RecordedWorkerPool implements WorkerPool {
       @Nullable JobSummary seen,
       boolean ready,
       boolean open,
-      @Nullable String trouble) {
+      @Nullable String problem) {
     Instant now = clock.instant();
-    QueueJob job = job(object);
+    WorkQueueJob job = job(object);
     JobSpec spec = job.spec().job();
     JobStatus before = JobStatusJson.read(object.status());
     Set<String> known = workers.uncounted(before);
-    Function<String, Program> programs = id -> setting.worker(job, id);
+    Function<String, Program> programs = id -> context.worker(job, id);
     workers.look(programs, false, now);
     boolean killed = killCutOff();
     Set<String> ends = workers.uncounted(before);
@@ -162,7 +162,7 @@ final class RecordedWorkerPool implements WorkerPool {
       ledger.ask(token -> new LedgerRequest.Suspend(token, spec.suspend()));
     }
     JobDecision decision =
-        QueueDecision.of(
+        WorkQueueReconciler.of(
             spec,
             before,
             workers.observed(job.container().container()),
@@ -176,14 +176,14 @@ final class RecordedWorkerPool implements WorkerPool {
     JsonNode retried = answer == null ? object.status().get(RETRIED) : answer;
     Optional.ofNullable(items).ifPresent(there -> after.set(ITEMS, there));
     Optional.ofNullable(retried).ifPresent(there -> after.set(RETRIED, there));
-    Optional.ofNullable(trouble).ifPresent(there -> after.put("trouble", there));
+    Optional.ofNullable(problem).ifPresent(there -> after.put("trouble", there));
     Optional<StoredObject> kept = keep(object, after, now);
     if (kept.isEmpty()) {
       // Somebody has changed the Job since: decided anew, by what it is now.
       return new Status(workers.atWork(), false, status.failure());
     }
     workers.carryOut(kept.get(), before, decision, programs, now);
-    boolean atRest = spec.suspend() && asWished && Stores.isKept(kept.get(), after);
+    boolean atRest = spec.suspend() && asWished && Leader.isKept(kept.get(), after);
     boolean over = seen != null && seen.view().isOver();
     return new Status(
         workers.atWork(),
@@ -195,14 +195,14 @@ final class RecordedWorkerPool implements WorkerPool {
   private boolean killCutOff() {
     List<WorkerRecord> cutOff =
         workers.all().stream()
-            .filter(it -> !it.phase().isEnd() && setting.isCutOff(it.createdAt()))
+            .filter(it -> !it.phase().isEnd() && context.isCutOff(it.createdAt()))
             .toList();
     for (WorkerRecord worker : cutOff) {
-      if (worker.phase() == WorkerRecord.Phase.PENDING) {
+      if (worker.phase() == WorkerRecord.PodPhase.PENDING) {
         // Its start may be under way: it is asked not to be made, or to end.
-        var unused = stores.runner().stop(worker);
+        var unused = leader.runner().stop(worker);
       } else {
-        stores.runner().kill(worker);
+        leader.runner().kill(worker);
       }
     }
     return !cutOff.isEmpty();
@@ -210,7 +210,7 @@ final class RecordedWorkerPool implements WorkerPool {
 
   private void revoke() {
     for (WorkerRecord worker : workers.all()) {
-      if (worker.phase() == WorkerRecord.Phase.FAILED && !revoked.contains(worker.uid())) {
+      if (worker.phase() == WorkerRecord.PodPhase.FAILED && !revoked.contains(worker.uid())) {
         // It has ended, with all that it had started.
         ledger.ask(token -> new LedgerRequest.Revoke(token, worker.uid()));
         revoked.add(worker.uid());
@@ -219,7 +219,7 @@ final class RecordedWorkerPool implements WorkerPool {
   }
 
   /** Puts dead letters back if that was asked for and not answered yet; twice does no harm. */
-  void answer(QueueJob job, JsonNode status) {
+  void answer(WorkQueueJob job, JsonNode status) {
     RetryRequest request = job.retry();
     boolean told = request != null && answer != null && request.isAnswered(answer);
     if (request != null && !told && job.owesAnswer(status)) {
@@ -228,10 +228,10 @@ final class RecordedWorkerPool implements WorkerPool {
   }
 
   /** Read only when it has changed: it may have a long list of items. */
-  private QueueJob job(StoredObject object) {
-    QueueJob known = job;
+  private WorkQueueJob job(StoredObject object) {
+    WorkQueueJob known = job;
     if (known == null || !object.manifest().equals(manifest)) {
-      known = QueueJob.of(object);
+      known = WorkQueueJob.of(object);
       job = known;
       manifest = object.manifest();
     }
@@ -243,10 +243,10 @@ final class RecordedWorkerPool implements WorkerPool {
     return workers.all().stream()
         .filter(
             worker ->
-                worker.phase() == WorkerRecord.Phase.SUCCEEDED
+                worker.phase() == WorkerRecord.PodPhase.SUCCEEDED
                     ? !complete
-                    : worker.phase() == WorkerRecord.Phase.FAILED
-                        && setting.isCutOff(worker.createdAt()))
+                    : worker.phase() == WorkerRecord.PodPhase.FAILED
+                        && context.isCutOff(worker.createdAt()))
         .map(WorkerRecord::uid)
         .collect(Collectors.toSet());
   }
@@ -256,19 +256,19 @@ final class RecordedWorkerPool implements WorkerPool {
     ObjectNode known = object.status().deepCopy();
     known.replace(ITEMS, status.get(ITEMS));
     boolean figuresOnly = known.toString().equals(status.toString());
-    if (Stores.isKept(object, status)
+    if (Leader.isKept(object, status)
         || (figuresOnly && now.isBefore(written.plus(FIGURES_EVERY)))) {
       return Optional.of(object);
     }
     written = now;
-    return stores.keep(object, status);
+    return leader.keep(object, status);
   }
 
   /** A Job's items in figures, as the ledger has them, and the file of their results. */
-  private ObjectNode items(JobSummary figures, QueueJob job) {
+  private ObjectNode items(JobSummary figures, WorkQueueJob job) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("done", figures.done()).put("failed", figures.failed());
-    json.put("filled", figures.filled()).put("results", setting.files(job).results().toString());
+    json.put("filled", figures.filled()).put("results", context.files(job).results().toString());
     if (figures.view().suspended()) {
       json.put("suspended", true);
     }

@@ -5,7 +5,7 @@ import io.gleaner.coordinator.control.ProgramRunner.Program;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.StoredObject.Deletion;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.WorkerRecord.Run;
+import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
 import io.gleaner.coordinator.job.JobCondition;
 import io.gleaner.coordinator.job.JobDecision;
 import io.gleaner.coordinator.job.JobDecision.JobAction;
@@ -39,17 +39,17 @@ final class RecordedWorkers {
   /** 128 + SIGKILL. */
   private static final int KILLED = 137;
 
-  private final Stores stores;
-  private final WorkerSupervisor care;
+  private final Leader leader;
+  private final WorkerSupervisor supervisor;
   private final String uid;
   private final Random random = new Random();
   private @Nullable List<WorkerRecord> known;
 
   /** Those of a Job, read when they are needed first unless they are known. */
   RecordedWorkers(
-      Stores stores, WorkerSupervisor care, String uid, @Nullable List<WorkerRecord> known) {
-    this.stores = stores;
-    this.care = care;
+      Leader leader, WorkerSupervisor supervisor, String uid, @Nullable List<WorkerRecord> known) {
+    this.leader = leader;
+    this.supervisor = supervisor;
     this.uid = uid;
     this.known = known == null ? null : new ArrayList<>(known);
   }
@@ -57,7 +57,7 @@ final class RecordedWorkers {
   List<WorkerRecord> all() {
     List<WorkerRecord> all = known;
     if (all == null) {
-      all = new ArrayList<>(stores.workers().workers());
+      all = new ArrayList<>(leader.workers().workers());
       all.removeIf(worker -> !worker.owner().uid().equals(uid));
       known = all;
     }
@@ -71,7 +71,8 @@ final class RecordedWorkers {
 
   /** Looks at each, and does what is due; a failed program may be started again in place. */
   void look(Function<String, Program> programs, boolean restarts, Instant now) {
-    all().replaceAll(worker -> care.look(worker, programs.apply(worker.uid()), restarts, now));
+    all()
+        .replaceAll(worker -> supervisor.look(worker, programs.apply(worker.uid()), restarts, now));
   }
 
   List<ObservedWorker> observed(String container) {
@@ -79,7 +80,7 @@ final class RecordedWorkers {
   }
 
   private static ObservedWorker observed(WorkerRecord it, String container) {
-    Run run = it.run();
+    ProgramRun run = it.run();
     Instant start = run == null ? it.createdAt() : run.startedAt();
     Instant end = run == null || run.finishedAt() == null ? it.createdAt() : run.finishedAt();
     Integer code = run == null ? null : run.exitCode();
@@ -111,25 +112,25 @@ final class RecordedWorkers {
     List<Event> events = new ArrayList<>();
     for (JobAction action : decision.actions()) {
       if (action instanceof JobAction.Start start) {
-        WorkerRecord worker = stores.put(record(job, start.place(), programs, now));
+        WorkerRecord worker = leader.put(record(job, start.place(), programs, now));
         all().add(worker);
         events.add(told("SuccessfulCreate", "Created pod: " + worker.name(), now));
-        care.start(worker, programs.apply(worker.uid()), now);
+        supervisor.start(worker, programs.apply(worker.uid()), now);
       } else if (action instanceof JobAction.Stop stop) {
         int index = all().stream().map(WorkerRecord::uid).toList().indexOf(stop.workerId());
-        WorkerRecord asked = stores.put(all().get(index).stopping(now));
+        WorkerRecord asked = leader.put(all().get(index).stopping(now));
         events.add(told("SuccessfulDelete", "Deleted pod: " + asked.name(), now));
-        all().set(index, care.look(asked, null, false, now));
+        all().set(index, supervisor.look(asked, null, false, now));
       } else {
         // As Kubernetes' TTL controller does it.
-        var unused = stores.objects().replace(job.deleting(Deletion.Policy.FOREGROUND, now));
+        var unused = leader.objects().replace(job.deleting(Deletion.Policy.FOREGROUND, now));
       }
     }
     decision.status().conditions().stream()
         .filter(condition -> !before.conditions().contains(condition))
         .flatMap(condition -> told(condition, now))
         .forEach(events::add);
-    stores.tell(job, events);
+    leader.tell(job, events);
     // A pod that was deleted is gone after its end; one that ended by itself stays to be read.
     Set<String> settled = decision.status().settled();
     List<WorkerRecord> gone =
@@ -137,7 +138,7 @@ final class RecordedWorkers {
             .filter(it -> it.phase().isEnd() && it.stopAskedAt() != null)
             .filter(it -> settled.contains(it.uid()))
             .toList();
-    gone.forEach(stores::forget);
+    gone.forEach(leader::forget);
     all().removeAll(gone);
   }
 
@@ -168,9 +169,9 @@ final class RecordedWorkers {
         place,
         now,
         null,
-        stores.node(),
-        stores.runner().logFile(id),
-        WorkerRecord.Phase.PENDING,
+        leader.node(),
+        leader.runner().logFile(id),
+        WorkerRecord.PodPhase.PENDING,
         0,
         null,
         programs.apply(id).graceSeconds());
@@ -197,12 +198,12 @@ final class RecordedWorkers {
 
   /** Stops all, and forgets those that have ended; false as long as there are others. */
   boolean end(Instant now) {
-    all().replaceAll(worker -> care.end(worker, now));
+    all().replaceAll(worker -> supervisor.end(worker, now));
     all().removeIf(worker -> worker.phase().isEnd());
     return all().isEmpty();
   }
 
   void orphan() {
-    all().forEach(worker -> stores.put(worker.orphaned()));
+    all().forEach(worker -> leader.put(worker.orphaned()));
   }
 }

@@ -41,14 +41,14 @@ import org.jspecify.annotations.Nullable;
 final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   private static final Duration EVERY = Duration.ofMillis(200);
 
-  /** After trouble, this many looks at the workers before the next try. */
-  private static final int LOOKS_AFTER_TROUBLE = 25;
+  /** After a problem, this many looks at the workers before the next try. */
+  private static final int LOOKS_AFTER_PROBLEM = 25;
 
-  private final Stores stores;
+  private final Leader leader;
   private final ObjectKey key;
   private final JobName name;
   private final String uid;
-  private final QueueSetting setting;
+  private final WorkQueueContext context;
   private final Consumer<String> notices;
   private final InstantSource clock;
   private final RecordedWorkers workers;
@@ -58,16 +58,16 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   private volatile @Nullable JobRunner runner;
   private @Nullable JobSession session;
 
-  WorkQueueRun(Stores stores, StoredObject object, QueueSetting setting, InstantSource clock) {
-    this.stores = stores;
+  WorkQueueRun(Leader leader, StoredObject object, WorkQueueContext context, InstantSource clock) {
+    this.leader = leader;
     this.key = object.key();
     this.name = new JobName(object.name());
     this.uid = object.uid();
-    this.setting = setting;
-    this.notices = sentence -> stores.say("workqueuejob " + name + ": " + sentence);
+    this.context = context;
+    this.notices = sentence -> leader.say("workqueuejob " + name + ": " + sentence);
     this.clock = clock;
-    this.workers = new RecordedWorkers(stores, new WorkerSupervisor(stores), uid, null);
-    this.pool = new RecordedWorkerPool(stores, object, setting, workers, this, clock);
+    this.workers = new RecordedWorkers(leader, new WorkerSupervisor(leader), uid, null);
+    this.pool = new RecordedWorkerPool(leader, object, context, workers, this, clock);
   }
 
   void stop() {
@@ -91,12 +91,12 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
 
   @Override
   public void run() {
-    String trouble = null;
+    String problem = null;
     try {
       while (true) {
         try {
-          if (trouble != null) {
-            holdWorkers(trouble);
+          if (problem != null) {
+            holdWorkers(problem);
           }
           runOnce();
           return;
@@ -105,10 +105,10 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
         } catch (RuntimeException e) {
           boolean known = e instanceof GleanerException;
           String sentence = known ? String.valueOf(e.getMessage()) : "internal error: " + e;
-          if (!sentence.equals(trouble)) {
+          if (!sentence.equals(problem)) {
             notices.accept(sentence);
           }
-          trouble = sentence;
+          problem = sentence;
         }
       }
     } finally {
@@ -116,10 +116,10 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     }
   }
 
-  private void holdWorkers(String trouble) {
-    for (int i = 0; i < LOOKS_AFTER_TROUBLE; i++) {
+  private void holdWorkers(String problem) {
+    for (int i = 0; i < LOOKS_AFTER_PROBLEM; i++) {
       stop.goOnOrThrow(EVERY);
-      pool.hold(trouble);
+      pool.hold(problem);
       if (pool.status().finished()) {
         return;
       }
@@ -127,7 +127,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   }
 
   private void runOnce() {
-    Optional<StoredObject> found = stores.find(key, uid);
+    Optional<StoredObject> found = leader.find(key, uid);
     if (found.isEmpty()) {
       return;
     }
@@ -136,13 +136,13 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
       delete(object.deletion().policy());
       return;
     }
-    QueueJob job = QueueJob.of(object);
-    try (QueueAccess queue = setting.servers().queue(name, notices);
+    WorkQueueJob job = WorkQueueJob.of(object);
+    try (QueueAccess queue = context.servers().queue(name, notices);
         JobSession opened = open(job, queue)) {
       session = opened;
       opened.lead();
       pool.answer(job, object.status());
-      JobFiles files = setting.files(job).prepare();
+      JobFiles files = context.files(job).prepare();
       var unused = files.keepCommand(job.container().command().stream().map(Bytes::utf8).toList());
       try (Results results = files.openResults(files.results())) {
         JobSummary end = work(job, opened, queue, files, results);
@@ -156,18 +156,18 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     }
   }
 
-  private JobSession open(QueueJob job, QueueAccess queue) {
+  private JobSession open(WorkQueueJob job, QueueAccess queue) {
 
-    LedgerCalls ledger = setting.servers().ledger(name, stop, notices);
+    LedgerCalls ledger = context.servers().ledger(name, stop, notices);
     return ledger.handOver(
         calls -> {
           queue.createFor(name, calls);
-          return JobSession.openAs(calls, name, uid, job.spec().ledger(), setting.holder());
+          return JobSession.openAs(calls, name, uid, job.spec().ledger(), context.holder());
         });
   }
 
   private JobSummary work(
-      QueueJob job, JobSession opened, QueueAccess queue, JobFiles files, Results results) {
+      WorkQueueJob job, JobSession opened, QueueAccess queue, JobFiles files, Results results) {
     JobRunner running = new JobRunner(opened, stop, (seen, total) -> {}, line -> {});
     runner = running;
     if (opened.summary().view().phase().terminal()) {
@@ -176,9 +176,9 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
       return end;
     }
     StopSignal over = new StopSignal();
-    StopToken pacing = time -> !over.requested() && stop.pause(time) && !over.requested();
-    try (ItemSource input = setting.items().open(name, uid, job.spec())) {
-      Filler filler = new Filler(opened, queue, input, files, pacing, notices);
+    StopToken stopToken = time -> !over.requested() && stop.pause(time) && !over.requested();
+    try (ItemSource input = context.items().open(name, uid, job.spec())) {
+      Filler filler = new Filler(opened, queue, input, files, stopToken, notices);
       try {
         return running.run(filler, results, pool).job();
       } finally {
@@ -192,7 +192,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
    * Tells of the end before the status does: until then the next coordinator would tell it. One
    * that nobody takes is given up after a while.
    */
-  private void tellEnd(QueueJob job, JobSession opened) {
+  private void tellEnd(WorkQueueJob job, JobSession opened) {
     EndListener listener = job.endListener();
     if (listener == null) {
       return;
@@ -213,7 +213,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   }
 
   private boolean isWanted() {
-    return stores.find(key, uid).filter(object -> object.deletion() == null).isPresent();
+    return leader.find(key, uid).filter(object -> object.deletion() == null).isPresent();
   }
 
   /** Killed in between, it is done again. */
@@ -226,21 +226,21 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
       }
       // The ledger first, so that no worker goes on that nobody here knows of.
       if (deleteLedger()) {
-        try (QueueAccess queue = setting.servers().queue(name, notices)) {
+        try (QueueAccess queue = context.servers().queue(name, notices)) {
           queue.admin().delete();
         }
       }
-      setting.items().drop(uid);
+      context.items().drop(uid);
     }
-    stores.objects().remove(key, uid);
+    leader.objects().remove(key, uid);
   }
 
   /** False if the name is another Job's by now, and so is the queue. */
   private boolean deleteLedger() {
-    try (LedgerCalls calls = setting.servers().ledger(name, stop, notices)) {
+    try (LedgerCalls calls = context.servers().ledger(name, stop, notices)) {
       Optional<String> found = calls.read(LedgerReading::summary).map(JobSummary::uid);
       if (found.equals(Optional.of(uid))) {
-        try (JobSession last = JobSession.attach(calls, name, setting.holder())) {
+        try (JobSession last = JobSession.attach(calls, name, context.holder())) {
           last.delete();
         }
       }
@@ -257,7 +257,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   public String putBack(List<Long> indexes) {
 
     // A way to the queue of its own: one is for one thread.
-    try (QueueAccess queue = setting.servers().queue(name, notices)) {
+    try (QueueAccess queue = context.servers().queue(name, notices)) {
       return new Republisher(session(), queue, new RetryLoop(stop, sentence -> {})).retry(indexes);
     }
   }

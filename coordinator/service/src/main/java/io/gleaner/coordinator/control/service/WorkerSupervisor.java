@@ -2,8 +2,8 @@ package io.gleaner.coordinator.control.service;
 
 import io.gleaner.coordinator.control.ProgramRunner.Program;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.WorkerRecord.Phase;
-import io.gleaner.coordinator.control.WorkerRecord.Run;
+import io.gleaner.coordinator.control.WorkerRecord.PodPhase;
+import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
 import io.gleaner.coordinator.job.Backoff;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
@@ -26,10 +26,10 @@ final class WorkerSupervisor {
   private final Set<String> killed = new HashSet<>();
   private final Set<String> unseen = new HashSet<>();
   private final Set<String> elsewhere = new HashSet<>();
-  private final Stores stores;
+  private final Leader leader;
 
-  WorkerSupervisor(Stores stores) {
-    this.stores = stores;
+  WorkerSupervisor(Leader leader) {
+    this.leader = leader;
   }
 
   /**
@@ -40,7 +40,7 @@ final class WorkerSupervisor {
     if (worker.phase().isEnd() || !isHere(worker)) {
       return worker;
     }
-    boolean resting = worker.phase() == Phase.BACKING_OFF && worker.stopAskedAt() == null;
+    boolean resting = worker.phase() == PodPhase.BACKING_OFF && worker.stopAskedAt() == null;
     if (resting && now.isBefore(restartAt(worker))) {
       // Nothing runs, so there is nothing to be seen; and each look goes through all processes.
       return worker;
@@ -49,12 +49,12 @@ final class WorkerSupervisor {
     if (seen == null) {
       return worker;
     }
-    if (seen.phase() == Phase.BACKING_OFF && !now.isBefore(restartAt(seen))) {
+    if (seen.phase() == PodPhase.BACKING_OFF && !now.isBefore(restartAt(seen))) {
       // Kept before the start, as every start is.
-      seen = seen.in(Phase.PENDING, seen.restarts() + 1, seen.run());
+      seen = seen.in(PodPhase.PENDING, seen.restarts() + 1, seen.run());
     }
     if (!seen.equals(worker)) {
-      stores.put(seen);
+      leader.put(seen);
     }
     if (seen.phase().isEnd()) {
       String start = seen.uid() + "/";
@@ -63,7 +63,7 @@ final class WorkerSupervisor {
       killed.remove(seen.uid());
     } else if (seen.stopAskedAt() != null) {
       return stop(seen, restarts, now);
-    } else if (seen.phase() == Phase.PENDING && program != null) {
+    } else if (seen.phase() == PodPhase.PENDING && program != null) {
       start(seen, program, now);
     }
     return seen;
@@ -72,22 +72,22 @@ final class WorkerSupervisor {
   /** Stops a worker whose Job is gone or is going, and forgets it once it has ended. */
   WorkerRecord end(WorkerRecord worker, Instant now) {
     boolean asked = worker.phase().isEnd() || worker.stopAskedAt() != null;
-    WorkerRecord seen = look(asked ? worker : stores.put(worker.stopping(now)), null, false, now);
+    WorkerRecord seen = look(asked ? worker : leader.put(worker.stopping(now)), null, false, now);
     if (seen.phase().isEnd()) {
-      stores.forget(seen);
+      leader.forget(seen);
     }
     return seen;
   }
 
   /** What this coordinator cannot see it must not start: it may run where the one before ran. */
   private boolean isHere(WorkerRecord worker) {
-    String log = stores.runner().logFile(worker.uid());
-    boolean here = worker.node().equals(stores.node()) && worker.logFile().equals(log);
+    String log = leader.runner().logFile(worker.uid());
+    boolean here = worker.node().equals(leader.node()) && worker.logFile().equals(log);
     if (!here && elsewhere.add(worker.uid())) {
       String other =
           "Worker %s belongs to a coordinator on %s with another state folder (%s): only that one"
               + " can go on with it.";
-      stores.say(other.formatted(worker.name(), worker.node(), worker.logFile()));
+      leader.say(other.formatted(worker.name(), worker.node(), worker.logFile()));
     }
     return here;
   }
@@ -95,12 +95,12 @@ final class WorkerSupervisor {
   /** The record after a look; null if it cannot be looked at now: no other worker waits for it. */
   private @Nullable WorkerRecord seen(WorkerRecord worker, boolean restarts, Instant now) {
     try {
-      Optional<Run> run = stores.runner().look(worker);
+      Optional<ProgramRun> run = leader.runner().look(worker);
       unseen.remove(worker.uid());
       return after(worker, run, restarts, now);
     } catch (GleanerException e) {
       if (unseen.add(worker.uid())) {
-        stores.say(String.valueOf(e.getMessage()));
+        leader.say(String.valueOf(e.getMessage()));
       }
       return null;
     }
@@ -108,29 +108,30 @@ final class WorkerSupervisor {
 
   /** The record after a look; nothing is seen of a start that was never made. */
   private static WorkerRecord after(
-      WorkerRecord worker, Optional<Run> seen, boolean restarts, Instant now) {
-    Run known = worker.run();
+      WorkerRecord worker, Optional<ProgramRun> seen, boolean restarts, Instant now) {
+    ProgramRun known = worker.run();
     if (seen.isEmpty()) {
       // What was seen running: somebody has deleted its folder.
-      return worker.phase() == Phase.RUNNING && known != null
-          ? worker.in(Phase.FAILED, worker.restarts(), known.ended(now, null))
+      return worker.phase() == PodPhase.RUNNING && known != null
+          ? worker.in(PodPhase.FAILED, worker.restarts(), known.ended(now, null))
           : worker;
     }
-    Run run = seen.get();
+    ProgramRun run = seen.get();
     if (run.finishedAt() == null) {
-      return worker.in(Phase.RUNNING, worker.restarts(), run);
+      return worker.in(PodPhase.RUNNING, worker.restarts(), run);
     }
     if (known != null && known.finishedAt() != null && known.startedAt().equals(run.startedAt())) {
       // Seen before. Of a lost one, only the first look says when that was.
       run = known;
     }
-    Phase failed = restarts && worker.stopAskedAt() == null ? Phase.BACKING_OFF : Phase.FAILED;
+    PodPhase failed =
+        restarts && worker.stopAskedAt() == null ? PodPhase.BACKING_OFF : PodPhase.FAILED;
     boolean well = Objects.equals(run.exitCode(), 0);
-    return worker.in(well ? Phase.SUCCEEDED : failed, worker.restarts(), run);
+    return worker.in(well ? PodPhase.SUCCEEDED : failed, worker.restarts(), run);
   }
 
   private static Instant restartAt(WorkerRecord worker) {
-    Run run = Objects.requireNonNull(worker.run());
+    ProgramRun run = Objects.requireNonNull(worker.run());
     Instant end = Objects.requireNonNull(run.finishedAt());
     Duration ran = Duration.between(run.startedAt(), end);
     return end.plus(Backoff.beforeRestart(worker.restarts(), ran));
@@ -144,10 +145,10 @@ final class WorkerSupervisor {
     }
     startedAt.put(start, now);
     try {
-      stores.runner().start(worker, program);
+      leader.runner().start(worker, program);
     } catch (GleanerException e) {
       // It stays pending, as a pod does whose container cannot be made, and is tried again.
-      stores.say(String.valueOf(e.getMessage()));
+      leader.say(String.valueOf(e.getMessage()));
     }
   }
 
@@ -156,14 +157,14 @@ final class WorkerSupervisor {
     long grace = Objects.requireNonNullElse(worker.graceSeconds(), Program.DEFAULT_GRACE_SECONDS);
     boolean told = toldToStop.contains(worker.uid());
     boolean late = Duration.between(asked, now).toSeconds() >= grace;
-    if (!told && stores.runner().stop(worker)) {
+    if (!told && leader.runner().stop(worker)) {
       toldToStop.add(worker.uid());
     } else if (late && killed.add(worker.uid())) {
-      stores.runner().kill(worker);
+      leader.runner().kill(worker);
     } else {
       return worker;
     }
     WorkerRecord seen = seen(worker, restarts, now);
-    return seen == null || seen.equals(worker) ? worker : stores.put(seen);
+    return seen == null || seen.equals(worker) ? worker : leader.put(seen);
   }
 }

@@ -8,7 +8,7 @@ import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.ProgramRunner.Program;
 import io.gleaner.coordinator.control.StoredObject.Owner;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.WorkerRecord.Run;
+import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
 import io.gleaner.coordinator.job.Place;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -129,7 +129,7 @@ class ProcessRunnerTest {
     WorkerRecord first = worker();
     runner().start(first, shell("exit 1"));
     end(first);
-    WorkerRecord second = first.in(WorkerRecord.Phase.PENDING, 1, null);
+    WorkerRecord second = first.in(WorkerRecord.PodPhase.PENDING, 1, null);
 
     assertThat(runner().look(second)).isEmpty();
     runner().start(second, shell("exit 0"));
@@ -170,7 +170,7 @@ class ProcessRunnerTest {
     return new ProcessRunner(folder, System.getenv(), Clock.systemUTC());
   }
 
-  private Run end(WorkerRecord worker) {
+  private ProgramRun end(WorkerRecord worker) {
     return await()
         .atMost(PATIENCE)
         .until(
@@ -195,7 +195,7 @@ class ProcessRunnerTest {
         null,
         "host",
         runner().logFile(uid),
-        WorkerRecord.Phase.PENDING,
+        WorkerRecord.PodPhase.PENDING,
         0,
         null,
         null);

@@ -11,7 +11,7 @@ import io.gleaner.coordinator.control.WorkerRecord;
 import io.gleaner.coordinator.control.client.KeptItems;
 import io.gleaner.coordinator.control.process.ProcessRunner;
 import io.gleaner.coordinator.control.redis.RedisStore;
-import io.gleaner.coordinator.control.service.QueueSetting.QueueServers;
+import io.gleaner.coordinator.control.service.WorkQueueContext.QueueServers;
 import io.gleaner.coordinator.display.Tables;
 import io.gleaner.coordinator.job.JobStatus;
 import io.gleaner.coordinator.job.manifest.JobStatusJson;
@@ -227,8 +227,8 @@ class CoordinatorServiceFaultIT {
   private CoordinatorService service(String holder) {
     Clock clock = Clock.systemUTC();
     ProcessRunner runner = new ProcessRunner(folder.resolve("workers"), System.getenv(), clock);
-    QueueSetting queues =
-        new QueueSetting(
+    WorkQueueContext queues =
+        new WorkQueueContext(
             QueueServers.at(NO_SERVERS, false),
             NO_SERVERS,
             null,

@@ -8,7 +8,7 @@ import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.StoredObject.Deletion;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.WorkerRecord.Phase;
+import io.gleaner.coordinator.control.WorkerRecord.PodPhase;
 import io.gleaner.coordinator.job.JobCondition.ConditionType;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
@@ -172,7 +172,7 @@ class CoordinatorServiceTest {
     assertThat(second.restarts()).as("the first one at once").isEqualTo(1);
 
     town.end(second, 1);
-    assertThat(town.workers().get(0).phase()).isEqualTo(Phase.BACKING_OFF);
+    assertThat(town.workers().get(0).phase()).isEqualTo(PodPhase.BACKING_OFF);
     town.pass(Duration.ofSeconds(9));
     assertThat(town.running()).isEmpty();
     town.pass(SECOND);
@@ -190,7 +190,7 @@ class CoordinatorServiceTest {
     town.settle();
 
     assertThat(town.status(job).is(ConditionType.FAILED)).isTrue();
-    assertThat(town.workers().get(0).phase()).isEqualTo(Phase.FAILED);
+    assertThat(town.workers().get(0).phase()).isEqualTo(PodPhase.FAILED);
   }
 
   @Test
@@ -256,7 +256,7 @@ class CoordinatorServiceTest {
     assertThat(town.runner.stopped).isEmpty();
     town.end(worker, 0);
 
-    assertThat(town.workers()).extracting(WorkerRecord::phase).containsExactly(Phase.SUCCEEDED);
+    assertThat(town.workers()).extracting(WorkerRecord::phase).containsExactly(PodPhase.SUCCEEDED);
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.control.service;
 import io.gleaner.coordinator.control.ProgramRunner;
 import io.gleaner.coordinator.control.ProgramRunner.Program;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.WorkerRecord.Run;
+import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Programs that end when a test says so. */
 @NullMarked
 final class FakeRunner implements ProgramRunner {
-  final Map<String, Run> runs = new ConcurrentHashMap<>();
+  final Map<String, ProgramRun> runs = new ConcurrentHashMap<>();
   final List<String> stopped = new CopyOnWriteArrayList<>();
   final List<String> killed = new CopyOnWriteArrayList<>();
   final List<String> forgotten = new CopyOnWriteArrayList<>();
@@ -31,18 +31,18 @@ final class FakeRunner implements ProgramRunner {
 
   @Override
   public void start(WorkerRecord worker, Program program) {
-    runs.computeIfAbsent(run(worker), run -> new Run(++pids, "t", now.get(), null, null));
+    runs.computeIfAbsent(run(worker), run -> new ProgramRun(++pids, "t", now.get(), null, null));
   }
 
   @Override
-  public Optional<Run> look(WorkerRecord worker) {
+  public Optional<ProgramRun> look(WorkerRecord worker) {
     return Optional.ofNullable(runs.get(run(worker)));
   }
 
   @Override
   public boolean stop(WorkerRecord worker) {
     stopped.add(worker.uid());
-    runs.putIfAbsent(run(worker), new Run(0, "0", now.get(), now.get(), 143));
+    runs.putIfAbsent(run(worker), new ProgramRun(0, "0", now.get(), now.get(), 143));
     return hearsStop;
   }
 

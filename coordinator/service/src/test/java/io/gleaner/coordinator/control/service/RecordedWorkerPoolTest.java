@@ -179,7 +179,7 @@ class RecordedWorkerPoolTest {
 
     change(object -> asking(object));
     assertThat(ledger.putBack).as("a Job that has ended is opened before it runs").isEmpty();
-    pool.answer(QueueJob.of(stored()), stored().status());
+    pool.answer(WorkQueueJob.of(stored()), stored().status());
     assertThat(ledger.putBack).containsExactly(4L);
     settle();
 
@@ -244,13 +244,13 @@ class RecordedWorkerPoolTest {
     return pool(town.stores());
   }
 
-  private RecordedWorkerPool pool(Stores stores) {
+  private RecordedWorkerPool pool(Leader stores) {
     return pool(stores, town.setting(null));
   }
 
-  private RecordedWorkerPool pool(Stores stores, QueueSetting setting) {
-    WorkerSupervisor care = new WorkerSupervisor(stores);
-    RecordedWorkers workers = new RecordedWorkers(stores, care, stored().uid(), null);
+  private RecordedWorkerPool pool(Leader stores, WorkQueueContext setting) {
+    WorkerSupervisor supervisor = new WorkerSupervisor(stores);
+    RecordedWorkers workers = new RecordedWorkers(stores, supervisor, stored().uid(), null);
     return new RecordedWorkerPool(stores, stored(), setting, workers, ledger, () -> town.now);
   }
 

@@ -15,7 +15,7 @@ import io.gleaner.coordinator.control.WorkerRecord;
 import io.gleaner.coordinator.control.WorkerStore;
 import io.gleaner.coordinator.control.WorkerStore.LeadReply;
 import io.gleaner.coordinator.control.client.KeptItems;
-import io.gleaner.coordinator.control.service.QueueSetting.QueueServers;
+import io.gleaner.coordinator.control.service.WorkQueueContext.QueueServers;
 import io.gleaner.coordinator.job.JobStatus;
 import io.gleaner.coordinator.job.manifest.JobStatusJson;
 import io.gleaner.coordinator.runtime.LedgerCalls;
@@ -65,8 +65,8 @@ final class Town {
   }
 
   /** Where WorkQueueJobs are worked on: a ledger and a queue in memory, for one Job. */
-  QueueSetting setting(@Nullable Instant ownSince) {
-    return new QueueSetting(
+  WorkQueueContext setting(@Nullable Instant ownSince) {
+    return new WorkQueueContext(
         new MemoryServers(),
         Endpoints.of("amqp://u:secret@localhost:1", "redis://:secret@localhost:2"),
         ownSince,
@@ -77,15 +77,15 @@ final class Town {
   }
 
   /** What a leader works with. */
-  Stores stores() {
+  Leader stores() {
     return stores(new CrashingStores(Integer.MAX_VALUE, false));
   }
 
-  Stores stores(CrashingStores crash) {
+  Leader stores(CrashingStores crash) {
     store.expireLead();
     LeadReply.Leading lead =
         (LeadReply.Leading) store.lead("leader " + ++coordinators, Duration.ofHours(1));
-    return new Stores(
+    return new Leader(
         crash.over((ObjectStore) store),
         crash.over((WorkerStore) store),
         crash.over(runner),
@@ -204,7 +204,7 @@ final class Town {
   }
 
   List<WorkerRecord> running() {
-    return workers().stream().filter(w -> w.phase() == WorkerRecord.Phase.RUNNING).toList();
+    return workers().stream().filter(w -> w.phase() == WorkerRecord.PodPhase.RUNNING).toList();
   }
 
   void end(WorkerRecord worker, int exitCode) {

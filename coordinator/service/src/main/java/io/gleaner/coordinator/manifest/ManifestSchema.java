@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * The fields of all objects, Kubernetes 1.36's and Gleaner's own. Tells what is unknown, of a wrong
  * type, or missing.
  */
-final class Schema {
+final class ManifestSchema {
   /** Kubernetes' resource.Quantity: 1.5, 100m, 2Gi, 1e3. */
   private static final Pattern QUANTITY =
       Pattern.compile("[+-]?(?=.*[0-9])[0-9]*\\.?[0-9]*([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?");
@@ -31,8 +31,9 @@ final class Schema {
   private static final String AN_OBJECT = "an object with fields";
 
   /** What a value is to be; read throws if the text of one that fits means nothing. */
-  private record Type(String description, Predicate<JsonNode> fits, Function<String, Object> read) {
-    Type(String description, Predicate<JsonNode> fits) {
+  private record ValueType(
+      String description, Predicate<JsonNode> fits, Function<String, Object> read) {
+    ValueType(String description, Predicate<JsonNode> fits) {
       this(description, fits, text -> text);
     }
   }
@@ -59,7 +60,7 @@ final class Schema {
   }
 
   /** Reads the tables, which are in the program. */
-  Schema() {
+  ManifestSchema() {
     objects.putAll(table("kubernetes-1.36.json", new TypeReference<>() {}));
     objects.putAll(table("gleaner.json", new TypeReference<>() {}));
   }
@@ -68,14 +69,14 @@ final class Schema {
   static <T> Map<String, Map<String, T>> table(
       String name, TypeReference<Map<String, Map<String, T>>> type) {
     try {
-      return new ObjectMapper().readValue(PackagedFile.text(Schema.class, name), type);
+      return new ObjectMapper().readValue(PackagedFile.text(ManifestSchema.class, name), type);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("the program's " + name + " cannot be read", e);
     }
   }
 
   void check(String type, ManifestField value) {
-    Type wanted = type(type);
+    ValueType wanted = type(type);
     if (!wanted.fits().test(value.json())) {
       boolean quotes = type.equals("string") && value.json().isValueNode();
       String advice = quotes ? " Put it in quotation marks if it is meant as text." : "";
@@ -121,27 +122,30 @@ final class Schema {
     field.wrongValue("must be %s, not %s.%s".formatted(expected, field.description(), advice));
   }
 
-  private static Type type(String type) {
+  private static ValueType type(String type) {
     return switch (type) {
-      case "any" -> new Type("anything", value -> true);
-      case "string" -> new Type("a string", TEXT);
-      case "boolean" -> new Type("true or false", JsonNode::isBoolean);
-      case "int32" -> new Type("a whole number of 32 bits", JsonNode::isInt);
-      case "int64" -> new Type("a whole number of 64 bits", WHOLE.and(JsonNode::canConvertToLong));
-      case "intOrString" -> new Type("a whole number or a string", TEXT.or(WHOLE));
+      case "any" -> new ValueType("anything", value -> true);
+      case "string" -> new ValueType("a string", TEXT);
+      case "boolean" -> new ValueType("true or false", JsonNode::isBoolean);
+      case "int32" -> new ValueType("a whole number of 32 bits", JsonNode::isInt);
+      case "int64" ->
+          new ValueType("a whole number of 64 bits", WHOLE.and(JsonNode::canConvertToLong));
+      case "intOrString" -> new ValueType("a whole number or a string", TEXT.or(WHOLE));
       case "quantity" ->
-          new Type(
+          new ValueType(
               "a quantity, as in 500m or 2Gi",
               value -> value.isNumber() || QUANTITY.matcher(value.asText()).matches());
       case "duration" ->
-          new Type(
+          new ValueType(
               "a duration, as in 500ms, 30s or 5m",
               TEXT.or(value -> value.asText().equals("0")),
               Quantities::duration);
       case "bytes" ->
-          new Type("a number of bytes, as in 65536 or 1MiB", TEXT.or(WHOLE), Quantities::bytes);
-      case "rate" -> new Type("a rate, as in 5/s, 100/m or 1000/h", TEXT, Quantities::stepMicros);
-      default -> new Type(AN_OBJECT, JsonNode::isObject);
+          new ValueType(
+              "a number of bytes, as in 65536 or 1MiB", TEXT.or(WHOLE), Quantities::bytes);
+      case "rate" ->
+          new ValueType("a rate, as in 5/s, 100/m or 1000/h", TEXT, Quantities::stepMicros);
+      default -> new ValueType(AN_OBJECT, JsonNode::isObject);
     };
   }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NullMarked
-class CronControlTest {
+class CronJobControllerTest {
   private static final ObjectKey HELLO = new ObjectKey(Kind.CRON_JOB, "hello");
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final String MANIFEST =

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param ownSince since when these run, if they end with this coordinator; null if they do not
  * @param holder who this is, for other coordinators to read; unique to this process
  */
-public record QueueSetting(
+public record WorkQueueContext(
     QueueServers servers,
     Endpoints endpoints,
     @Nullable Instant ownSince,
@@ -36,7 +36,7 @@ public record QueueSetting(
     String holder,
     String node) {
   /** What is kept of a Job; its folder need not be there. */
-  JobFiles files(QueueJob job) {
+  JobFiles files(WorkQueueJob job) {
     return new JobFiles(items.folderOf(job.name(), job.uid()), job.uid());
   }
 
@@ -46,7 +46,7 @@ public record QueueSetting(
   }
 
   /** What a worker of a Job runs. It ends with servers that are this coordinator's own. */
-  Program worker(QueueJob job, String workerId) {
+  Program worker(WorkQueueJob job, String workerId) {
     Program container = job.container();
     WorkerOrder order =
         new WorkerOrder(

@@ -31,7 +31,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Makes objects what files say. All is checked against what is there before the first is kept. */
-public record Applying(ObjectStore store, KeptItems items) {
+public record Applier(ObjectStore store, KeptItems items) {
   /** Where kubectl keeps what was applied. */
   public static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
@@ -108,7 +108,7 @@ public record Applying(ObjectStore store, KeptItems items) {
 
   /** As {@code kubectl create job --from} does. A name that is unknown, or taken, is refused. */
   public void createFrom(String cronJob, String name, Instant now) {
-    StoredObject from = Names.object(store, new ObjectKey(Kind.CRON_JOB, cronJob));
+    StoredObject from = ObjectNames.object(store, new ObjectKey(Kind.CRON_JOB, cronJob));
     refuse(Kind.JOB, name, JobValidation.ofNew(name, from.jobSpec()));
     Map<String, String> byHand = Map.of("cronjob.kubernetes.io/instantiate", "manual");
     if (store.create(instance(from, name, byHand, now)).isEmpty()) {

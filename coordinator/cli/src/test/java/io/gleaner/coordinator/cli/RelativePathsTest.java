@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class BesideManifestTest {
+class RelativePathsTest {
   private static final String JOB =
       """
       apiVersion: batch/v1
@@ -98,7 +98,7 @@ class BesideManifestTest {
             .read("thumbs.yaml", text.getBytes(StandardCharsets.UTF_8))
             .manifests()
             .get(0);
-    return new ManifestFiles.Beside("/srv/jobs/thumbs.yaml", inCluster, warnings::add)
+    return new ManifestFiles.RelativePaths("/srv/jobs/thumbs.yaml", inCluster, warnings::add)
         .located(read)
         .spec();
   }
@@ -110,7 +110,7 @@ class BesideManifestTest {
   private String workingDir(String file, String container) {
     byte[] bytes = JOB.replace("CONTAINER", container).getBytes(StandardCharsets.UTF_8);
     Manifest read = new ManifestReader().read(file, bytes).manifests().get(0);
-    return new ManifestFiles.Beside(file, false, warnings::add)
+    return new ManifestFiles.RelativePaths(file, false, warnings::add)
         .located(read)
         .spec()
         .at("/template/spec/containers/0/workingDir")

@@ -9,17 +9,17 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** What {@code wait --for} waits for: delete, create, or a condition and its value. */
-public record Waiting(String what, String condition, String value) {
+public record WaitCondition(String what, String condition, String value) {
   private static final Duration LONGEST_LOOK = Duration.ofSeconds(5);
 
   /** Reads {@code create}, {@code delete} or {@code condition=complete=false}; refuses others. */
-  public static Waiting parse(String text) {
+  public static WaitCondition parse(String text) {
     String[] parts = text.toLowerCase(Locale.ROOT).split("=", -1);
     if (parts.length == 1 && (parts[0].equals("delete") || parts[0].equals("create"))) {
-      return new Waiting(parts[0], "", "");
+      return new WaitCondition(parts[0], "", "");
     }
     if (parts[0].equals("condition") && (parts.length == 2 || parts.length == 3)) {
-      return new Waiting(parts[0], parts[1], parts.length == 3 ? parts[2] : "true");
+      return new WaitCondition(parts[0], parts[1], parts.length == 3 ? parts[2] : "true");
     }
     throw GleanerException.configuration(
         "--for must be condition=NAME, condition=NAME=VALUE, create or delete, not " + text + ".");
@@ -32,7 +32,7 @@ public record Waiting(String what, String condition, String value) {
     while (true) {
       Optional<StoredObject> object = store.get(key);
       if (object.isEmpty() && what.equals("condition")) {
-        throw Names.notFound(key);
+        throw ObjectNames.notFound(key);
       }
       if (isMet(object)) {
         return true;

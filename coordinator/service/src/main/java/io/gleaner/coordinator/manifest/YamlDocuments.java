@@ -38,7 +38,7 @@ import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
 /** Reads the documents of a file. */
-public final class Documents {
+public final class YamlDocuments {
   /** The most bytes of a file: what an API server takes of a request. */
   public static final int MOST_BYTES = 3 << 20;
 
@@ -74,7 +74,7 @@ public final class Documents {
 
   private int repeated;
 
-  private Documents(Findings findings) {
+  private YamlDocuments(Findings findings) {
     this.findings = findings;
   }
 
@@ -91,7 +91,7 @@ public final class Documents {
       findings.problem(Position.START, "", large.formatted(MOST_BYTES >> 20));
       return List.of();
     }
-    Documents reader = new Documents(findings);
+    YamlDocuments reader = new YamlDocuments(findings);
     try {
       String rest = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(file)).toString();
       while (!rest.isEmpty()) {

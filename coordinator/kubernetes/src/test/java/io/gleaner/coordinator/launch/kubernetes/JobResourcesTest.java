@@ -11,10 +11,10 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class JobObjectTest {
+class JobResourcesTest {
   private static final List<String> COMMAND = List.of("convert", "{}", "{.}.jpg");
 
-  private final Job job = JobObject.of(Jobs.of(COMMAND));
+  private final Job job = JobResources.of(Jobs.of(COMMAND));
 
   @Test
   void isAWorkQueueWithoutCompletions() {
@@ -79,14 +79,14 @@ class JobObjectTest {
 
   @Test
   void whatLooksLikeAVariableInTheCommandIsLeftToTheCommand() {
-    Job shell = JobObject.of(Jobs.of(List.of("sh", "-c", "echo $(HOME) $1 $$")));
+    Job shell = JobResources.of(Jobs.of(List.of("sh", "-c", "echo $(HOME) $1 $$")));
     assertThat(container(shell).getArgs()).last().isEqualTo("echo $$(HOME) $$1 $$$$");
   }
 
   @Test
   void anotherSpecHasAnotherDigest() {
-    Job same = JobObject.of(Jobs.of(COMMAND));
-    Job other = JobObject.of(Jobs.of(List.of("true")));
+    Job same = JobResources.of(Jobs.of(COMMAND));
+    Job other = JobResources.of(Jobs.of(List.of("true")));
     assertThat(digest(job)).isEqualTo(digest(same)).isNotEqualTo(digest(other));
   }
 
@@ -95,8 +95,8 @@ class JobObjectTest {
     String template = "{\"metadata\": {\"labels\": {%s, %s}}}";
     String team = "\"team\": \"a\"";
     String stage = "\"stage\": \"b\"";
-    Job one = JobObject.of(Jobs.of(COMMAND, template.formatted(team, stage)));
-    Job other = JobObject.of(Jobs.of(COMMAND, template.formatted(stage, team)));
+    Job one = JobResources.of(Jobs.of(COMMAND, template.formatted(team, stage)));
+    Job other = JobResources.of(Jobs.of(COMMAND, template.formatted(stage, team)));
     assertThat(Serialization.asJson(one.getSpec()))
         .isNotEqualTo(Serialization.asJson(other.getSpec()));
     assertThat(digest(one)).isEqualTo(digest(other));
@@ -110,7 +110,7 @@ class JobObjectTest {
           "command": ["convert"], "env": [{"name": "LANG", "value": "C"}],
           "resources": {"requests": {"cpu": "2"}}}]}}
         """;
-    Job applied = JobObject.of(Jobs.of(COMMAND, template));
+    Job applied = JobResources.of(Jobs.of(COMMAND, template));
     assertThat(pod(applied).getNodeSelector()).containsEntry("disk", "ssd");
     assertThat(container(applied).getName()).isEqualTo("convert");
     assertThat(container(applied).getCommand()).isEmpty();

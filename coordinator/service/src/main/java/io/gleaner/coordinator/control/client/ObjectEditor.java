@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Changes of objects that are there. Whoever changes them meanwhile is not overwritten. */
-public record Changing(ObjectStore store) {
+public record ObjectEditor(ObjectStore store) {
   /** Suspends an object, or resumes it; a Job that has ended is refused. */
   public void suspend(ObjectKey key, boolean suspend) {
     editSpec(key, suspend ? "suspend" : "resume", spec -> spec.put("suspend", suspend));
@@ -72,7 +72,7 @@ public record Changing(ObjectStore store) {
 
   private void change(ObjectKey key, UnaryOperator<StoredObject> edit) {
     while (true) {
-      StoredObject there = Names.object(store, key);
+      StoredObject there = ObjectNames.object(store, key);
       StoredObject wanted = edit.apply(there);
       if (wanted.equals(there) || store.replace(wanted).isPresent()) {
         return;

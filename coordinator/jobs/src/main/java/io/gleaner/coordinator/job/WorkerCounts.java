@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Objects;
 
 /** How many workers, or which indexes, have succeeded and failed. */
-final class Counting {
+final class WorkerCounts {
   /** Adds up what has ended, with what the status has not counted yet. */
-  static void take(Round round) {
+  static void take(JobRound round) {
     List<ObservedWorker> fresh =
         round.workers.stream()
             .filter(worker -> !round.isSettled(worker) && isOfJob(round.spec, worker))
@@ -54,7 +54,7 @@ final class Counting {
         workers.stream().map(ObservedWorker::index).filter(Objects::nonNull).toList());
   }
 
-  private static void takeFailedIndexes(Round round, List<ObservedWorker> failed, int limit) {
+  private static void takeFailedIndexes(JobRound round, List<ObservedWorker> failed, int limit) {
     // The last failure of an index: the policy says so, or it is out of retries.
     List<ObservedWorker> last =
         failed.stream()
@@ -73,7 +73,7 @@ final class Counting {
     for (ObservedWorker worker : failed) {
       Integer index = worker.index();
       if (index != null && !taken.has(index)) {
-        round.awaitingReplacement.merge(index, worker, Counting::later);
+        round.awaitingReplacement.merge(index, worker, WorkerCounts::later);
       }
     }
   }
@@ -102,7 +102,7 @@ final class Counting {
    * Takes workers into the counts of the status, each of them once. When the Job fails, all count
    * as failed that have not ended, at once; when it succeeds, none of them counts.
    */
-  static void settle(Round round) {
+  static void settle(JobRound round) {
     boolean fails = round.ending != null && round.ending.isFailure();
     for (ObservedWorker worker : round.workers) {
       boolean failed = hasFailed(round.spec, worker);

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RightsTest {
+class PermissionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"launcher-rbac.yaml", "overlays/cron/launcher.yaml"})
   void theRolesOfTheManifestsGrantWhatIsNeededAndNoMore(String file) throws IOException {
@@ -21,13 +21,13 @@ class RightsTest {
         Stream.of(Files.readString(Path.of("../..", "k8s-manifests", file)).split("\n---\n"))
             .map(document -> Serialization.unmarshal(document, Map.class))
             .filter(object -> Objects.equals(object.get("kind"), "Role"))
-            .flatMap(RightsTest::rules)
-            .flatMap(RightsTest::rights)
-            .map(Rights.Right::toString)
+            .flatMap(PermissionsTest::rules)
+            .flatMap(PermissionsTest::rights)
+            .map(Permissions.Permission::toString)
             .toList();
     assertThat(granted)
         .containsExactlyInAnyOrderElementsOf(
-            Rights.NEEDED.stream().map(Rights.Right::toString).toList());
+            Permissions.NEEDED.stream().map(Permissions.Permission::toString).toList());
   }
 
   private static Stream<Map<?, ?>> rules(Map<?, ?> role) {
@@ -36,7 +36,7 @@ class RightsTest {
         : Stream.empty();
   }
 
-  private static Stream<Rights.Right> rights(Map<?, ?> rule) {
+  private static Stream<Permissions.Permission> rights(Map<?, ?> rule) {
     return words(rule, "apiGroups")
         .flatMap(
             group ->
@@ -44,7 +44,7 @@ class RightsTest {
                     .flatMap(
                         resource ->
                             words(rule, "verbs")
-                                .map(verb -> new Rights.Right(group, resource, verb))));
+                                .map(verb -> new Permissions.Permission(group, resource, verb))));
   }
 
   private static Stream<String> words(Map<?, ?> rule, String field) {

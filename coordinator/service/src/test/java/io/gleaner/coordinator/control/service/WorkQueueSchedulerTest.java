@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** WorkQueueJobs on threads of their own, with a ledger and a queue in memory. */
 @NullMarked
 @Timeout(120)
-class WorkQueueJobsTest {
+class WorkQueueSchedulerTest {
   private static final JobName NAME = new JobName("q");
   private static final ObjectKey QUEUE = new ObjectKey(Kind.WORK_QUEUE_JOB, "q");
   private static final String UID = "uid of q";
@@ -94,7 +94,7 @@ class WorkQueueJobsTest {
   void itemsOfAFileAreThoseOfTheTimeOfApplying() throws IOException {
     Path file = Files.writeString(folder.resolve("items"), "2\n3\n5\n");
     String spec = "\"items\": {\"file\": \"%s\"}, ".formatted(file);
-    kept().keep(NAME, UID, QueueJob.of(object(spec)).spec());
+    kept().keep(NAME, UID, WorkQueueJob.of(object(spec)).spec());
     Files.delete(file);
     apply(spec);
 
@@ -103,8 +103,9 @@ class WorkQueueJobsTest {
 
   @Test
   void aFileThatIsWrongKeepsNothing() {
-    QueueJob job =
-        QueueJob.of(object("\"items\": {\"file\": \"%s\"}, ".formatted(folder.resolve("missing"))));
+    WorkQueueJob job =
+        WorkQueueJob.of(
+            object("\"items\": {\"file\": \"%s\"}, ".formatted(folder.resolve("missing"))));
 
     assertThatThrownBy(() -> kept().keep(NAME, UID, job.spec()))
         .isInstanceOf(GleanerException.class)
@@ -118,7 +119,7 @@ class WorkQueueJobsTest {
     String items = "\"items\": {\"file\": \"%s\", \"format\": \"csv\"}, ".formatted(table);
     String manifest = Town.queueManifest(items).replace("\"true\"", "\"echo\", \"{c}\"");
     StoredObject wrong = StoredObject.created(QUEUE, UID, town.now, Json.of(manifest), null);
-    assertThatThrownBy(() -> kept().keep(NAME, UID, QueueJob.of(wrong).spec()))
+    assertThatThrownBy(() -> kept().keep(NAME, UID, WorkQueueJob.of(wrong).spec()))
         .hasMessageStartingWith("There is no column {c}. The items have a, b.");
   }
 
@@ -250,7 +251,7 @@ class WorkQueueJobsTest {
 
   @Test
   void moreThanSoManyWaitForTheirTurn() {
-    WorkQueueJobs jobs = new WorkQueueJobs(town.setting(null), () -> town.now, 0);
+    WorkQueueScheduler jobs = new WorkQueueScheduler(town.setting(null), () -> town.now, 0);
     town.create(QUEUE, Town.queueManifest(""));
 
     jobs.attend(town.stores(), stored(), false);
@@ -262,9 +263,9 @@ class WorkQueueJobsTest {
   @Test
   void aWorkerIsGivenItsIdAndItsServersAndEndsWithServersOfTheCoordinator() {
     Instant since = Instant.parse("2026-03-01T10:00:00Z");
-    QueueSetting setting = town.setting(since);
+    WorkQueueContext setting = town.setting(since);
 
-    Program program = setting.worker(QueueJob.of(object("")), "q-x");
+    Program program = setting.worker(WorkQueueJob.of(object("")), "q-x");
 
     assertThat(program.tied()).isTrue();
     assertThat(program.command())

@@ -40,12 +40,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A work queue as Kubernetes takes it, in pods that the profile restricted allows. */
-final class JobObject {
+final class JobResources {
   /**
    * What we add to a pod, or have it be where its template does not say. The servers' URIs are in a
    * Secret: never in an argument, in the spec or in a variable.
    */
-  private static final String POD = PackagedFile.text(JobObject.class, "pod.yaml");
+  private static final String POD = PackagedFile.text(JobResources.class, "pod.yaml");
 
   private static final ObjectWriter SORTED =
       new JsonMapper().writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);

@@ -14,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One reconciliation: what it looks at, and the status and actions it comes to. */
-final class Round {
+final class JobRound {
   final JobSpec spec;
   final Instant now;
   final List<ObservedWorker> workers;
@@ -44,7 +44,7 @@ final class Round {
   final Map<Integer, ObservedWorker> awaitingReplacement = new HashMap<>();
 
   /** Why the Job ends; null as long as it does not. */
-  @Nullable Ending ending;
+  @Nullable JobEnding ending;
 
   private int ready;
   private final List<JobCondition> conditions;
@@ -52,7 +52,7 @@ final class Round {
   private final List<JobAction> actions = new ArrayList<>();
   private @Nullable Instant due;
 
-  Round(JobSpec spec, JobStatus status, List<ObservedWorker> observed, Instant now) {
+  JobRound(JobSpec spec, JobStatus status, List<ObservedWorker> observed, Instant now) {
     this.spec = spec;
     this.now = now;
     workers = List.copyOf(observed);

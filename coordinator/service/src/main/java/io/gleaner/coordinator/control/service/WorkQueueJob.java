@@ -14,15 +14,15 @@ import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
 /** A WorkQueueJob. Its container has the command for each item, or none for a Java handler. */
-record QueueJob(
+record WorkQueueJob(
     JobName name, String uid, WorkQueueSpec spec, Program container, @Nullable RetryRequest retry) {
   /** Reads what was validated when it was applied. */
-  static QueueJob of(StoredObject object) {
+  static WorkQueueJob of(StoredObject object) {
     if (!(object.spec() instanceof ObjectNode spec)) {
       throw GleanerException.configuration("It has no spec.");
     }
     JsonNode retry = object.manifest().at("/metadata/annotations").path(RetryRequest.ANNOTATION);
-    return new QueueJob(
+    return new WorkQueueJob(
         new JobName(object.name()),
         object.uid(),
         WorkQueueSpec.read(spec, true),

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** What somebody names on a command line, as kubectl reads it; a wrong name is refused. */
-public final class Names {
-  private Names() {}
+public final class ObjectNames {
+  private ObjectNames() {}
 
   /** The kinds that a word names: one, several with commas between them, or {@code all}. */
   public static List<Kind> kinds(String words) {
     if (words.equals("all")) {
       return List.of(Kind.CRON_JOB, Kind.JOB, Kind.WORK_QUEUE_JOB, Kind.WORKER);
     }
-    return Stream.of(words.split(",", -1)).map(Names::kind).toList();
+    return Stream.of(words.split(",", -1)).map(ObjectNames::kind).toList();
   }
 
   private static Kind kind(String word) {
@@ -32,7 +32,7 @@ public final class Names {
     }
     String first = words.get(0);
     if (first.contains("/")) {
-      return words.stream().map(Names::key).toList();
+      return words.stream().map(ObjectNames::key).toList();
     }
     if (first.contains(",") || first.equals("all")) {
       throw GleanerException.configuration("Name one type, not '%s'.".formatted(first));

@@ -15,48 +15,48 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Gives each WorkQueueJob with something to do a thread, which then looks after it alone. */
-final class WorkQueueJobs {
+final class WorkQueueScheduler {
   /** So many Jobs at once; more wait for their turn. Each has about ten threads. */
   static final int MOST = 32;
 
-  private final QueueSetting setting;
+  private final WorkQueueContext context;
   private final InstantSource clock;
   private final int most;
   private final Map<String, WorkQueueRun> runs = new ConcurrentHashMap<>();
 
-  WorkQueueJobs(QueueSetting setting, InstantSource clock, int most) {
-    this.setting = setting;
+  WorkQueueScheduler(WorkQueueContext context, InstantSource clock, int most) {
+    this.context = context;
     this.clock = clock;
     this.most = most;
   }
 
   /** Sees to it that a Job is looked after; live if it has workers that have not ended. */
-  void attend(Stores stores, StoredObject object, boolean live) {
+  void attend(Leader leader, StoredObject object, boolean live) {
     runs.values().removeIf(WorkQueueRun::isOver);
     if (runs.containsKey(object.uid())) {
       return;
     }
     if (object.deletion() != null) {
       // Whatever its manifest says: one that cannot be read must be able to go.
-      start(stores, object);
+      start(leader, object);
       return;
     }
-    QueueJob job = QueueJob.of(object);
+    WorkQueueJob job = WorkQueueJob.of(object);
     JobStatus status = JobStatusJson.read(object.status());
     if (!hasWork(job, status, object.status(), live)) {
       if (changesByItself(job.spec().job(), status)) {
-        new WorkQueueRun(stores, object, setting, clock).rest(null);
+        new WorkQueueRun(leader, object, context, clock).rest(null);
       }
     } else if (runs.size() >= most) {
-      new WorkQueueRun(stores, object, setting, clock)
+      new WorkQueueRun(leader, object, context, clock)
           .rest("It waits: %d Jobs run already.".formatted(most));
     } else {
-      start(stores, object);
+      start(leader, object);
     }
   }
 
-  private void start(Stores stores, StoredObject object) {
-    WorkQueueRun run = new WorkQueueRun(stores, object, setting, clock);
+  private void start(Leader leader, StoredObject object) {
+    WorkQueueRun run = new WorkQueueRun(leader, object, context, clock);
     runs.put(object.uid(), run);
     DaemonThreads.named("workqueuejob " + object.name()).newThread(run).start();
   }
@@ -67,7 +67,7 @@ final class WorkQueueJobs {
   }
 
   /** A Job that is suspended, with all its workers gone and its ledger knowing, takes no thread. */
-  private static boolean hasWork(QueueJob job, JobStatus status, JsonNode json, boolean live) {
+  private static boolean hasWork(WorkQueueJob job, JobStatus status, JsonNode json, boolean live) {
     JobSpec spec = job.spec().job();
     boolean atRest = !json.has("items") || json.at("/items/suspended").asBoolean();
     boolean unfinished = !status.isFinished() && (live || !spec.suspend() || !atRest);

@@ -15,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** How many workers run: which are stopped, how many are started, and when. */
-final class Scaling {
+final class WorkerScaling {
   private static final Comparator<ObservedWorker> FIRST_TO_GO =
       Comparator.comparing((ObservedWorker worker) -> !worker.isPending())
           .thenComparing(ObservedWorker::readySince, nullsFirst(reverseOrder()))
@@ -24,7 +24,7 @@ final class Scaling {
           .thenComparing(ObservedWorker::index, nullsLast(reverseOrder()));
 
   /** Starts or stops what is missing or too many; never both at once. */
-  static void scale(Round round) {
+  static void scale(JobRound round) {
     int active = round.active.size();
     int wanted = round.spec.suspend() ? 0 : wanted(round, active);
     List<ObservedWorker> surplus = surplus(round, active - wanted);
@@ -47,7 +47,7 @@ final class Scaling {
     }
   }
 
-  private static int wanted(Round round, int active) {
+  private static int wanted(JobRound round, int active) {
     Integer completions = round.spec.completions();
     if (completions != null) {
       int left = Math.max(0, completions - round.succeeded);
@@ -58,7 +58,7 @@ final class Scaling {
     return round.succeeded > 0 ? active : round.spec.parallelism();
   }
 
-  private static boolean isHeldUp(Round round, Backoff backoff) {
+  private static boolean isHeldUp(JobRound round, Backoff backoff) {
     Instant over = backoff.over();
     return over != null && round.waitsFor(over);
   }
@@ -67,7 +67,7 @@ final class Scaling {
    * Starts the lowest indexes that nobody works on. One that waits for its delay keeps the ones
    * above it waiting too, if parallelism has no room for both.
    */
-  private static void startIndexes(Round round, int missing) {
+  private static void startIndexes(JobRound round, int missing) {
     if (round.spec.backoffLimitPerIndex() == null && isHeldUp(round, round.backoff)) {
       return;
     }
@@ -75,13 +75,13 @@ final class Scaling {
     List<ObservedWorker> there =
         round.workers.stream().filter(it -> it.isActive() || (kept && it.isTerminating())).toList();
     IndexRanges failed = Objects.requireNonNullElse(round.failedIndexes, IndexRanges.NONE);
-    IndexRanges taken = round.completedIndexes.with(failed).with(Counting.indexes(there));
+    IndexRanges taken = round.completedIndexes.with(failed).with(WorkerCounts.indexes(there));
     for (int index : taken.missing(missing, round.spec.indexes())) {
       ObservedWorker before = round.awaitingReplacement.get(index);
       if (before == null) {
         round.start(Place.of(index));
-      } else if (!isHeldUp(round, Counting.backoff(before))) {
-        round.start(Counting.after(round.spec, before));
+      } else if (!isHeldUp(round, WorkerCounts.backoff(before))) {
+        round.start(WorkerCounts.after(round.spec, before));
       }
     }
   }
@@ -91,7 +91,7 @@ final class Scaling {
    * many they are, those of indexes that are gone or taken twice. Kubernetes: {@code
    * activePodsForRemoval}.
    */
-  private static List<ObservedWorker> surplus(Round round, int tooMany) {
+  private static List<ObservedWorker> surplus(JobRound round, int tooMany) {
     List<ObservedWorker> order = new ArrayList<>(round.active);
     // Of two that are alike in everything, the one that was observed later goes first.
     Collections.reverse(order);
@@ -101,7 +101,7 @@ final class Scaling {
     // From the end: of several with one index the last to go stays.
     for (int i = order.size() - 1; i >= 0 && round.spec.isIndexed(); i--) {
       ObservedWorker worker = order.get(i);
-      if (!Counting.isOfJob(round.spec, worker) || !taken.add(worker.index())) {
+      if (!WorkerCounts.isOfJob(round.spec, worker) || !taken.add(worker.index())) {
         useless.add(worker);
       }
     }

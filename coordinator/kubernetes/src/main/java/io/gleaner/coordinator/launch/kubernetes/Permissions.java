@@ -9,19 +9,19 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** What this program does in a cluster, and whether the caller may. */
-final class Rights {
+final class Permissions {
   /** As in k8s-manifests/launcher-rbac.yaml. */
-  static final List<Right> NEEDED =
+  static final List<Permission> NEEDED =
       List.of(
-          new Right("batch", "jobs", "get"),
-          new Right("batch", "jobs", "list"),
-          new Right("batch", "jobs", "create"),
-          new Right("batch", "jobs", "patch"),
-          new Right("batch", "jobs", "delete"),
-          new Right("", "secrets", "create"),
-          new Right("", "secrets", "patch"),
-          new Right("", "pods", "list"),
-          new Right("", "events", "list"));
+          new Permission("batch", "jobs", "get"),
+          new Permission("batch", "jobs", "list"),
+          new Permission("batch", "jobs", "create"),
+          new Permission("batch", "jobs", "patch"),
+          new Permission("batch", "jobs", "delete"),
+          new Permission("", "secrets", "create"),
+          new Permission("", "secrets", "patch"),
+          new Permission("", "pods", "list"),
+          new Permission("", "events", "list"));
 
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
 
@@ -33,7 +33,7 @@ final class Rights {
         resourceAttributes: {namespace: "%s", group: "%s", resource: "%s", verb: "%s"}
       """;
 
-  record Right(String group, String resource, String verb) {
+  record Permission(String group, String resource, String verb) {
     @Override
     public String toString() {
       return verb + " " + resource + (group.isEmpty() ? "" : "." + group);
@@ -45,7 +45,7 @@ final class Rights {
     try {
       return NEEDED.stream()
           .filter(right -> !allowed(client, right))
-          .map(Right::toString)
+          .map(Permission::toString)
           .collect(Collectors.joining(", "));
     } catch (KubernetesClientException e) {
       if (e.getCode() != 403) {
@@ -56,7 +56,7 @@ final class Rights {
     }
   }
 
-  private static boolean allowed(KubernetesClient client, Right right) {
+  private static boolean allowed(KubernetesClient client, Permission right) {
     Map<?, ?> review =
         Serialization.unmarshal(
             REVIEW.formatted(client.getNamespace(), right.group(), right.resource(), right.verb()),

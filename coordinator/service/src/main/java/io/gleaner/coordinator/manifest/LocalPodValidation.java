@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Set;
 
 /** Looks at a pod template as one machine sees it: what is ignored, and what cannot be had. */
-final class LocalMeaning {
+final class LocalPodValidation {
   /** The fields that are {@code kept} here, or refused with a sentence; all others are ignored. */
   static final Map<String, Map<String, String>> MEANINGS =
-      Schema.table("meaning-here.json", new TypeReference<>() {});
+      ManifestSchema.table("meaning-here.json", new TypeReference<>() {});
 
   /** Folders that are there without a mount, for what is not to be kept. */
   private static final Set<String> SCRATCH = Set.of("/tmp", "/var/tmp", "/dev/shm");
@@ -65,7 +65,7 @@ final class LocalMeaning {
           "must be at most 63 lower-case letters, digits and dashes, beginning and ending with a"
               + " letter or digit.");
     }
-    container.get("env").parts().forEach(LocalMeaning::variable);
+    container.get("env").parts().forEach(LocalPodValidation::variable);
     ManifestField args = container.get("args");
     if (!needsCommand || !container.get("command").saysNothing()) {
       return;

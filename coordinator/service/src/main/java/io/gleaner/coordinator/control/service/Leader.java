@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** What the leader works with, on this node; the token is 0 before there is a lead. */
-record Stores(
+record Leader(
     ObjectStore objects,
     WorkerStore workers,
     ProgramRunner runner,
@@ -25,8 +25,8 @@ record Stores(
     notices.accept(sentence);
   }
 
-  Stores withToken(long lead) {
-    return new Stores(objects, workers, runner, node, notices, lead);
+  Leader withToken(long lead) {
+    return new Leader(objects, workers, runner, node, notices, lead);
   }
 
   /** The object that was meant; empty if it is gone, whoever has its name by now. */

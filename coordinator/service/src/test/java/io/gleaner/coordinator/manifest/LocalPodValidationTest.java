@@ -13,13 +13,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @NullMarked
-class LocalMeaningTest {
+class LocalPodValidationTest {
   /** A field that a newer schema brings is not ignored before somebody has looked at it. */
   @ParameterizedTest
   @CsvSource({"ObjectMeta, 11", "PodSpec, 34", "Container, 10"})
   void every_field_of_a_template_has_a_meaning(String object, int ignored) throws IOException {
     JsonNode schema = new ObjectMapper().readTree(Files.resource("kubernetes-1.36.json"));
-    Map<String, String> named = LocalMeaning.MEANINGS.getOrDefault(object, Map.of());
+    Map<String, String> named = LocalPodValidation.MEANINGS.getOrDefault(object, Map.of());
     assertThat(schema.path(object).fieldNames())
         .toIterable()
         .containsAll(named.keySet())

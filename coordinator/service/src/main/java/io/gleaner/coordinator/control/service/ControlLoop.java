@@ -27,32 +27,32 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Rounds over all that was applied, of one leader. For one thread. */
-final class Reconciliation {
+final class ControlLoop {
   /** How soon a worker's end is noticed. */
-  private static final Duration GLANCE = Duration.ofMillis(200);
+  private static final Duration POLL = Duration.ofMillis(200);
 
   private static final Duration LONGEST = Duration.ofSeconds(5);
-  private final Stores stores;
-  private final WorkerSupervisor care;
-  private final WorkQueueJobs queueJobs;
-  private final CronControl cronControl;
+  private final Leader leader;
+  private final WorkerSupervisor supervisor;
+  private final WorkQueueScheduler queueJobs;
+  private final CronJobController cronJobs;
   private final Set<String> complained = new HashSet<>();
 
-  Reconciliation(Stores stores, WorkQueueJobs queueJobs, ZoneId zone) {
-    this.stores = stores;
-    this.care = new WorkerSupervisor(stores);
+  ControlLoop(Leader leader, WorkQueueScheduler queueJobs, ZoneId zone) {
+    this.leader = leader;
+    this.supervisor = new WorkerSupervisor(leader);
     this.queueJobs = queueJobs;
-    this.cronControl = new CronControl(stores, zone);
+    this.cronJobs = new CronJobController(leader, zone);
   }
 
   /** Goes over everything once; returns how long to wait if nothing changes. */
   Duration round(Instant now) {
-    List<StoredObject> all = stores.objects().list();
+    List<StoredObject> all = leader.objects().list();
     List<StoredObject> jobs = all.stream().filter(it -> it.key().kind() == Kind.JOB).toList();
     // Read after the Jobs, and changed by nobody but this thread, or a WorkQueueJob's own: what a
     // Job's status speaks of is there.
-    List<WorkerRecord> workers = stores.workers().workers();
-    Duration wait = workers.stream().allMatch(Reconciliation::isNotWatched) ? LONGEST : GLANCE;
+    List<WorkerRecord> workers = leader.workers().workers();
+    Duration wait = workers.stream().allMatch(ControlLoop::isNotWatched) ? LONGEST : POLL;
     for (StoredObject object : all) {
       String id = object.uid() + "/" + object.generation();
       Optional<Duration> next = guarded(id, object.key(), () -> one(object, jobs, workers, now));
@@ -62,7 +62,7 @@ final class Reconciliation {
     for (StoredObject job : jobs) {
       Owner owner = job.owner();
       if (owner != null && !uids.contains(owner.uid()) && job.deletion() == null) {
-        var unused = stores.objects().replace(job.deleting(Deletion.Policy.BACKGROUND, now));
+        var unused = leader.objects().replace(job.deleting(Deletion.Policy.BACKGROUND, now));
       }
     }
     for (WorkerRecord worker : workers) {
@@ -87,7 +87,7 @@ final class Reconciliation {
         throw e;
       }
       if (complained.add(id)) {
-        stores.say(name + ": " + (kind == null ? "internal error: " + e : e.getMessage()));
+        leader.say(name + ": " + (kind == null ? "internal error: " + e : e.getMessage()));
       }
       return Optional.empty();
     }
@@ -98,21 +98,21 @@ final class Reconciliation {
     List<WorkerRecord> own =
         workers.stream().filter(worker -> worker.owner().uid().equals(object.uid())).toList();
     if (object.key().kind() == Kind.WORK_QUEUE_JOB) {
-      queueJobs.attend(stores, object, own.stream().anyMatch(worker -> !worker.phase().isEnd()));
+      queueJobs.attend(leader, object, own.stream().anyMatch(worker -> !worker.phase().isEnd()));
       return Optional.empty();
     }
     Deletion deletion = object.deletion();
     if (deletion != null) {
       List<StoredObject> owned = jobs.stream().filter(job -> job.belongsTo(object)).toList();
       if (deletion.policy() == Deletion.Policy.BACKGROUND || (owned.isEmpty() && own.isEmpty())) {
-        stores.objects().remove(object.key(), object.uid());
+        leader.objects().remove(object.key(), object.uid());
       } else {
         release(deletion.policy() == Deletion.Policy.ORPHAN, owned, own, now);
       }
-      return Optional.of(GLANCE);
+      return Optional.of(POLL);
     }
     return object.key().kind() == Kind.CRON_JOB
-        ? cronControl.reconcile(object, jobs, now)
+        ? cronJobs.reconcile(object, jobs, now)
         : job(object, own, now);
   }
 
@@ -123,17 +123,18 @@ final class Reconciliation {
       if (orphan || job.deletion() == null) {
         StoredObject going = job.deleting(Deletion.Policy.FOREGROUND, now);
         // Tried again if somebody changed it meanwhile: it is still in the list then.
-        var unused = stores.objects().replace(orphan ? job.orphaned() : going);
+        var unused = leader.objects().replace(orphan ? job.orphaned() : going);
       }
     }
     for (WorkerRecord worker : workers) {
-      var unused = orphan ? stores.put(worker.orphaned()) : care.end(worker, now);
+      var unused = orphan ? leader.put(worker.orphaned()) : supervisor.end(worker, now);
     }
   }
 
   /** Ends a worker whose Job is gone; one that was left on purpose runs to its end. */
   private Optional<Duration> collect(WorkerRecord worker, Instant now) {
-    var unused = worker.isOrphan() ? care.look(worker, null, false, now) : care.end(worker, now);
+    var unused =
+        worker.isOrphan() ? supervisor.look(worker, null, false, now) : supervisor.end(worker, now);
     return Optional.empty();
   }
 
@@ -141,12 +142,12 @@ final class Reconciliation {
   private Optional<Duration> job(StoredObject job, List<WorkerRecord> own, Instant now) {
     JobSpec spec = JobSpecJson.read(job.spec());
     Program program = Program.of(job);
-    RecordedWorkers workers = new RecordedWorkers(stores, care, job.uid(), own);
+    RecordedWorkers workers = new RecordedWorkers(leader, supervisor, job.uid(), own);
     workers.look(worker -> program, spec.restartPolicy() == RestartPolicy.ON_FAILURE, now);
     JobStatus before = JobStatusJson.read(job.status());
     JobDecision decision =
         JobReconciler.reconcile(spec, before, workers.observed(program.container()), now);
-    Optional<StoredObject> kept = stores.keep(job, JobStatusJson.write(decision.status()));
+    Optional<StoredObject> kept = leader.keep(job, JobStatusJson.write(decision.status()));
     if (kept.isEmpty()) {
       // Somebody has changed the Job since: decided anew, by what it is now.
       return Optional.of(Duration.ZERO);

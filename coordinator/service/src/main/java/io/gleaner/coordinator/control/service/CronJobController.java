@@ -2,7 +2,7 @@ package io.gleaner.coordinator.control.service;
 
 import io.gleaner.coordinator.control.Event;
 import io.gleaner.coordinator.control.StoredObject;
-import io.gleaner.coordinator.control.client.Applying;
+import io.gleaner.coordinator.control.client.Applier;
 import io.gleaner.coordinator.cron.CronJob;
 import io.gleaner.coordinator.cron.CronJob.ObservedJob;
 import io.gleaner.coordinator.cron.CronJob.ObservedJob.State;
@@ -24,16 +24,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reconciliations of CronJobs: look, decide, act, and keep the status last. */
-final class CronControl {
+final class CronJobController {
   /** What was seen of a CronJob last, and when it is to be looked at again without a change. */
   private record Look(String schedule, String seen, Instant due) {}
 
-  private final Stores stores;
+  private final Leader leader;
   private final ZoneId localZone;
   private final Map<String, Look> looks = new HashMap<>();
 
-  CronControl(Stores stores, ZoneId localZone) {
-    this.stores = stores;
+  CronJobController(Leader leader, ZoneId localZone) {
+    this.leader = leader;
     this.localZone = localZone;
   }
 
@@ -65,9 +65,9 @@ final class CronControl {
     }
     CronJobDecision decision = CronJobReconciler.reconcile(cronJob, status, observed, now);
     decision.actions().forEach(action -> act(object, jobs, action, now));
-    decision.events().forEach(event -> stores.say(object.key() + ": " + event.message()));
-    stores.tell(object, decision.events().stream().map(event -> told(event, now)).toList());
-    Optional<StoredObject> kept = stores.keep(object, decision.status().json());
+    decision.events().forEach(event -> leader.say(object.key() + ": " + event.message()));
+    leader.tell(object, decision.events().stream().map(event -> told(event, now)).toList());
+    Optional<StoredObject> kept = leader.keep(object, decision.status().json());
     if (kept.isEmpty()) {
       return Optional.of(Duration.ZERO);
     }
@@ -96,14 +96,14 @@ final class CronControl {
   private void act(
       StoredObject cronJob, List<StoredObject> jobs, CronJobAction action, Instant now) {
     if (action instanceof CronJobAction.Create create) {
-      StoredObject job = Applying.instance(cronJob, create.name(), create.annotations(), now);
+      StoredObject job = Applier.instance(cronJob, create.name(), create.annotations(), now);
       // A name that is taken is the lock that keeps one start from being made twice.
-      var unused = stores.objects().create(job);
+      var unused = leader.objects().create(job);
     } else {
       // In the background: their workers are collected afterwards.
       jobs.stream()
           .filter(job -> job.name().equals(action.name()))
-          .forEach(job -> stores.objects().remove(job.key(), job.uid()));
+          .forEach(job -> leader.objects().remove(job.key(), job.uid()));
     }
   }
 }

@@ -8,13 +8,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Why a Job ends: announced first, and final once its last worker has ended. */
-record Ending(boolean isFailure, String reason, String message) {
-  private static Optional<Ending> failure(boolean there, String reason, String message) {
-    return there ? Optional.of(new Ending(true, reason, message)) : Optional.empty();
+record JobEnding(boolean isFailure, String reason, String message) {
+  private static Optional<JobEnding> failure(boolean there, String reason, String message) {
+    return there ? Optional.of(new JobEnding(true, reason, message)) : Optional.empty();
   }
 
   /** Why the Job ends, if it does before its completions are there. The first reason counts. */
-  static Optional<Ending> early(Round round) {
+  static Optional<JobEnding> early(JobRound round) {
     return announced(round, ConditionType.SUCCESS_CRITERIA_MET)
         .or(() -> announced(round, ConditionType.FAILURE_TARGET))
         .or(() -> byFailurePolicy(round))
@@ -25,13 +25,13 @@ record Ending(boolean isFailure, String reason, String message) {
   }
 
   /** The ending that was announced before; it is never taken back. */
-  private static Optional<Ending> announced(Round round, ConditionType type) {
+  private static Optional<JobEnding> announced(JobRound round, ConditionType type) {
     boolean failure = type == ConditionType.FAILURE_TARGET;
-    return round.condition(type).map(c -> new Ending(failure, c.reason(), c.message()));
+    return round.condition(type).map(c -> new JobEnding(failure, c.reason(), c.message()));
   }
 
   /** Notes the ending; it is not final while something beside the workers is open. */
-  void note(Round round, boolean open) {
+  void note(JobRound round, boolean open) {
     ConditionType first =
         isFailure ? ConditionType.FAILURE_TARGET : ConditionType.SUCCESS_CRITERIA_MET;
     round.note(first, true, reason, message);
@@ -42,17 +42,17 @@ record Ending(boolean isFailure, String reason, String message) {
     }
   }
 
-  private static Optional<Ending> byFailurePolicy(Round round) {
+  private static Optional<JobEnding> byFailurePolicy(JobRound round) {
     return round.workers.stream()
-        .filter(worker -> !round.isSettled(worker) && Counting.hasFailed(round.spec, worker))
+        .filter(worker -> !round.isSettled(worker) && WorkerCounts.hasFailed(round.spec, worker))
         .flatMap(worker -> round.spec.match(worker).stream())
         .filter(match -> match.action() == Action.FAIL_JOB)
-        .map(match -> new Ending(true, "PodFailurePolicy", match.message()))
+        .map(match -> new JobEnding(true, "PodFailurePolicy", match.message()))
         .findFirst();
   }
 
   /** More failures, or restarts in place, than backoffLimit bears. */
-  private static Optional<Ending> byBackoffLimit(Round round) {
+  private static Optional<JobEnding> byBackoffLimit(JobRound round) {
     // Restarts are summed over the workers that are there: the limit itself is one too many.
     int restarts =
         round.workers.stream()
@@ -68,7 +68,7 @@ record Ending(boolean isFailure, String reason, String message) {
   }
 
   /** Counted from the Job's start, or its last resumption. */
-  private static Optional<Ending> byDeadline(Round round) {
+  private static Optional<JobEnding> byDeadline(JobRound round) {
     Long seconds = round.spec.activeDeadlineSeconds();
     if (seconds == null || round.startTime == null || round.spec.suspend()) {
       return Optional.empty();
@@ -79,7 +79,7 @@ record Ending(boolean isFailure, String reason, String message) {
   }
 
   /** Too many indexes have failed, or all that have not succeeded. */
-  private static Optional<Ending> byFailedIndexes(Round round) {
+  private static Optional<JobEnding> byFailedIndexes(JobRound round) {
     int failed = round.failedIndexes == null ? 0 : round.failedIndexes.total();
     Integer most = round.spec.maxFailedIndexes();
     if (most != null && failed > most) {
@@ -91,19 +91,19 @@ record Ending(boolean isFailure, String reason, String message) {
   }
 
   /** Enough of the indexes that matter have succeeded: the others are stopped. */
-  private static Optional<Ending> bySuccessPolicy(Round round) {
+  private static Optional<JobEnding> bySuccessPolicy(JobRound round) {
     return Optional.ofNullable(round.spec.successPolicy())
         .filter(policy -> round.spec.isIndexed())
         .flatMap(policy -> policy.firstMet(round.completedIndexes, round.spec.indexes()))
-        .map(rule -> new Ending(false, "SuccessPolicy", "Matched rules at index " + rule));
+        .map(rule -> new JobEnding(false, "SuccessPolicy", "Matched rules at index " + rule));
   }
 
   /** All completions are there, or, in a work queue, one; and no worker is active any more. */
-  static Optional<Ending> byCompletions(Round round) {
+  static Optional<JobEnding> byCompletions(JobRound round) {
     int completions = Objects.requireNonNullElse(round.spec.completions(), 1);
     String message = "Reached expected number of succeeded pods";
     return round.succeeded >= completions && round.remaining == 0
-        ? Optional.of(new Ending(false, JobCondition.COMPLETIONS_REACHED, message))
+        ? Optional.of(new JobEnding(false, JobCondition.COMPLETIONS_REACHED, message))
         : Optional.empty();
   }
 }

@@ -19,7 +19,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What to do about a WorkQueueJob's workers: the ledger has the last word of its end. Pure. */
-final class QueueDecision {
+final class WorkQueueReconciler {
   /**
    * Decides. Seen is null if the ledger could not be asked; the ends of silent workers say nothing;
    * new workers start only if ready, and no end is final while results are open.

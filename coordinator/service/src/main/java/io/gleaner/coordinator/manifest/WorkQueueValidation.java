@@ -22,17 +22,17 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** The rules of a WorkQueueJob: a Job's, and those of the options of {@code gleaner run}. */
-record WorkQueueRules(ManifestField object, JsonNode spec) {
+record WorkQueueValidation(ManifestField object, JsonNode spec) {
 
   private static final List<String> FORMATS = List.of("lines", "nul", "jsonl", "csv");
 
   static void check(ManifestField object, String name) {
     ObjectNode json = (ObjectNode) object.get("spec").json();
-    WorkQueueRules check = new WorkQueueRules(object, json);
+    WorkQueueValidation check = new WorkQueueValidation(object, json);
     // It is also the name of a queue and a folder.
     read(object.get("metadata").get("name"), () -> name.isEmpty() ? name : new JobName(name));
     ManifestReader.jobErrors(object, name, "spec", WorkQueueSpec.job(json));
-    LocalMeaning.ofTemplate(
+    LocalPodValidation.ofTemplate(
         object.get("spec").get("template"), !check.spec.path("handler").has("classpath"));
     check.items();
     check.handler();

@@ -8,7 +8,7 @@ import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.MemoryStore;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.ObjectStore;
-import io.gleaner.coordinator.control.client.Applying;
+import io.gleaner.coordinator.control.client.Applier;
 import io.gleaner.coordinator.control.client.KeptItems;
 import io.gleaner.coordinator.manifest.Manifest;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
-class ApplyingTest {
+class ApplierTest {
   private static final ObjectKey QUEUE = new ObjectKey(Kind.WORK_QUEUE_JOB, "q");
 
   @TempDir private Path folder;
@@ -46,7 +46,7 @@ class ApplyingTest {
   private void apply(ObjectStore to, boolean dryRun) throws IOException {
     Path file = Files.writeString(folder.resolve("items"), "2\n3\n");
     String text = Town.queueManifest("\"items\": {\"file\": \"%s\"}, ".formatted(file));
-    new Applying(to, new KeptItems(folder.resolve("kept")))
+    new Applier(to, new KeptItems(folder.resolve("kept")))
         .apply(List.of(new Manifest(QUEUE, Json.of(text))), dryRun, Instant.EPOCH);
   }
 }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A Job's servers as a cluster sees them: all but the address is as this program has it. */
-public final class SeenServers {
+public final class PodEndpoints {
   private static final Pattern ADDRESS =
       Pattern.compile(
           "(?:(?<scheme>[a-z-]+)://)?(?<hosts>(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:]+])(?::\\d{1,5})?"
@@ -17,7 +17,7 @@ public final class SeenServers {
   private static final Pattern LOOPBACK =
       Pattern.compile("(?:localhost|127\\..*|\\[::1]|\\[0*:.*:0*1])(?::\\d+)?");
 
-  private SeenServers() {}
+  private PodEndpoints() {}
 
   /**
    * The servers as seen from inside, by HOST[:PORT] or amqp(s)://HOST[:PORT]; empty if that is the
