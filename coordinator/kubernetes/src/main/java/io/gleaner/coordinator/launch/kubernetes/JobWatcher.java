@@ -4,10 +4,10 @@ import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -20,10 +20,10 @@ final class JobWatcher implements AutoCloseable {
   private final Thread thread = DaemonThreads.named("gleaner-cluster").newThread(this::looking);
   private final Set<String> ended = new HashSet<>();
   private final Set<String> told = new HashSet<>();
+  private final Semaphore wake = new Semaphore(0);
   private volatile JobSnapshot snapshot = JobSnapshot.NONE;
   private volatile boolean seen;
   private volatile boolean closed;
-  private volatile boolean again;
 
   JobWatcher(Supplier<JobSnapshot> look, WorkerListener listener) {
     this.look = look;
@@ -43,14 +43,13 @@ final class JobWatcher implements AutoCloseable {
   }
 
   void lookAgain() {
-    again = true;
-    LockSupport.unpark(thread);
+    wake.release();
   }
 
   private void looking() {
     boolean reachable = true;
     while (!closed) {
-      again = false;
+
       try {
         take(look.get());
         if (!reachable) {
@@ -64,11 +63,11 @@ final class JobWatcher implements AutoCloseable {
         }
         reachable = false;
       }
-      // A large Job is looked at less often: each look lists all of its pods.
-      Duration pause = Duration.ofMillis(1000 + 5L * snapshot.pods().size());
-      // A look waits in the same way, and uses up what was to wake this.
-      if (!again) {
-        LockSupport.parkNanos(pause.toNanos());
+      try {
+        // A large Job is looked at less often: each look lists all of its pods.
+        var unused = wake.tryAcquire(1000 + 5L * snapshot.pods().size(), TimeUnit.MILLISECONDS);
+      } catch (InterruptedException e) {
+        return;
       }
     }
   }
