@@ -20,7 +20,7 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
   private static final String SCRIPT = PackagedFile.text(RedisQueue.class, "queue.lua");
   private static final String PRESENT = "present:";
   private static final List<String> KEYS =
-      List.of("items", "foreign", "waiting", "hints", "bytes", PRESENT);
+      List.of("items", "foreign", "waiting", "hints", "bytes", PRESENT, "unpacked");
 
   /** Connects; a transient error if Redis does not answer, configuration if it refuses us. */
   public static RedisQueue connect(URI redis, String job, String clientName) {

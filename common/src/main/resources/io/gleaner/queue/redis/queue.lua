@@ -3,10 +3,14 @@
 --
 -- KEYS: 1 the stream of items; 2 the stream of messages that are not the Job's; 3 is there while a worker waits for more;
 --       4 the channel for hints; 5 how many bytes the messages in 1 have; 6 what a worker's own key and channel begin with:
---       it listens there while it is connected, and a worker that does not run lets the key expire
+--       it listens there while it is connected, and a worker that does not run lets the key expire; 7 the stream of messages
+--       that have come in the place of others
 -- ARGV: the command, then what it says at its function
 -- Returns at least one value; none at all where the queue is not there.
-local ITEMS, FOREIGN, WAITING, HINTS, BYTES, PRESENT = unpack(KEYS)
+local ITEMS, FOREIGN, WAITING, HINTS, BYTES, PRESENT, UNPACKED = unpack(KEYS)
+-- In the order in which they are taken from. At the end of the items, what is left of a chunk would wait for all the others, and
+-- with it whoever prints results in order.
+local STREAMS = { UNPACKED, ITEMS }
 local GROUP = 'workers'
 
 -- Who has what was given back: these messages go to the next that asks, before any that nobody has had yet.
@@ -30,15 +34,20 @@ local function bytesIn(fields)
   return bytes
 end
 
+-- An id tells its stream: it begins with the time, or with 0 if the message was unpacked.
+local function streamOf(id)
+  return id:sub(1, 2) == '0-' and UNPACKED or ITEMS
+end
+
 -- Returns how many bytes there are then.
-local function add(fields)
-  redis.call('XADD', ITEMS, '*', unpack(fields))
+local function add(id, fields)
+  redis.call('XADD', streamOf(id), id, unpack(fields))
   return redis.call('INCRBY', BYTES, bytesIn(fields))
 end
 
 -- Others may have got a message while the worker was silent.
 local function has(worker, id)
-  return #redis.call('XPENDING', ITEMS, GROUP, id, id, 1, worker) > 0
+  return #redis.call('XPENDING', streamOf(id), GROUP, id, id, 1, worker) > 0
 end
 
 -- Returns the message's fields, if the worker has it.
@@ -46,42 +55,43 @@ local function settle(worker, id)
   if not has(worker, id) then
     return nil
   end
-  local fields = redis.call('XRANGE', ITEMS, id, id)[1][2]
-  redis.call('XDEL', ITEMS, id)
-  redis.call('XACK', ITEMS, GROUP, id)
+  local stream = streamOf(id)
+  local fields = redis.call('XRANGE', stream, id, id)[1][2]
+  redis.call('XDEL', stream, id)
+  redis.call('XACK', stream, GROUP, id)
   redis.call('DECRBY', BYTES, bytesIn(fields))
   return fields
 end
 
 local function putBack(worker, id)
   if has(worker, id) then
-    redis.call('XCLAIM', ITEMS, GROUP, RETURNED, 0, id, 'JUSTID')
+    redis.call('XCLAIM', streamOf(id), GROUP, RETURNED, 0, id, 'JUSTID')
   end
 end
 
-local function putBackOfTheGone()
-  for _, worker in ipairs(redis.call('XINFO', 'CONSUMERS', ITEMS, GROUP)) do
+local function putBackOfTheGone(stream)
+  for _, worker in ipairs(redis.call('XINFO', 'CONSUMERS', stream, GROUP)) do
     local name = worker[2]
     if name ~= RETURNED
       and (redis.call('PUBSUB', 'NUMSUB', PRESENT .. name)[2] == 0 or redis.call('EXISTS', PRESENT .. name) == 0) then
       local pending
       repeat
-        pending = redis.call('XPENDING', ITEMS, GROUP, '-', '+', 1000, name)
+        pending = redis.call('XPENDING', stream, GROUP, '-', '+', 1000, name)
         for _, entry in ipairs(pending) do
           putBack(name, entry[1])
         end
       until #pending == 0
-      redis.call('XGROUP', 'DELCONSUMER', ITEMS, GROUP, name)
+      redis.call('XGROUP', 'DELCONSUMER', stream, GROUP, name)
     end
   end
 end
 
-local function take(worker)
-  local returned = redis.call('XPENDING', ITEMS, GROUP, '-', '+', 1, RETURNED)[1]
+local function take(stream, worker)
+  local returned = redis.call('XPENDING', stream, GROUP, '-', '+', 1, RETURNED)[1]
   if returned then
-    return redis.call('XCLAIM', ITEMS, GROUP, worker, 0, returned[1])[1]
+    return redis.call('XCLAIM', stream, GROUP, worker, 0, returned[1])[1]
   end
-  local got = redis.call('XREADGROUP', 'GROUP', GROUP, worker, 'COUNT', 1, 'STREAMS', ITEMS, '>')
+  local got = redis.call('XREADGROUP', 'GROUP', GROUP, worker, 'COUNT', 1, 'STREAMS', stream, '>')
   return got and got[1][2][1]
 end
 
@@ -89,24 +99,32 @@ local commands = {}
 
 -- Returns 1 where the queue was not there before.
 function commands.create()
-  if redis.call('EXISTS', ITEMS) == 1 then
-    return { 0 }
+  local created = 1 - redis.call('EXISTS', ITEMS)
+  for _, stream in ipairs(STREAMS) do
+    if redis.call('EXISTS', stream) == 0 then
+      redis.call('XGROUP', 'CREATE', stream, GROUP, 0, 'MKSTREAM')
+      -- No id comes again in a queue that was made anew: a worker may still settle what it had of the last one.
+      local seconds, micros = unpack(redis.call('TIME'))
+      redis.call('XSETID', stream, string.format('0-%s%06d', seconds, tonumber(micros)))
+    end
   end
-  redis.call('XGROUP', 'CREATE', ITEMS, GROUP, 0, 'MKSTREAM')
-  return { 1 }
+  return { created }
 end
 
 function commands.delete()
-  redis.call('DEL', ITEMS, FOREIGN, WAITING, BYTES)
+  redis.call('DEL', ITEMS, UNPACKED, FOREIGN, WAITING, BYTES)
   redis.call('PUBLISH', HINTS, 'changed')
   return { 1 }
 end
 
 -- Returns how many messages are ready, how many are foreign, and how many bytes those have that are not settled.
 function commands.depth()
-  local ready = redis.call('XLEN', ITEMS)
-  for _, worker in ipairs(redis.call('XPENDING', ITEMS, GROUP)[4] or {}) do
-    ready = ready - (worker[1] == RETURNED and 0 or worker[2])
+  local ready = 0
+  for _, stream in ipairs(STREAMS) do
+    ready = ready + redis.call('XLEN', stream)
+    for _, worker in ipairs(redis.call('XPENDING', stream, GROUP)[4] or {}) do
+      ready = ready - (worker[1] == RETURNED and 0 or worker[2])
+    end
   end
   return {
     ready,
@@ -116,7 +134,7 @@ end
 
 -- ARGV: the fields of a message. Returns how many bytes those have that are not settled.
 function commands.add(...)
-  local bytes = add({ ... })
+  local bytes = add('*', { ... })
   wake()
   return { bytes }
 end
@@ -126,18 +144,22 @@ end
 -- Returns a list of entries, and 1 if there may be more that it has room for.
 function commands.take(worker, silence, most, waited)
   redis.call('SET', PRESENT .. worker, 1, 'PX', silence)
-  if waited == '1' then
-    putBackOfTheGone()
-  end
   local taken, bytes = {}, 0
-  while #taken < tonumber(most) and bytes < MOST_BYTES do
-    local entry = take(worker)
-    if not entry then
-      redis.call('SETNX', WAITING, 1)
-      break
+  for _, stream in ipairs(STREAMS) do
+    if waited == '1' then
+      putBackOfTheGone(stream)
     end
-    taken[#taken + 1] = entry
-    bytes = bytes + bytesIn(entry[2])
+    while #taken < tonumber(most) and bytes < MOST_BYTES do
+      local entry = take(stream, worker)
+      if not entry then
+        break
+      end
+      taken[#taken + 1] = entry
+      bytes = bytes + bytesIn(entry[2])
+    end
+  end
+  if #taken < tonumber(most) and bytes < MOST_BYTES then
+    redis.call('SETNX', WAITING, 1)
   end
   return { taken, bytes < MOST_BYTES and 0 or 1 }
 end
@@ -173,14 +195,14 @@ function commands.replace(worker, id, width)
   if settle(worker, id) then
     -- They may be more than a function takes.
     for first = 5, #ARGV, width do
-      add({ unpack(ARGV, first, first + width - 1) })
+      add('0-*', { unpack(ARGV, first, first + width - 1) })
     end
     wake()
   end
   return { 1 }
 end
 
-if ARGV[1] ~= 'create' and ARGV[1] ~= 'delete' and redis.call('EXISTS', ITEMS) == 0 then
+if ARGV[1] ~= 'create' and ARGV[1] ~= 'delete' and redis.call('EXISTS', unpack(STREAMS)) < #STREAMS then
   return {}
 end
 return commands[ARGV[1]](unpack(ARGV, 2, ARGV[1] == 'replace' and 4 or #ARGV))

@@ -49,13 +49,39 @@ class RedisQueueTest extends QueueContract {
     return new Backend(job, RedisQueue.connect(REDIS.uri(), job, "raw"), new ArrayList<>());
   }
 
+  /** Whoever prints results in the order of the input waits for them. */
+  @Test
+  void whatIsUnpackedComesBeforeAllThatWaitsAndSoItDoesWhenItsWorkerIsGone() {
+    admin.create();
+    fill(3);
+    try (RedisQueue killed = RedisQueue.connect(REDIS.uri(), name, "killed")) {
+      List<?> taken = (List<?>) take(killed, "killed-1", 60_000, 1).get(0);
+      List<byte[]> replace = new ArrayList<>();
+      replace.add(bytes("killed-1"));
+      replace.add(StreamEntry.read((List<?>) taken.get(0)).id());
+      replace.add(bytes(Integer.toString(StreamEntry.WIDTH)));
+      replace.addAll(StreamEntry.fields(UID, new WorkItem(7, Bytes.EMPTY)));
+      replace.addAll(StreamEntry.fields(UID, new WorkItem(8, Bytes.EMPTY)));
+      killed.send("replace", replace).join();
+      assertThat(admin.depth().items()).isEqualTo(4);
+      take(killed, "killed-1", 60_000, 1);
+      assertThat(admin.depth().items()).isEqualTo(3);
+    }
+    ItemConsumer consumer = started();
+    consumer.open(1, 10);
+    List<Delivery> all = List.copyOf(heard.awaitDeliveries(4));
+    assertThat(indexes(all)).containsExactly(7L, 8L, 1L, 2L);
+    all.forEach(each -> consumer.acknowledge(each.id()));
+    RecordingListener.soon().until(() -> bytesInQueue() == 0);
+  }
+
   /** A worker that nobody hears any more, as after SIGKILL. */
   @Test
   void whatAKilledWorkerHadIsTakenByOneThatWaits() {
     admin.create();
     fill(3);
     try (RedisQueue killed = RedisQueue.connect(REDIS.uri(), name, "killed")) {
-      takeTwo(killed, "killed-1", 60_000);
+      take(killed, "killed-1", 60_000, 2);
     }
     started().open(1, 10);
     assertThat(indexes(heard.awaitDeliveries(3))).containsExactly(0L, 1L, 2L);
@@ -68,14 +94,14 @@ class RedisQueueTest extends QueueContract {
     fill(3);
     RedisQueue frozen = closedAtEnd(RedisQueue.connect(REDIS.uri(), name, "frozen"));
     frozen.appear("frozen-1");
-    takeTwo(frozen, "frozen-1", 1);
+    take(frozen, "frozen-1", 1, 2);
     started().open(1, 10);
     assertThat(indexes(heard.awaitDeliveries(3))).containsExactlyInAnyOrder(0L, 1L, 2L);
   }
 
-  private static void takeTwo(RedisQueue queue, String worker, int silenceMillis) {
+  private static List<?> take(RedisQueue queue, String worker, int silenceMillis, int most) {
     byte[] silence = bytes(Integer.toString(silenceMillis));
-    queue.send("take", List.of(bytes(worker), silence, bytes("2"), bytes("0"))).join();
+    return queue.send("take", List.of(bytes(worker), silence, bytes("" + most), bytes("0"))).join();
   }
 
   @Test
