@@ -1,10 +1,12 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.coordinator.report.OutputPrinter.OutputClosedException;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.runtime.Background;
 import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.coordinator.runtime.StoppedException;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
@@ -44,7 +46,8 @@ final class Interruption {
   /** What the program exits with: to leave as a supervisor has asked is no failure. */
   volatile ExitCode code = ExitCode.INTERRUPTED;
 
-  private Interruption(CliContext context, Duration patience, Supplier<String> farewell) {
+  /** Hears no signal: see {@link #listen}. */
+  Interruption(CliContext context, Duration patience, Supplier<String> farewell) {
     this.context = context;
     this.patience = patience;
     this.farewell = farewell;
@@ -80,17 +83,29 @@ final class Interruption {
     return signalled.get();
   }
 
-  /** What work comes to; what fails after an interrupt may fail of it, and then ends as that. */
+  /** What work comes to; what fails after an interrupt is told, and ends as the interrupt. */
   ExitCode over(Supplier<ExitCode> work) {
     try {
       return work.get();
     } catch (GleanerException e) {
-      // The terminal's Ctrl-C reaches programs that are just being started, too.
       if (!came()) {
         throw e;
       }
+      endProgress.run();
+      tellUnlessOfStop(e);
       return code;
     }
+  }
+
+  private void tellUnlessOfStop(Throwable error) {
+    // The terminal's Ctrl-C reaches programs that are just being started, too: that is transient.
+    if (error instanceof GleanerException known
+        && known.kind() != ErrorKind.TRANSIENT
+        && !(known instanceof StoppedException || known instanceof OutputClosedException)) {
+      context.say(String.valueOf(known.getMessage()));
+    }
+    // Of what was closed on the way out: a table of results is written then.
+    List.of(error.getSuppressed()).forEach(this::tellUnlessOfStop);
   }
 
   /** The same, with the last sentence if it was stopped before its end. */

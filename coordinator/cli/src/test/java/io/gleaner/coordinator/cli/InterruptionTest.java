@@ -2,11 +2,20 @@ package io.gleaner.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.runtime.StoppedException;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
 import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,6 +50,40 @@ class InterruptionTest {
     } finally {
       program.destroyForcibly();
     }
+  }
+
+  @Test
+  void whatGoesWrongWhileItStopsIsTold() {
+    GleanerException unwritten = GleanerException.permanent("Cannot write out.csv.");
+    assertThat(saidAfterAStop(unwritten)).isEqualTo("gleaner: Cannot write out.csv.\n");
+
+    StoppedException stopped = new StoppedException();
+    assertThat(saidAfterAStop(stopped)).isEmpty();
+    stopped.addSuppressed(unwritten);
+    assertThat(saidAfterAStop(stopped)).isEqualTo("gleaner: Cannot write out.csv.\n");
+  }
+
+  @Test
+  void whatTheSameCtrlCHasEndedIsNotTold() {
+    assertThat(saidAfterAStop(GleanerException.unreachable("It did not start.", null))).isEmpty();
+  }
+
+  private static String saidAfterAStop(GleanerException error) {
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    CliContext context =
+        new CliContext(
+            Map.of(),
+            InputStream.nullInputStream(),
+            said,
+            new PrintStream(said, true, StandardCharsets.UTF_8));
+    Interruption interruption = new Interruption(context, Duration.ofMinutes(1), () -> "");
+    interruption.stop.request();
+    Supplier<ExitCode> work =
+        () -> {
+          throw error;
+        };
+    assertThat(interruption.over(work)).isEqualTo(ExitCode.INTERRUPTED);
+    return said.toString(StandardCharsets.UTF_8);
   }
 
   /** Stops when it is asked to, after another signal of that kind. */

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.embedded;
 
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
+import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.Executables;
 import java.io.IOException;
@@ -77,6 +78,9 @@ final class RedisBinary {
       process.getOutputStream().close();
 
       if (!process.waitFor(SECONDS_TO_ANSWER, TimeUnit.SECONDS) || process.exitValue() != 0) {
+        if (!process.isAlive() && process.exitValue() == ExitCode.INTERRUPTED.code()) {
+          throw GleanerException.unreachable(program + " --version was interrupted.", null);
+        }
         process.destroyForcibly();
         return false;
       }

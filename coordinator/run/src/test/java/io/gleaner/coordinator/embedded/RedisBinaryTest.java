@@ -60,6 +60,14 @@ class RedisBinaryTest {
         .hasMessageContaining("or give --broker and --ledger");
   }
 
+  @Test
+  void one_that_ctrl_c_ends_while_it_is_asked_is_not_said_to_be_missing() throws IOException {
+    Files.writeString(install("bin/redis-server", ""), "#!/bin/sh\nexit 130\n");
+    assertThatThrownBy(this::found)
+        .isInstanceOfSatisfying(
+            GleanerException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.TRANSIENT));
+  }
+
   private Path found() {
     return RedisBinary.forData(
         job, Map.of("PATH", "relative:" + home.resolve("bin"), "GLEANER_HOME", home.toString()));
