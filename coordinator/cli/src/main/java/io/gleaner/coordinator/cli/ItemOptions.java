@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
@@ -181,7 +182,7 @@ final class ItemOptions {
   }
 
   /** The input, to be read once. */
-  ItemCursor read(CliContext context, Runnable endCheck) {
+  ItemCursor read(CliContext context, LongConsumer endCheck) {
     if (canReadAgain()) {
       return source().items();
     }
@@ -217,7 +218,7 @@ final class ItemOptions {
   }
 
   /** The input for who reads all of it before anything is filled. */
-  ItemCursor readAll(CliContext context, Runnable endCheck) {
+  ItemCursor readAll(CliContext context, LongConsumer endCheck) {
     if (typed()) {
       context.say(TYPING);
     }
@@ -239,7 +240,7 @@ final class ItemOptions {
     try {
       if (!listed && !(typed() && kept.complete())) {
         say(kept, context);
-        kept.record(read(context, endCheck));
+        kept.record(read(context, bytes -> endCheck.run()));
       }
       spool = kept;
       return kept;

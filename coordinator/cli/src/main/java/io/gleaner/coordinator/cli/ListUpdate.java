@@ -136,6 +136,16 @@ record ListUpdate(
     }
   }
 
+  /** Of a pipe: that it brings nothing is all that shows here of a writer who has failed. */
+  private void checkEnd(long bytes, Results results) {
+    interruption.checkEnd();
+    require(
+        bytes > 0 || results.bytes() == 0,
+        ("The input is empty, as when the program that writes it has failed: job %s keeps its list"
+                + " and its results. If no item is left of the list, give an empty file with -a.")
+            .formatted(servers.job()));
+  }
+
   /** On a thread of its own, as nothing interrupts a read from a terminal or a pipe. */
   private NextList.Difference compare(JobFiles files, Results results) {
     FutureTask<NextList.Difference> comparing =
@@ -144,7 +154,7 @@ record ListUpdate(
                 NextList.leave(
                     files,
                     results,
-                    options.items.readAll(servers.context(), interruption::checkEnd),
+                    options.items.readAll(servers.context(), bytes -> checkEnd(bytes, results)),
                     options.items.key));
     Thread reading = Background.run("list", comparing, failure -> {});
     while (!comparing.isDone()) {

@@ -89,7 +89,7 @@ final class WorkOptions extends HandlerOptions {
   }
 
   void print(ItemOptions items, CliContext context) {
-    try (ItemCursor cursor = items.read(context, () -> {})) {
+    try (ItemCursor cursor = items.read(context, bytes -> {})) {
       OutputStream out = new BufferedOutputStream(context.out());
       Function<WorkItem, Bytes> lines = lines();
       for (WorkItem item = cursor.next(); item != null; item = cursor.next()) {

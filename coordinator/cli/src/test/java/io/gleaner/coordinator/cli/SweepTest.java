@@ -33,7 +33,7 @@ class SweepTest extends SweepCases {
     Parsed parsed = parse(words);
     StringJoiner commands = new StringJoiner(" ");
     CommandWords command = parsed.work.words();
-    try (ItemCursor items = parsed.items.read(NOTHING, () -> {})) {
+    try (ItemCursor items = parsed.items.read(NOTHING, bytes -> {})) {
       for (WorkItem item = items.next(); item != null; item = items.next()) {
         commands.add(
             command.expand(new ReplacementValues(item.body(), item.index(), 1)).stream()

@@ -7,6 +7,7 @@ import io.gleaner.item.WorkItem;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,14 +33,21 @@ public record ItemCut(
     return format == ItemFormat.CSV || format == ItemFormat.JSONL || separator != null;
   }
 
-  /** An input whose end is no end, and its last item none, where {@code endCheck} throws. */
-  public static InputStream checked(InputStream in, Runnable endCheck) {
+  /**
+   * An input whose end is no end, and its last item none, where {@code endCheck} throws, which is
+   * told how many bytes there were.
+   */
+  public static InputStream checked(InputStream in, LongConsumer endCheck) {
     return new FilterInputStream(in) {
+      private long bytes;
+
       @Override
       public int read(byte[] buffer, int offset, int length) throws IOException {
         int count = super.read(buffer, offset, length);
         if (count < 0) {
-          endCheck.run();
+          endCheck.accept(bytes);
+        } else {
+          bytes += count;
         }
         return count;
       }

@@ -49,7 +49,7 @@ class SpoolTest {
               .read(
                   ItemCut.checked(
                       new ByteArrayInputStream(cut),
-                      () -> {
+                      bytes -> {
                         throw new StoppedException();
                       }),
                   "a pipe");
