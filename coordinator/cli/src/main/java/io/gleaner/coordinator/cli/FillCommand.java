@@ -113,7 +113,7 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
           return fill(run.filler(input), run);
         }
         if (Verdict.ended(session.summary()) && !options.items.typed()) {
-          session.requireSameInput(input);
+          run.filler(input).requireSameInput();
         }
         return options.tellEnd(follow(run, input), run, () -> "the same command.");
       }

@@ -84,7 +84,7 @@ record Run(
         if (!options.items.typed()) {
           // Whoever gives another input under this name must not be told that it is done.
           try (ItemSource input = open()) {
-            session.requireSameInput(input);
+            filler(input).requireSameInput();
           }
         }
         boolean whole = Collector.showAll(session, collected);
@@ -119,7 +119,9 @@ record Run(
   /** Has the Job filled, worked on and collected, as {@link JobRunner} does, and watched. */
   JobRunner.End work(Filler filler, Results results, Workers workers, Consumer<String> notices) {
     StopSignal stop = interruption.stop;
-    JobRunner runner = new JobRunner(session, stop, progress::update, notices);
+    JobRunner runner =
+        new JobRunner(
+            session, stop, (job, total) -> progress.update(job, total, filler.checked()), notices);
     JobMetrics text = new JobMetrics();
     try (Page watched = Page.serve(this, results, filler);
         ProgressDetails details = ProgressDetails.show(progress, session, results);

@@ -87,6 +87,18 @@ public final class Progress implements Screen {
                 : ProgressLine.format(job, total, perSecond, width, terminal));
   }
 
+  /** The same, but while a resumed run has {@code checked} so many items of its input, that. */
+  public synchronized void update(JobSummary job, OptionalLong total, OptionalLong checked) {
+    if (json || checked.isEmpty()) {
+      update(job, total);
+    } else {
+      show(
+          checked,
+          job.done() + job.failed(),
+          (perSecond, width) -> ProgressLine.checking(checked.getAsLong(), job.mark(), width));
+    }
+  }
+
   /** The same while a Job is only filled: how many items are published. */
   public synchronized void filling(long published) {
     show(

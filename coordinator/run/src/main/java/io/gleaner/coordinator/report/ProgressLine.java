@@ -40,6 +40,13 @@ final class ProgressLine {
     return fitted(parts, width);
   }
 
+  static String checking(long checked, long all, int width) {
+    List<Part> parts = new ArrayList<>();
+    parts.add(new Part(0, "", "checking that the input is the same as before"));
+    parts.add(new Part(1, ": ", Texts.number(checked) + " of " + Texts.count(all, "item")));
+    return fitted(parts, width);
+  }
+
   private static String fitted(List<Part> parts, int width) {
     while (join(parts).length() > width && parts.size() > 1) {
       parts.remove(Collections.max(parts, Comparator.comparingInt(Part::rank)));

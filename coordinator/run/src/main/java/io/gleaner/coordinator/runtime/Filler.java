@@ -22,6 +22,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fills an opened Job from an input: goes on where an earlier run stopped, seals at the end. Killed
@@ -49,6 +50,9 @@ public final class Filler {
   /** What is below this index is in the queue: confirmed, though the mark may not cover it yet. */
   private long confirmed;
 
+  /** How many items were compared with those of an earlier run; -1 where none are, or no more. */
+  private volatile long checked;
+
   private Runnable declared = () -> {};
   private LongConsumer marked = items -> {};
 
@@ -66,6 +70,7 @@ public final class Filler {
     this.files = files;
     this.retry = new RetryLoop(stopToken, notices);
     this.mark = new HighWaterMark(session.opened().mark(), session.opened().digest());
+    this.checked = mark.items() > 0 ? 0 : -1;
   }
 
   /** Has this run once the Job's queue is there: workers may start. */
@@ -84,12 +89,21 @@ public final class Filler {
   }
 
   /**
+   * While the input is compared with that of an earlier run, before any worker starts: how many
+   * items have been. From any thread.
+   */
+  public OptionalLong checked() {
+    long items = checked;
+    return items < 0 ? OptionalLong.empty() : OptionalLong.of(items);
+  }
+
+  /**
    * Publishes every item, confirmed, and with {@code seal} seals the Job durably. Returns before
    * that when it is to stop; a configuration error if the Job was filled from another input.
    */
   public Filled fill(boolean seal) {
     // Before anything is published: another input must leave no trace.
-    session.requireSameInput(input);
+    requireSameInput();
     declare();
     Thread unused = Background.run("proof", proof, error -> {});
     try {
@@ -106,6 +120,28 @@ public final class Filler {
       // A broker that blocks publishers would keep it waiting when nobody does any more.
       proof.cancel(true);
     }
+  }
+
+  /**
+   * Refuses an input, as a configuration error, that is not the one that the Job was begun with; of
+   * a sealed Job it must have all items and no more.
+   */
+  public void requireSameInput() {
+    try (ItemCursor cursor = input.items()) {
+      ItemDigest unused = mark.check(mark.items() == 0 ? cursor : () -> counted(cursor.next()));
+      if (session.opened().total() >= 0 && cursor.next() != null) {
+        throw HighWaterMark.otherInput(
+            "it has more than the " + mark.items() + " items of before.");
+      }
+    }
+    checked = -1;
+  }
+
+  private @Nullable WorkItem counted(@Nullable WorkItem item) {
+    if (item != null) {
+      checked = item.index() + 1;
+    }
+    return item;
   }
 
   /** Whether the broker keeps what is returned. */

@@ -1,10 +1,6 @@
 package io.gleaner.coordinator.runtime;
 
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.fill.ItemCursor;
-import io.gleaner.coordinator.fill.ItemDigest;
-import io.gleaner.coordinator.fill.ItemDigest.HighWaterMark;
-import io.gleaner.coordinator.fill.ItemSource;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -110,20 +106,6 @@ public record JobSession(
   /** The Job's identity. */
   public String uid() {
     return opened.uid();
-  }
-
-  /**
-   * Refuses an input, as a configuration error, that is not the one that the Job was begun with; of
-   * a sealed Job it must have all items and no more.
-   */
-  public void requireSameInput(ItemSource input) {
-    try (ItemCursor cursor = input.items()) {
-      ItemDigest unused = new HighWaterMark(opened.mark(), opened.digest()).check(cursor);
-      if (opened.total() >= 0 && cursor.next() != null) {
-        throw HighWaterMark.otherInput(
-            "it has more than the " + opened.mark() + " items of before.");
-      }
-    }
   }
 
   /** Waits until this process leads, and keeps the lead; else it is taken when needed. */

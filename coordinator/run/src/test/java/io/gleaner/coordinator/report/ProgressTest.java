@@ -67,6 +67,18 @@ class ProgressTest {
   }
 
   @Test
+  void aResumedRunSaysThatItChecksItsInputUntilItIsThrough() {
+    Progress progress = progress(true);
+    JobSummary job = sealed(5_000, 449, 0, 0);
+    progress.update(job, OptionalLong.of(5_000), OptionalLong.of(1_200));
+    assertThat(screen.toString(UTF_8))
+        .endsWith("checking that the input is the same as before: 1,200 of 5,000 items");
+    now += 100;
+    progress.update(job, OptionalLong.of(5_000), OptionalLong.empty());
+    assertThat(screen.toString(UTF_8)).endsWith("449 of 5,000 done (8 %), 0 running");
+  }
+
+  @Test
   void aResumedRunHasNotDoneMoreThanThereIs() {
     JobSummary counts = job(17, -1, 18, 0, 0, 0);
     assertThat(line(counts, 0, 100)).isEqualTo("18 done of 18 so far, 0 running");

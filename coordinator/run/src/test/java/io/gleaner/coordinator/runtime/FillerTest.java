@@ -86,6 +86,21 @@ class FillerTest {
   }
 
   @Test
+  void only_a_filler_that_resumes_has_an_input_to_check_and_is_through_when_workers_start() {
+    try (JobSession session = stage.open("a")) {
+      Filler first = stage.filler(session, MemoryServers.input(3));
+      assertThat(first.checked()).isEmpty();
+      first.fill(false);
+    }
+    try (JobSession session = stage.open("b")) {
+      Filler second = stage.filler(session, MemoryServers.input(3));
+      assertThat(second.checked()).hasValue(0);
+      second.whenDeclared(() -> assertThat(second.checked()).isEmpty());
+      second.fill(true);
+    }
+  }
+
+  @Test
   void another_input_under_the_same_name_is_refused_and_nothing_of_it_published() {
     try (JobSession session = stage.open("a")) {
       stage.filler(session, MemoryServers.input(3)).fill(false);
