@@ -81,6 +81,9 @@ public sealed interface LedgerRequest {
    */
   record Recover(boolean alone) implements LedgerRequest {}
 
+  /** Fails the Job if its deadline has passed, as every request does, and nothing else. */
+  record CheckDeadline(long leader) implements OfLeader {}
+
   /** Ends the Job as failed. */
   record Fail(long leader, String reason) implements OfLeader {}
 

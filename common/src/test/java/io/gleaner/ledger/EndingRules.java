@@ -98,6 +98,14 @@ abstract class EndingRules extends PaceRules {
   }
 
   @Test
+  void anybodyMayHaveTheDeadlineChecked() {
+    Ledger ledger = opened(Specs.of("p", LEASE, RetryPolicy.DEFAULT, -1, -1, LEASE, -1, false));
+    pass(LEASE);
+    assertThat(ask(ledger, new LedgerRequest.CheckDeadline(0))).isEqualTo(new Accepted());
+    assertThat(summary(ledger).view().reason()).isEqualTo("DeadlineExceeded");
+  }
+
+  @Test
   void eachEndOfAJobIsToldOnce() {
     LedgerSpec once = Specs.of("p", LEASE, new RetryPolicy(1, 0, 0), -1, -1, -1, -1, false);
     Ledger ledger = sealedJob(once, 1);

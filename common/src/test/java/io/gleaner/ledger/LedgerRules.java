@@ -113,6 +113,8 @@ public final class LedgerRules {
     } else if (request instanceof LedgerRequest.Fail fail) {
       JobEnd.fail(draft, fail.reason());
       return new Accepted();
+    } else if (request instanceof LedgerRequest.CheckDeadline) {
+      return new Accepted();
     } else if (request instanceof LedgerRequest.Told) {
       return JobEnd.told(draft);
     } else if (request instanceof LedgerRequest.Suspend suspend) {
@@ -133,32 +135,7 @@ public final class LedgerRules {
 
   /** The token of requests that only a leader may make, 0 of others. */
   private static long leaderToken(LedgerRequest request) {
-    if (request instanceof LedgerRequest.Amend amend) {
-      return amend.leader();
-    } else if (request instanceof LedgerRequest.Filled filled) {
-      return filled.leader();
-    } else if (request instanceof LedgerRequest.Seal seal) {
-      return seal.leader();
-    } else if (request instanceof LedgerRequest.Revoke revoke) {
-      return revoke.leader();
-    } else if (request instanceof LedgerRequest.StepDown stepDown) {
-      return stepDown.leader();
-    } else if (request instanceof LedgerRequest.Fail fail) {
-      return fail.leader();
-    } else if (request instanceof LedgerRequest.Told told) {
-      return told.leader();
-    } else if (request instanceof LedgerRequest.Suspend suspend) {
-      return suspend.leader();
-    } else if (request instanceof LedgerRequest.Discard discard) {
-      return discard.leader();
-    } else if (request instanceof LedgerRequest.Retry retry) {
-      return retry.leader();
-    } else if (request instanceof LedgerRequest.Republished republished) {
-      return republished.leader();
-    } else if (request instanceof LedgerRequest.Delete delete) {
-      return delete.leader();
-    }
-    return 0;
+    return request instanceof LedgerRequest.OfLeader leading ? leading.leader() : 0;
   }
 
   static NotLeader notLeader(LedgerDraft draft) {

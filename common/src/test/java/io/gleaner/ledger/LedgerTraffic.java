@@ -153,7 +153,10 @@ public final class LedgerTraffic {
       case 15 -> new LedgerRequest.Discard(token, random.nextInt(2 * ITEMS));
       case 16, 17 -> new LedgerRequest.Retry(token, some());
       case 18 -> new LedgerRequest.Republished(token, some());
-      case 19 -> new LedgerRequest.Told(token);
+      case 19 ->
+          random.nextBoolean()
+              ? new LedgerRequest.Told(token)
+              : new LedgerRequest.CheckDeadline(token);
       default ->
           random.nextInt(4) == 0
               ? new LedgerRequest.Delete(token)

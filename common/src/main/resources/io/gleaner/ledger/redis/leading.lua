@@ -66,6 +66,9 @@ function requests.Suspend()
   end
 end
 
+-- Done before any request is answered.
+function requests.CheckDeadline() end
+
 -- ARGV: reason.
 function requests.Fail()
   fail(text())

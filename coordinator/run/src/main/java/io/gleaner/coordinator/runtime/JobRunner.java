@@ -174,7 +174,7 @@ public final class JobRunner implements WorkerListener {
         && !job.view().phase().terminal()
         && job.now() >= job.openedAt() + deadline) {
       // Perhaps nobody has asked the ledger for anything since, and so it has not noticed.
-      session.poke();
+      session.checkDeadline();
     }
     seen = List.of(job);
     OptionalLong total =

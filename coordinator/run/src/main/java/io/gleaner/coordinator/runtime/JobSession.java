@@ -163,9 +163,8 @@ public record JobSession(
   }
 
   /** Makes the ledger check the Job's deadline, as it does only when it is asked for something. */
-  public void poke() {
-    // A token that nobody has: the request is refused, after the deadline was checked.
-    present(calls.send(new LedgerRequest.StepDown(-1)));
+  public void checkDeadline() {
+    present(calls.send(new LedgerRequest.CheckDeadline(0)));
   }
 
   /** Whether another process led the Job when this was seen. */
