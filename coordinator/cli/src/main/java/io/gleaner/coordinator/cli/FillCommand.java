@@ -87,7 +87,7 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
         follow || !(cluster.onKubernetes() || cluster.clusterGiven()),
         "--on kubernetes says whose workers to watch: add --follow, or leave it out.");
     require(
-        follow || !(options.tellsEnd() || options.metrics.given()),
+        follow || (options.endListener() == null && !options.metrics.given()),
         "--on-end, --on-end-url and --metrics are for who stays until the end: add --follow.");
     items.check(first -> {});
     Interruption interruption = Interruption.listen(context, LONGEST_STOP, this::farewell);
@@ -105,23 +105,23 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
         QueueAccess queue = servers.queue(options.type, "fill");
         JobSession session =
             new ListUpdate(options, servers, queue, interruption).open("fill", spec, false)) {
-      Run run = Run.of(options, servers, queue, session, interruption);
+      Run run = new Run(options, servers, queue, session, interruption);
       try (ItemSource input = run.open()) {
         session.lead();
-        interruption.during(run.progress(), () -> {});
+        interruption.during(run.progress, () -> {});
         if (!follow) {
           return fill(run.filler(input), run);
         }
         if (Verdict.ended(session.summary()) && !options.items.typed()) {
           run.filler(input).requireSameInput();
         }
-        return options.tellEnd(follow(run, input), run, () -> "the same command.");
+        return run.tellEnd(follow(run, input, servers), () -> "the same command.");
       }
     }
   }
 
   private ExitCode fill(Filler filler, Run run) {
-    filler.whenMarked(run.progress()::filling);
+    filler.whenMarked(run.progress::filling);
     Filler.Filled filled;
     try {
       filled = filler.fill(!noSeal);
@@ -129,25 +129,25 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
         filler.publishMissing("As you asked, %s");
       }
     } finally {
-      run.progress().end();
+      run.progress.end();
     }
     if (!filled.complete()) {
-      return run.interruption().code;
+      return run.interruption.code;
     }
     String items = Texts.count(filled.items(), "item");
     context.say("job %s has %s and is %ssealed.".formatted(job, items, noSeal ? "not " : ""));
     return ExitCode.COMPLETE;
   }
 
-  private ExitCode follow(Run run, ItemSource input) {
+  private ExitCode follow(Run run, ItemSource input, JobServers servers) {
     Run.Workers workers =
-        (its, listener) -> cluster.workers(its.servers(), its.session(), seen -> Optional.empty());
+        (uid, listener) -> cluster.workers(servers, run.session, seen -> Optional.empty());
     try (Results collected = results(run)) {
       Failures failures = run.failures(collected);
       JobRunner.End end = run.work(run.filler(input), collected, workers, line -> {});
       // Who read a part of the results and left had what he wanted, unless a signal ended him.
-      if (!end.job().view().isOver() || (!end.shown() && run.interruption().signalled())) {
-        return run.interruption().code;
+      if (!end.job().view().isOver() || (!end.shown() && run.interruption.signalled())) {
+        return run.interruption.code;
       }
       failures.summary(end.job().failed()).ifPresent(context::say);
       context.say(Verdict.sentence(end.job()));
@@ -158,14 +158,14 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
   /** If there are results already, the ledger has lost the Job: then the new one must not stay. */
   private Results results(Run run) {
     try {
-      ResultOptions.ShownJob shown = ResultOptions.ShownJob.of(run.files(), context);
+      ResultOptions.ShownJob shown = ResultOptions.ShownJob.of(run.files, context);
       // What was done must be known here for the next version of the list.
       return options.items.update
           ? options.results.openForRun(shown)
           : options.results.openForFill(shown);
     } catch (RuntimeException e) {
-      if (run.session().opened().created()) {
-        run.session().delete();
+      if (run.session.opened().created()) {
+        run.session.delete();
       }
       throw e;
     }

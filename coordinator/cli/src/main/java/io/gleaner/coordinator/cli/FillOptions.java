@@ -1,15 +1,10 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.runtime.EndNotice;
 import io.gleaner.coordinator.runtime.EndNotice.EndListener;
-import io.gleaner.coordinator.runtime.JobSession;
-import io.gleaner.coordinator.runtime.StopSignal;
-import io.gleaner.failure.ExitCode;
 import io.gleaner.options.MetricsOptions;
 import io.gleaner.queue.amqp.QueueType;
 import java.net.URI;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,12 +44,8 @@ final class FillOptions {
     page.check();
     CommonOptions.require(
         onEnd == null || onEndUrl == null, "Give --on-end or --on-end-url, not both.");
-    var unused = listener();
+    var unused = endListener();
     job.check();
-  }
-
-  boolean tellsEnd() {
-    return onEnd != null || onEndUrl != null;
   }
 
   /** An address may hold a password. */
@@ -62,39 +53,10 @@ final class FillOptions {
     return onEndUrl == null ? List.of() : List.of(onEndUrl.toString());
   }
 
-  private @Nullable EndListener listener() {
+  /** Who is to hear of the Job's end, if anybody is. */
+  @Nullable EndListener endListener() {
     return onEndUrl != null
         ? EndListener.url(onEndUrl)
         : onEnd != null ? EndListener.command(onEnd, null) : null;
-  }
-
-  /** Tells of a Job's end, if it has come to one; returns the verdict, if that was told. */
-  ExitCode tellEnd(ExitCode verdict, Run run, Supplier<String> again) {
-    EndListener listener = listener();
-    boolean ended = verdict == ExitCode.COMPLETE || verdict == ExitCode.JOB_FAILED;
-    if (listener == null || !ended) {
-      return verdict;
-    }
-    // A reader of the results who left when he had enough, as head does, has stopped the run too.
-    Interruption interruption = run.interruption();
-    CliContext context = run.servers().context();
-    StopSignal stop = interruption.stop;
-    boolean left = stop.requested() && !interruption.signalled();
-    if (new EndNotice(listener, left ? new StopSignal() : stop, context::say).tell(run.session())) {
-      return verdict;
-    }
-    if (interruption.signalled()) {
-      return interruption.code;
-    }
-    context.sayAsItIs("nobody has taken the end of the job. To tell it again: " + again.get());
-    return ExitCode.ERROR;
-  }
-
-  /** Tells of an end that a killed run has not told, before the Job makes room for another. */
-  void tellLastEnd(JobSession session, CliContext context, Interruption interruption) {
-    EndListener listener = listener();
-    if (listener != null) {
-      var unused = new EndNotice(listener, interruption.stop, context::say).tell(session);
-    }
   }
 }

@@ -8,6 +8,8 @@ import io.gleaner.coordinator.fill.Spool;
 import io.gleaner.coordinator.report.Results;
 import io.gleaner.coordinator.runtime.Background;
 import io.gleaner.coordinator.runtime.Collector;
+import io.gleaner.coordinator.runtime.EndNotice;
+import io.gleaner.coordinator.runtime.EndNotice.EndListener;
 import io.gleaner.coordinator.runtime.JobFiles;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.coordinator.runtime.NextList;
@@ -75,8 +77,11 @@ record ListUpdate(
         return;
       }
       requireNoneFound(session);
-      if (Verdict.ended(session.summary())) {
-        options.tellLastEnd(session, servers.context(), interruption);
+      EndListener listener = options.endListener();
+      if (listener != null && Verdict.ended(session.summary())) {
+        // A run that was killed may not have told of its end.
+        var unused =
+            new EndNotice(listener, interruption.stop, servers.context()::say).tell(session);
       }
       end(session, role.equals("fill"));
       leave(session, files);

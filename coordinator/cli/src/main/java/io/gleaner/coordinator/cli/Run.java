@@ -3,10 +3,6 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.coordinator.fill.ItemSource;
 import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
-import io.gleaner.coordinator.page.PageServer;
-import io.gleaner.coordinator.page.Watched;
-import io.gleaner.coordinator.picture.JobHistory;
-import io.gleaner.coordinator.picture.JobPicture;
 import io.gleaner.coordinator.report.Failures;
 import io.gleaner.coordinator.report.JobMetrics;
 import io.gleaner.coordinator.report.OutputPrinter.Screen;
@@ -15,11 +11,12 @@ import io.gleaner.coordinator.report.Results;
 import io.gleaner.coordinator.report.Summary;
 import io.gleaner.coordinator.report.Terminal;
 import io.gleaner.coordinator.runtime.Collector;
+import io.gleaner.coordinator.runtime.EndNotice;
+import io.gleaner.coordinator.runtime.EndNotice.EndListener;
 import io.gleaner.coordinator.runtime.Filler;
 import io.gleaner.coordinator.runtime.JobFiles;
 import io.gleaner.coordinator.runtime.JobRunner;
 import io.gleaner.coordinator.runtime.JobSession;
-import io.gleaner.coordinator.runtime.JobWatch;
 import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.coordinator.runtime.StoppedException;
@@ -31,40 +28,45 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.metrics.MetricsServer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
-/**
- * One foreground run of a Job that is open, to its verdict.
- *
- * @param ended whether the Job has ended, and this was told
- */
-record Run(
-    FillOptions options,
-    JobServers servers,
-    QueueAccess queue,
-    JobSession session,
-    JobFiles files,
-    Interruption interruption,
-    Progress progress,
-    AtomicBoolean ended) {
-  interface Workers extends BiFunction<Run, WorkerListener, WorkerPool> {}
+/** One run in the foreground of a Job that is open, to its verdict. */
+final class Run {
+  final JobSession session;
+  final JobFiles files;
+  final Progress progress;
+  final Interruption interruption;
+  private final FillOptions options;
+  private final JobServers servers;
+  private final QueueAccess queue;
 
-  static Run of(
+  /** Whether the Job has ended, and this was told. */
+  private volatile boolean ended;
+
+  /** Makes the pool for the Job of a uid. */
+  interface Workers extends BiFunction<String, WorkerListener, WorkerPool> {}
+
+  /** Prepares the Job's folder, and begins nothing else. */
+  Run(
       FillOptions options,
       JobServers servers,
       QueueAccess queue,
       JobSession session,
       Interruption interruption) {
-    JobFiles files = servers.files(session.uid()).prepare();
-    Progress progress = options.progress.of(servers.context());
-    return new Run(
-        options, servers, queue, session, files, interruption, progress, new AtomicBoolean());
+    this.options = options;
+    this.servers = servers;
+    this.queue = queue;
+    this.session = session;
+    this.interruption = interruption;
+    this.files = servers.files(session.uid()).prepare();
+    this.progress = options.progress.of(servers.context());
+  }
+
+  boolean hasEnded() {
+    return ended;
   }
 
   ExitCode run(Function<WorkItem, Bytes> lines, Workers workers) {
@@ -123,10 +125,13 @@ record Run(
         new JobRunner(
             session, stop, (job, total) -> progress.update(job, total, filler.checked()), notices);
     JobMetrics text = new JobMetrics();
-    try (Page watched = Page.serve(this, results, filler);
+    try (RunPage page =
+            options.page.wanted()
+                ? new RunPage(session, results, filler, stop).serve(options.page, servers.context())
+                : null;
         ProgressDetails details = ProgressDetails.show(progress, session, results);
         MetricsServer answering = options.metrics.serve(() -> text.text(runner.seen()));
-        WorkerPool pool = workers.apply(this, runner)) {
+        WorkerPool pool = workers.apply(session.uid(), runner)) {
       interruption.during(progress, pool::killAll);
       try {
         return runner.run(filler, results, pool);
@@ -152,8 +157,29 @@ record Run(
             ? interruption.stop.requested()
                 && options.results.toStandardOutput()
                 && Terminal.isStandardOutputPiped()
-            : !ended.get() || interruption.signalled();
+            : !ended || interruption.signalled();
     return missed ? interruption.code : verdict;
+  }
+
+  /** Tells of the Job's end, if it has come to one; returns the verdict, if that was told. */
+  ExitCode tellEnd(ExitCode verdict, Supplier<String> again) {
+    EndListener listener = options.endListener();
+    if (listener == null || (verdict != ExitCode.COMPLETE && verdict != ExitCode.JOB_FAILED)) {
+      return verdict;
+    }
+    // A reader of the results who left when he had enough, as head does, has stopped the run too.
+    boolean left = interruption.stop.requested() && !interruption.signalled();
+    StopSignal stop = left ? new StopSignal() : interruption.stop;
+    if (new EndNotice(listener, stop, this::say).tell(session)) {
+      return verdict;
+    }
+    if (interruption.signalled()) {
+      return interruption.code;
+    }
+    servers
+        .context()
+        .sayAsItIs("nobody has taken the end of the job. To tell it again: " + again.get());
+    return ExitCode.ERROR;
   }
 
   /** Whether an error refuses this Job, of which nothing was done yet. */
@@ -178,7 +204,7 @@ record Run(
 
   private ExitCode endedBefore(JobSummary summary) {
     say(Verdict.sentence(summary) + " Nothing was run.");
-    ended.set(true);
+    ended = true;
     if (options.results.toStandardOutput() && Terminal.isStandardOutput()) {
       say("gleaner results %s shows its results again.".formatted(session.job()));
     }
@@ -205,87 +231,12 @@ record Run(
     if (end.total() != 0 || !files.haveEarlier()) {
       say(Summary.of(end, before.done() + before.failed(), millis));
     }
-    ended.set(Verdict.ended(end));
-    boolean stopped = !ended.get() && interruption.stop.requested();
+    ended = Verdict.ended(end);
+    boolean stopped = !ended && interruption.stop.requested();
     return stopped ? interruption.code : Verdict.exitCode(end);
   }
 
   private void say(String sentence) {
     servers.context().say(sentence);
-  }
-
-  private static final class Page implements Watched, AutoCloseable {
-    private final Run run;
-    private final JobWatch watch;
-    private @Nullable PageServer page;
-    private volatile boolean over;
-
-    private Page(Run run, JobWatch watch) {
-      this.run = run;
-      this.watch = watch;
-    }
-
-    /** Serves the page from now on, if it is wanted; the run has not begun to collect. */
-    static @Nullable Page serve(Run run, Results results, Filler filler) {
-      PageOptions options = run.options().page;
-      if (!options.wanted()) {
-        return null;
-      }
-      JobHistory history = new JobHistory();
-      // Those of earlier runs; from here on it hears of each as it is collected.
-      results.recall(history);
-      results.tell(history);
-      Page watched = new Page(run, new JobWatch(run.session(), filler::total, () -> history));
-      PageServer page = options.serve(watched, run.servers().context());
-      watched.page = page;
-      run.progress().tell("watch it at " + page.link());
-      return watched;
-    }
-
-    @Override
-    public Sight look(String at) {
-      boolean last = over;
-      JobPicture picture = watch.share(last);
-      return new OfJob(picture, last ? List.of() : actions(picture), last);
-    }
-
-    private static List<String> actions(JobPicture picture) {
-      List<String> actions = new ArrayList<>();
-      if (!picture.job().view().phase().terminal()) {
-        if (picture.job().failed() > 0) {
-          actions.add("retry");
-        }
-        actions.add(picture.job().view().suspended() ? "resume" : "suspend");
-        actions.add("stop");
-      }
-      return actions;
-    }
-
-    @Override
-    public String act(String at, String action, int count) {
-      switch (action) {
-        case "suspend" -> run.session().suspend(true);
-        case "resume" -> run.session().suspend(false);
-        case "retry" -> {
-          run.session().retry();
-          return "What has failed is put back.";
-        }
-        case "stop" -> run.interruption().stop.request();
-        default -> throw GleanerException.configuration("A run cannot be told to " + action + ".");
-      }
-      return "";
-    }
-
-    /** Lets those who watch see the end. */
-    @Override
-    public void close() {
-      over = true;
-      if (page != null) {
-        if (!run.interruption().stop.requested()) {
-          page.awaitLastLook();
-        }
-        page.close();
-      }
-    }
   }
 }

@@ -159,22 +159,22 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
             ? OwnWorker.program(shared, work.command())
             : WorkerProgram.ofDistribution(context.env());
     Duration grace = ProcessLauncher.grace(said.longestStop());
-    Run.Workers workers =
-        (run, listener) ->
-            new LocalWorkerPool(
-                new ProcessLauncher(
-                    program, context.host(), folder.createFolder("logs"), grace, listener),
-                new WorkerOrder(
-                    name,
-                    run.session().uid(),
-                    run.servers().endpoints(),
-                    shared.workerOptions(),
-                    run.files().keepCommand(work.command())),
-                spec);
     try (JobServers servers =
         endpoints().isPresent()
             ? JobServers.configured(name, this)
             : JobServers.embedded(name, this)) {
+      Run.Workers workers =
+          (uid, listener) ->
+              new LocalWorkerPool(
+                  new ProcessLauncher(
+                      program, context.host(), folder.createFolder("logs"), grace, listener),
+                  new WorkerOrder(
+                      name,
+                      uid,
+                      servers.endpoints(),
+                      shared.workerOptions(),
+                      servers.files(uid).keepCommand(work.command())),
+                  spec);
       return run(servers, workers, interruption);
     }
   }
@@ -194,9 +194,8 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
         JobServers servers = JobServers.configured(name, this)) {
       // Before anything is filled: most of what can be refused is refused here.
       there.check(pending);
-      Run.Workers workers =
-          (run, listener) -> there.pool(pending.withUid(run.session().uid()), listener);
-      return run(servers, workers, interruption);
+      return run(
+          servers, (uid, listener) -> there.pool(pending.withUid(uid), listener), interruption);
     }
   }
 
@@ -206,14 +205,13 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
         JobSession session =
             new ListUpdate(options, servers, queue, interruption)
                 .open("run", options.job.spec(parameters), newCommand)) {
-      Run run = Run.of(options, servers, queue, session, interruption);
-      StateFolder folder = run.files().folder();
+      Run run = new Run(options, servers, queue, session, interruption);
+      StateFolder folder = run.files.folder();
       JobList.LastSeen.remove(folder);
       opened = run;
       vain = false;
       try {
-        ExitCode code =
-            options.tellEnd(run.run(work.lines(), workers), run, () -> resume(servers.job()));
+        ExitCode code = run.tellEnd(run.run(work.lines(), workers), () -> resume(servers.job()));
         vain = code == ExitCode.COMPLETE && servers.job().isUnchosen() && !options.items.update;
         return code;
       } catch (GleanerException e) {
@@ -254,7 +252,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
     if (run == null && !known) {
       return "interrupted before anything was begun.";
     }
-    if (run != null && run.ended().get()) {
+    if (run != null && run.hasEnded()) {
       // A complete run that nobody has named leaves nothing.
       return "interrupted when the job had ended already."
           + (vain
