@@ -230,7 +230,7 @@ final class ItemOptions {
    * the spool is complete from an earlier run, no second input is needed, but one that is given
    * must be the same. The check throws if the end of what can be read only once is none.
    */
-  ItemSource open(JobFiles files, CliContext context, Runnable endCheck) {
+  ItemSource open(JobFiles files, CliContext context, LongConsumer endCheck) {
     // With an update, what is not done of the list was written down when the Job was opened.
     boolean listed = update && files.haveEarlier();
     if (!listed && canReadAgain()) {
@@ -240,7 +240,7 @@ final class ItemOptions {
     try {
       if (!listed && !(typed() && kept.complete())) {
         say(kept, context);
-        kept.record(read(context, bytes -> endCheck.run()));
+        kept.record(read(context, endCheck));
       }
       spool = kept;
       return kept;

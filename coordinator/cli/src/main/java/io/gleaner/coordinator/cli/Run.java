@@ -105,7 +105,7 @@ final class Run {
   }
 
   ItemSource open() {
-    return options.items.open(files, servers.context(), interruption::checkEnd);
+    return options.items.open(files, servers.context(), bytes -> interruption.checkEnd());
   }
 
   Filler filler(ItemSource input) {

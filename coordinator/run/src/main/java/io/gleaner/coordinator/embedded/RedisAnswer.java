@@ -15,10 +15,8 @@ enum RedisAnswer {
   READY,
   /** It is reading its data. */
   LOADING,
-  /** The password is wrong, or it is no Redis. */
-  STRANGER,
-  /** Nobody listens, or nobody answers. */
-  SILENT;
+  /** Nobody answers, the password is wrong, or it is no Redis. */
+  NONE;
 
   private static final int TIMEOUT_MS = 2_000;
 
@@ -38,12 +36,12 @@ enum RedisAnswer {
           new BufferedReader(
               new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
       if (!Objects.equals(replies.readLine(), "+OK")) {
-        return STRANGER;
+        return NONE;
       }
       String pong = String.valueOf(replies.readLine());
-      return pong.startsWith("-LOADING") ? LOADING : pong.equals("+PONG") ? READY : STRANGER;
+      return pong.startsWith("-LOADING") ? LOADING : pong.equals("+PONG") ? READY : NONE;
     } catch (IOException e) {
-      return SILENT;
+      return NONE;
     }
   }
 }

@@ -22,19 +22,6 @@ public final class ItemDigest {
     }
   }
 
-  /** The digest of the next {@code upTo} items of a cursor, or of as many as it has. */
-  public static ItemDigest of(ItemCursor cursor, long upTo) {
-    ItemDigest digest = new ItemDigest();
-    while (digest.count < upTo) {
-      WorkItem item = cursor.next();
-      if (item == null) {
-        break;
-      }
-      digest.add(item.body());
-    }
-    return digest;
-  }
-
   /** Takes the next item in. */
   public void add(Bytes item) {
     sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(item.size()).flip());
@@ -71,9 +58,13 @@ public final class ItemDigest {
      * digest, to be carried on with. A configuration error if they are not those of the first run.
      */
     public ItemDigest check(ItemCursor cursor) {
-      ItemDigest read = ItemDigest.of(cursor, items);
-      if (read.count() < items) {
-        throw otherInput("it has " + read.count() + " items, and " + items + " were taken.");
+      ItemDigest read = new ItemDigest();
+      while (read.count < items) {
+        WorkItem item = cursor.next();
+        if (item == null) {
+          throw otherInput("it has " + read.count + " items, and " + items + " were taken.");
+        }
+        read.add(item.body());
       }
       // Where nothing was taken, no digest was written down.
       if (items > 0 && !read.hex().equals(digest)) {

@@ -16,12 +16,12 @@ class HighWaterMarkTest {
   @Test
   void aCheckedCursorStandsBehindTheMarkAndItsDigestCarriesOn() {
     List<Bytes> items = Inputs.texts("a", "b", "c");
-    HighWaterMark mark = ItemDigest.of(Inputs.of(items), 2).mark();
+    HighWaterMark mark = markOf(items.subList(0, 2));
     ItemCursor cursor = Inputs.of(items);
     ItemDigest digest = mark.check(cursor);
     assertThat(cursor.next()).satisfies(item -> assertThat(item.body().text()).isEqualTo("c"));
     digest.add(Bytes.utf8("c"));
-    assertThat(digest.hex()).isEqualTo(ItemDigest.of(Inputs.of(items), 3).hex());
+    assertThat(digest.hex()).isEqualTo(markOf(items.subList(0, 3)).digest());
   }
 
   @Test
@@ -62,6 +62,12 @@ class HighWaterMarkTest {
   }
 
   private static HighWaterMark markOf(String... items) {
-    return ItemDigest.of(Inputs.of(Inputs.texts(items)), items.length).mark();
+    return markOf(Inputs.texts(items));
+  }
+
+  private static HighWaterMark markOf(List<Bytes> items) {
+    ItemDigest digest = new ItemDigest();
+    items.forEach(digest::add);
+    return digest.mark();
   }
 }
