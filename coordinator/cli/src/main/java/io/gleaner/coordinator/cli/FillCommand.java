@@ -3,7 +3,7 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.fill.ItemSource;
 import io.gleaner.coordinator.manifest.JobParameters;
-import io.gleaner.coordinator.report.Failures;
+import io.gleaner.coordinator.report.FailureTally;
 import io.gleaner.coordinator.report.Results;
 import io.gleaner.coordinator.report.Texts;
 import io.gleaner.coordinator.runtime.Filler;
@@ -105,7 +105,7 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
         QueueAccess queue = servers.queue(options.type, "fill");
         JobSession session =
             new ListUpdate(options, servers, queue, interruption).open("fill", spec, false)) {
-      Run run = new Run(options, servers, queue, session, interruption);
+      ForegroundRun run = new ForegroundRun(options, servers, queue, session, interruption);
       try (ItemSource input = run.open()) {
         session.lead();
         interruption.during(run.progress, () -> {});
@@ -120,9 +120,9 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
     }
   }
 
-  private ExitCode fill(Filler filler, Run run) {
+  private ExitCode fill(Filler filler, ForegroundRun run) {
     filler.whenMarked(run.progress::filling);
-    Filler.Filled filled;
+    Filler.FillResult filled;
     try {
       filled = filler.fill(!noSeal);
       if (missing && filled.complete()) {
@@ -139,11 +139,11 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
     return ExitCode.COMPLETE;
   }
 
-  private ExitCode follow(Run run, ItemSource input, JobServers servers) {
-    Run.Workers workers =
+  private ExitCode follow(ForegroundRun run, ItemSource input, JobServers servers) {
+    ForegroundRun.Workers workers =
         (uid, listener) -> cluster.workers(servers, run.session, seen -> Optional.empty());
     try (Results collected = results(run)) {
-      Failures failures = run.failures(collected);
+      FailureTally failures = run.failures(collected);
       JobRunner.End end = run.work(run.filler(input), collected, workers, line -> {});
       // Who read a part of the results and left had what he wanted, unless a signal ended him.
       if (!end.job().view().isOver() || (!end.shown() && run.interruption.signalled())) {
@@ -156,7 +156,7 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
   }
 
   /** If there are results already, the ledger has lost the Job: then the new one must not stay. */
-  private Results results(Run run) {
+  private Results results(ForegroundRun run) {
     try {
       ResultOptions.ShownJob shown = ResultOptions.ShownJob.of(run.files, context);
       // What was done must be known here for the next version of the list.

@@ -11,7 +11,7 @@ import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.display.Description;
 import io.gleaner.coordinator.display.Tree;
 import io.gleaner.coordinator.durable.FileErrors;
-import io.gleaner.coordinator.page.Report;
+import io.gleaner.coordinator.page.HtmlReport;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
@@ -114,8 +114,8 @@ final class GleanerCommand {
         job,
         common,
         servers -> {
-          try (SeenJob seen = new SeenJob(servers, "report")) {
-            Files.writeString(file, Report.of(seen.lookToEnd()));
+          try (WatchedJob seen = new WatchedJob(servers, "report")) {
+            Files.writeString(file, HtmlReport.of(seen.lookToEnd()));
             context.say("%s shows job %s.".formatted(file, job));
           } catch (IOException e) {
             throw FileErrors.opening(file, e);

@@ -42,7 +42,7 @@ final class ItemOptions {
       description = "The items, one a line; - is standard input. Default: -.")
   private @Nullable String items;
 
-  @ArgGroup private final Format format = new Format();
+  @ArgGroup private final FormatOptions format = new FormatOptions();
 
   @Option(
       names = "--colsep",
@@ -278,7 +278,7 @@ final class ItemOptions {
   }
 
   /** At most one of these. */
-  static final class Format {
+  static final class FormatOptions {
     @Option(
         names = {"-0", "--null"},
         description = "Items are separated by NUL bytes, as find -print0 writes them.")

@@ -4,7 +4,7 @@ import io.gleaner.coordinator.report.Progress;
 import picocli.CommandLine.Option;
 
 final class ProgressOptions {
-  private enum Format {
+  private enum ProgressFormat {
     LINE,
     JSON
   }
@@ -15,9 +15,9 @@ final class ProgressOptions {
       description =
           "How progress is told on standard error: line, or json, an object a second for programs."
               + " Default: line.")
-  private Format format = Format.LINE;
+  private ProgressFormat format = ProgressFormat.LINE;
 
   Progress of(CliContext context) {
-    return format == Format.JSON ? context.progress().asJson() : context.progress();
+    return format == ProgressFormat.JSON ? context.progress().asJson() : context.progress();
   }
 }

@@ -97,7 +97,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
     }
   }
 
-  private volatile @Nullable Run opened;
+  private volatile @Nullable ForegroundRun opened;
 
   /** Nothing of the Job is worth its folder. */
   private volatile boolean vain;
@@ -156,14 +156,14 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
         said.withConcurrency(said.concurrency() * (parallelism() / spec.parallelism()));
     StartedWorker.Program program =
         spec.parallelism() == 1 && shares()
-            ? OwnWorker.program(shared, work.command())
+            ? InProcessWorker.program(shared, work.command())
             : WorkerProgram.ofDistribution(context.env());
     Duration grace = ProcessLauncher.grace(said.longestStop());
     try (JobServers servers =
         endpoints().isPresent()
             ? JobServers.configured(name, this)
             : JobServers.embedded(name, this)) {
-      Run.Workers workers =
+      ForegroundRun.Workers workers =
           (uid, listener) ->
               new LocalWorkerPool(
                   new ProcessLauncher(
@@ -199,13 +199,14 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
     }
   }
 
-  private ExitCode run(JobServers servers, Run.Workers workers, Interruption interruption) {
+  private ExitCode run(
+      JobServers servers, ForegroundRun.Workers workers, Interruption interruption) {
     String parameters = JobParameters.text(options.items.format(), work.settings(), work.command());
     try (QueueAccess queue = servers.queue(options.type, "run");
         JobSession session =
             new ListUpdate(options, servers, queue, interruption)
                 .open("run", options.job.spec(parameters), newCommand)) {
-      Run run = new Run(options, servers, queue, session, interruption);
+      ForegroundRun run = new ForegroundRun(options, servers, queue, session, interruption);
       StateFolder folder = run.files.folder();
       JobList.LastSeen.remove(folder);
       opened = run;
@@ -248,7 +249,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
   }
 
   private String farewell(StateFolder folder, boolean known) {
-    Run run = opened;
+    ForegroundRun run = opened;
     if (run == null && !known) {
       return "interrupted before anything was begun.";
     }

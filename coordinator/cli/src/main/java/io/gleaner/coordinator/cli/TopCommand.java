@@ -69,11 +69,11 @@ final class TopCommand extends CommonOptions implements Runnable {
 
   private void watch(JobServers servers) {
     applied = servers.haveApplied();
-    try (SeenJob seen = new SeenJob(servers, "top")) {
+    try (WatchedJob seen = new WatchedJob(servers, "top")) {
       servers.requireRun(seen.session.summary());
       JobPicture last =
           Terminal.isStandardOutput()
-              ? onScreen(seen.watch(), new Hand(servers, seen.session, applied))
+              ? onScreen(seen.watch(), new Keys(servers, seen.session, applied))
               : inLines(seen.watch());
       context.say(Verdict.sentence(last.job()));
     } catch (IOException e) {
@@ -82,7 +82,7 @@ final class TopCommand extends CommonOptions implements Runnable {
   }
 
   /** Until the Job has ended, or the person has seen enough. */
-  private JobPicture onScreen(JobWatch watch, Hand hand) throws IOException {
+  private JobPicture onScreen(JobWatch watch, Keys keys) throws IOException {
     try (FullScreen screen = FullScreen.open(context.lines())) {
       String said = "";
       while (true) {
@@ -93,7 +93,7 @@ final class TopCommand extends CommonOptions implements Runnable {
         StopSignal next = new StopSignal(EVERY);
         char key = 0;
         while (key == 0 && !next.requested()) {
-          String last = said.isEmpty() ? hand.keys(picture) : said;
+          String last = said.isEmpty() ? keys.help(picture) : said;
           Terminal.Window window = screen.window();
           screen.draw(JobScreen.lines(picture, window.columns(), window.rows(), last));
           key = screen.key(next);
@@ -101,7 +101,7 @@ final class TopCommand extends CommonOptions implements Runnable {
         if (key == 'q') {
           return picture;
         }
-        said = key == 0 ? "" : hand.press(key, picture);
+        said = key == 0 ? "" : keys.press(key, picture);
       }
     }
   }
@@ -122,8 +122,8 @@ final class TopCommand extends CommonOptions implements Runnable {
   }
 
   /** What keys do to the Job. */
-  private record Hand(JobServers servers, JobSession session, boolean applied) {
-    String keys(JobPicture picture) {
+  private record Keys(JobServers servers, JobSession session, boolean applied) {
+    String help(JobPicture picture) {
       return (picture.job().view().suspended() ? "q quit   s resume" : "q quit   s suspend")
           + (picture.job().failed() > 0 ? "   r put failed items back" : "")
           + (applied ? "   + - workers" : "");

@@ -8,7 +8,7 @@ import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.runtime.JobRunner;
 import io.gleaner.coordinator.runtime.JobSession;
-import io.gleaner.coordinator.runtime.LossWatch;
+import io.gleaner.coordinator.runtime.LostItemsCheck;
 import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.coordinator.runtime.StoppedException;
@@ -94,7 +94,7 @@ final class WaitCommand extends CommonOptions implements Callable<Integer> {
         JobSession session = servers.attach("wait", servers.own() ? new StopSignal() : stop)) {
       servers.requireRun(session.summary());
       Progress progress = told.of(context);
-      LossWatch lost = new LossWatch(queue.admin(), progress::tell);
+      LostItemsCheck lost = new LostItemsCheck(queue.admin(), progress::tell);
       JobSummary end;
       try (WorkerPool workers = cluster.workers(servers, session, lost)) {
         end = new JobRunner(session, stop, progress::update, line -> {}).awaitEnd(workers);
@@ -102,14 +102,14 @@ final class WaitCommand extends CommonOptions implements Callable<Integer> {
         progress.end();
       }
       context.say(Verdict.sentence(end));
-      if (end.view().reason().equals(LossWatch.ITEMS_LOST)) {
+      if (end.view().reason().equals(LostItemsCheck.ITEMS_LOST)) {
         BitSet missing = session.read(LedgerReading::settled);
         missing.flip(0, Math.toIntExact(end.total()));
         context.say(
             ("items were in neither the queue nor with a worker, and nobody was there to publish"
                     + " them again: %s. If you have the input, gleaner retry %s opens the job again,"
                     + " and gleaner fill --job %s --missing publishes them.")
-                .formatted(LossWatch.ranges(missing), end.job(), end.job()));
+                .formatted(LostItemsCheck.ranges(missing), end.job(), end.job()));
       }
       verdict = Verdict.exitCode(end);
     } catch (StoppedException e) {

@@ -18,7 +18,7 @@ import java.util.Map;
 
 /** All that was applied, as the coordinator's page shows it. */
 record WatchedObjects(
-    ControlPlane objects, Endpoints servers, CliContext context, Map<String, SeenJob> open)
+    ControlPlane objects, Endpoints servers, CliContext context, Map<String, WatchedJob> open)
     implements Watched, AutoCloseable {
   @Override
   public Sight look(String at) {
@@ -98,15 +98,15 @@ record WatchedObjects(
   }
 
   private synchronized JobWatch watch(StoredObject object) {
-    open.values().removeIf(SeenJob::closeIfLeft);
+    open.values().removeIf(WatchedJob::closeIfLeft);
     JobName job = new JobName(object.name());
     JobServers own = new JobServers(job, servers, null, () -> {}, context);
-    return open.computeIfAbsent(object.uid(), uid -> new SeenJob(own, "page")).watch();
+    return open.computeIfAbsent(object.uid(), uid -> new WatchedJob(own, "page")).watch();
   }
 
   @Override
   public synchronized void close() {
-    open.values().forEach(SeenJob::close);
+    open.values().forEach(WatchedJob::close);
     open.clear();
   }
 }

@@ -34,7 +34,7 @@ final class CsvItems implements ItemCursor {
   private final InputStream in;
   private final String name;
   private final ItemCut cut;
-  private final Row row = new Row();
+  private final RowHandler row = new RowHandler();
   private @Nullable Iterator<List<Bytes>> rows;
   private List<String> names = List.of();
   private long index;
@@ -151,7 +151,7 @@ final class CsvItems implements ItemCursor {
   }
 
   /** Takes a row's values from the parser, whose characters are bytes. */
-  private static final class Row extends AbstractBaseCsvCallbackHandler<List<Bytes>> {
+  private static final class RowHandler extends AbstractBaseCsvCallbackHandler<List<Bytes>> {
     private final List<Bytes> values = new ArrayList<>();
     private long line;
 

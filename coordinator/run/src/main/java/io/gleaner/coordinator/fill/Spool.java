@@ -43,7 +43,7 @@ public final class Spool implements ItemSource {
   private final AppendChannel lines;
   private final ItemDigest digest = new ItemDigest();
   private @Nullable ItemCursor input;
-  private Reading repeated;
+  private SpoolCursor repeated;
   private volatile long count;
   private volatile boolean complete;
 
@@ -59,7 +59,7 @@ public final class Spool implements ItemSource {
       throw e;
     }
     taken = count;
-    repeated = new Reading();
+    repeated = new SpoolCursor();
   }
 
   private void replay(LineReader reader) {
@@ -162,14 +162,14 @@ public final class Spool implements ItemSource {
    */
   public Spool record(ItemCursor from) {
     input = from;
-    repeated = new Reading();
+    repeated = new SpoolCursor();
     taken = 0;
     return this;
   }
 
   @Override
   public ItemCursor items() {
-    return new Reading();
+    return new SpoolCursor();
   }
 
   /** The next item of the input: compared with what is in the file, or else recorded there. */
@@ -227,7 +227,7 @@ public final class Spool implements ItemSource {
   }
 
   /** What was read before comes from the file, the rest from the input. */
-  private final class Reading implements ItemCursor {
+  private final class SpoolCursor implements ItemCursor {
     private LineReader file = lines.lines(TITLE.length + 1);
     private long next;
 

@@ -131,7 +131,7 @@ public final class PageServer implements AutoCloseable {
     try {
       Watched.Sight sight = watched.look(asked(exchange, "at"));
       Watched.OfJob job = sight instanceof Watched.OfJob ofJob ? ofJob : null;
-      answer(exchange, 200, job == null ? sight : Report.json(job, asked(exchange, "failed")));
+      answer(exchange, 200, job == null ? sight : HtmlReport.json(job, asked(exchange, "failed")));
       note(asked(exchange, "client"), job != null && job.last());
     } catch (GleanerException e) {
       refuse(exchange, 503, String.valueOf(e.getMessage()));

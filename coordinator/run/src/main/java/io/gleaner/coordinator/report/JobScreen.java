@@ -102,11 +102,11 @@ public final class JobScreen {
   }
 
   private static List<String> running(JobPicture picture) {
-    record Row(WorkerAtWork worker, Running item) {}
-    List<Row> rows =
+    record ItemAtWorker(WorkerAtWork worker, Running item) {}
+    List<ItemAtWorker> rows =
         picture.workers().stream()
-            .flatMap(worker -> worker.items().stream().map(item -> new Row(worker, item)))
-            .sorted(Comparator.comparingLong((Row row) -> row.item().millis()).reversed())
+            .flatMap(worker -> worker.items().stream().map(item -> new ItemAtWorker(worker, item)))
+            .sorted(Comparator.comparingLong((ItemAtWorker row) -> row.item().millis()).reversed())
             .toList();
     if (rows.isEmpty()) {
       return List.of();
@@ -120,7 +120,7 @@ public final class JobScreen {
     List<String> lines = new ArrayList<>();
     lines.add(format.formatted("WORKER", "ITEM", "ATTEMPT", "FOR", "× MEDIAN"));
     for (int i = 0; i < rows.size(); i++) {
-      Row row = rows.get(i);
+      ItemAtWorker row = rows.get(i);
       Running item = row.item();
       lines.add(
           format.formatted(

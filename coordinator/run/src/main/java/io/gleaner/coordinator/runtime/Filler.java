@@ -4,7 +4,7 @@ import io.gleaner.coordinator.fill.ItemCursor;
 import io.gleaner.coordinator.fill.ItemDigest;
 import io.gleaner.coordinator.fill.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.fill.ItemSource;
-import io.gleaner.coordinator.runtime.LossWatch.Audit;
+import io.gleaner.coordinator.runtime.LostItemsCheck.Audit;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
@@ -101,14 +101,14 @@ public final class Filler {
    * Publishes every item, confirmed, and with {@code seal} seals the Job durably. Returns before
    * that when it is to stop; a configuration error if the Job was filled from another input.
    */
-  public Filled fill(boolean seal) {
+  public FillResult fill(boolean seal) {
     // Before anything is published: another input must leave no trace.
     requireSameInput();
     declare();
     Thread unused = Background.run("proof", proof, error -> {});
     try {
       boolean sealed = session.opened().total() >= 0;
-      Filled all = sealed ? new Filled(mark.items(), true) : retry.insist(this::pass);
+      FillResult all = sealed ? new FillResult(mark.items(), true) : retry.insist(this::pass);
       if (all.complete()) {
         requireProof();
         if (seal && !sealed) {
@@ -239,7 +239,7 @@ public final class Filler {
     }
   }
 
-  private Filled pass() {
+  private FillResult pass() {
     try (ItemCursor cursor = input.items();
         ItemPublisher publisher = publisher()) {
       ItemDigest digest = mark.check(cursor);
@@ -251,7 +251,7 @@ public final class Filler {
     }
   }
 
-  private Filled publish(ItemCursor cursor, ItemDigest digest, ItemPublisher publisher) {
+  private FillResult publish(ItemCursor cursor, ItemDigest digest, ItemPublisher publisher) {
     // Done by now, from an earlier pass. A full queue takes no more of what nobody needs.
     BitSet settled = session.read(LedgerReading::settled);
     unconfirmed.clear();
@@ -280,7 +280,7 @@ public final class Filler {
     if (digest.count() > mark.items()) {
       advance(digest.mark());
     }
-    return new Filled(digest.count(), ended);
+    return new FillResult(digest.count(), ended);
   }
 
   /**
@@ -332,5 +332,5 @@ public final class Filler {
   }
 
   /** How many items the input has, and whether its end was reached, and not a stop before. */
-  public record Filled(long items, boolean complete) {}
+  public record FillResult(long items, boolean complete) {}
 }

@@ -158,16 +158,18 @@ class AuditTest {
     BitSet lost = new BitSet();
     lost.set(3);
     lost.set(7, 10);
-    assertThat(LossWatch.ranges(lost)).isEqualTo("4, 8-10");
+    assertThat(LostItemsCheck.ranges(lost)).isEqualTo("4, 8-10");
     for (int i = 100; i < 300; i += 2) {
       lost.set(i);
     }
-    assertThat(LossWatch.ranges(lost)).startsWith("4, 8-10, 101, 103, ").endsWith(" and 52 more");
+    assertThat(LostItemsCheck.ranges(lost))
+        .startsWith("4, 8-10, 101, 103, ")
+        .endsWith(" and 52 more");
   }
 
   /** As {@code gleaner wait} does it. */
   private JobSummary awaitEnd(StopToken stopToken) {
-    LossWatch lost = new LossWatch(stage.queue.admin(), stage.notices::add);
+    LostItemsCheck lost = new LostItemsCheck(stage.queue.admin(), stage.notices::add);
     return new JobRunner(stage.attach("wait"), new StopSignal(), (job, total) -> {}, line -> {})
         .pacedBy(stopToken)
         .awaitEnd(new WorkersElsewhere(lost, said -> {}, () -> {}));

@@ -31,7 +31,7 @@ class FillerTest {
   void a_filled_job_is_sealed_with_every_item_in_the_queue() {
     try (JobSession session = stage.open("a")) {
       assertThat(stage.filler(session, MemoryServers.input(2_500)).fill(true))
-          .isEqualTo(new Filler.Filled(2_500, true));
+          .isEqualTo(new Filler.FillResult(2_500, true));
     }
     assertThat(stage.queue.items()).isEqualTo(2_500);
     assertThat(stage.server.state().total).isEqualTo(2_500);
@@ -74,7 +74,7 @@ class FillerTest {
   void a_filler_that_stops_early_does_not_seal_and_another_goes_on_at_its_mark() {
     try (JobSession session = stage.open("a")) {
       Filler filler = stage.filler(session, MemoryServers.input(100), MemoryServers.stopAfter(39));
-      assertThat(filler.fill(true)).isEqualTo(new Filler.Filled(40, false));
+      assertThat(filler.fill(true)).isEqualTo(new Filler.FillResult(40, false));
     }
     assertThat(stage.server.state().total).isEqualTo(-1);
     try (JobSession session = stage.open("b")) {
@@ -234,7 +234,7 @@ class FillerTest {
                 }
                 return true;
               });
-      assertThat(filler.fill(true)).isEqualTo(new Filler.Filled(50, true));
+      assertThat(filler.fill(true)).isEqualTo(new Filler.FillResult(50, true));
     }
     assertThat(stage.queue.size()).isEqualTo(50);
     assertThat(stage.notices).as("the next try has mended it").isEmpty();

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * A Job as a program sees it that only looks at it. What its outcomes tell is read along from where
  * they are kept on this machine, if they are.
  */
-final class SeenJob implements AutoCloseable {
+final class WatchedJob implements AutoCloseable {
   private static final long PAGE_BYTES = 4L << 20;
   private static final long LEFT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -25,7 +25,7 @@ final class SeenJob implements AutoCloseable {
   private final Results kept;
   private volatile long watchedAt = System.nanoTime();
 
-  SeenJob(JobServers servers, String role) {
+  WatchedJob(JobServers servers, String role) {
     session = servers.attach(role);
     watch = new JobWatch(session, OptionalLong::empty, this::history);
     try (ControlPlane control = servers.control()) {

@@ -12,7 +12,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /** Names the first items that fail for good on the screen, and counts all by what went wrong. */
-public final class Failures implements Consumer<ItemResult> {
+public final class FailureTally implements Consumer<ItemResult> {
   private static final int NAMED = 10;
   private static final int MOST_CAUSES = 1_000;
   private static final int LONGEST_CAUSE = 80;
@@ -24,7 +24,7 @@ public final class Failures implements Consumer<ItemResult> {
   private long count;
 
   /** Knows of no failure yet; {@code errorTail} gives the end of an item's standard error. */
-  public Failures(Consumer<String> say, LongFunction<String> errorTail) {
+  public FailureTally(Consumer<String> say, LongFunction<String> errorTail) {
     this.say = say;
     this.errorTail = errorTail;
   }

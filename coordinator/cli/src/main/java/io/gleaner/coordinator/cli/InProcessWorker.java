@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * A worker on a thread of this process: to start another Java machine would take longer than many a
  * Job. It lives as long as the run does, as a worker process would.
  */
-final class OwnWorker implements StartedWorker {
+final class InProcessWorker implements StartedWorker {
   private static final int KILLED = 137;
   private static final long LONGEST_GOODBYE_MILLIS = 500;
 
@@ -38,15 +38,15 @@ final class OwnWorker implements StartedWorker {
   private @Nullable Worker worker;
   private long stopMillis = Long.MAX_VALUE;
 
-  private OwnWorker(WorkerRun run) throws IOException {
+  private InProcessWorker(WorkerRun run) throws IOException {
     this.run = run;
     thread.setDaemon(true);
   }
 
   static Program program(HandlerSettings handling, List<Bytes> command) {
     return (id, order, log) -> {
-      OwnWorker started =
-          new OwnWorker(
+      InProcessWorker started =
+          new InProcessWorker(
               WorkerRun.launched(
                   order.job(), order.uid(), id, order.endpoints(), handling, command));
       started.thread.start();

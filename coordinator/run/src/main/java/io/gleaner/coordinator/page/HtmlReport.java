@@ -21,13 +21,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The picture of a Job for browsers: as JSON, and as one file, which can be mailed. */
-public final class Report {
-  private Report() {}
+public final class HtmlReport {
+  private HtmlReport() {}
 
   /** An HTML document, which asks no server for anything. */
   public static String of(JobPicture picture) {
-    String style = PackagedFile.text(Report.class, "page.css");
-    String script = PackagedFile.text(Report.class, "picture.js");
+    String style = PackagedFile.text(HtmlReport.class, "page.css");
+    String script = PackagedFile.text(HtmlReport.class, "picture.js");
     String data =
         json(new OfJob(picture, List.of(), true), "")
             .toString()
@@ -38,7 +38,7 @@ public final class Report {
             .formatted(digest(style), digest(script));
     String head = "<meta http-equiv=\"Content-Security-Policy\" content=\"" + policy + "\">\n";
     String json = "<script type=\"application/json\" id=\"data\">" + data + "</script>\n";
-    return PackagedFile.text(Report.class, "page.html")
+    return PackagedFile.text(HtmlReport.class, "page.html")
         .replace(
             "<link rel=\"stylesheet\" href=\"page.css\">", head + "<style>" + style + "</style>")
         .replace(

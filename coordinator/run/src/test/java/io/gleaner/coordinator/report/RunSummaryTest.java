@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
-class SummaryTest {
+class RunSummaryTest {
   @Test
   void a_complete_run_is_one_glance() {
     assertThat(sentence("complete", 5_000, 5_000, 0, 0, 0, 12_315))
@@ -73,6 +73,6 @@ class SummaryTest {
         new JobSummary(
             "x", "u", 1, spec, view, false, 0, total, total, done, failed, 0, retries, 0, 0, 0, 0,
             "", 0, List.of());
-    return Summary.of(end, before, millis);
+    return RunSummary.of(end, before, millis);
   }
 }

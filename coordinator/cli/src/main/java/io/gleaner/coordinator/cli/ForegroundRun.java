@@ -3,12 +3,12 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.coordinator.fill.ItemSource;
 import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
-import io.gleaner.coordinator.report.Failures;
+import io.gleaner.coordinator.report.FailureTally;
 import io.gleaner.coordinator.report.JobMetrics;
 import io.gleaner.coordinator.report.OutputPrinter.Screen;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.report.Results;
-import io.gleaner.coordinator.report.Summary;
+import io.gleaner.coordinator.report.RunSummary;
 import io.gleaner.coordinator.report.Terminal;
 import io.gleaner.coordinator.runtime.Collector;
 import io.gleaner.coordinator.runtime.EndNotice;
@@ -34,7 +34,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** One run in the foreground of a Job that is open, to its verdict. */
-final class Run {
+final class ForegroundRun {
   final JobSession session;
   final JobFiles files;
   final Progress progress;
@@ -50,7 +50,7 @@ final class Run {
   interface Workers extends BiFunction<String, WorkerListener, WorkerPool> {}
 
   /** Prepares the Job's folder, and begins nothing else. */
-  Run(
+  ForegroundRun(
       FillOptions options,
       JobServers servers,
       QueueAccess queue,
@@ -80,7 +80,7 @@ final class Run {
             screen(),
             outcome -> lines.apply(new WorkItem(outcome.index(), outcome.item())));
     try (Results collected = options.results.openForRun(shown)) {
-      Failures failures = failures(collected);
+      FailureTally failures = failures(collected);
       ExitCode code;
       if (Verdict.ended(before)) {
         if (!options.items.typed()) {
@@ -112,8 +112,8 @@ final class Run {
     return new Filler(session, queue, input, files, interruption.stop, progress::tell);
   }
 
-  Failures failures(Results collected) {
-    Failures failures = new Failures(progress::tell, session::errorTail);
+  FailureTally failures(Results collected) {
+    FailureTally failures = new FailureTally(progress::tell, session::errorTail);
     collected.tell(failures);
     return failures;
   }
@@ -216,7 +216,7 @@ final class Run {
     return Verdict.exitCode(summary);
   }
 
-  private ExitCode verdict(JobSummary before, JobSummary end, Failures failures, long began) {
+  private ExitCode verdict(JobSummary before, JobSummary end, FailureTally failures, long began) {
     if (end.failed() > 0) {
       failures.summary(end.failed()).ifPresent(this::say);
       String again =
@@ -229,7 +229,7 @@ final class Run {
     long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
     // That nothing of the list was left has been said.
     if (end.total() != 0 || !files.haveEarlier()) {
-      say(Summary.of(end, before.done() + before.failed(), millis));
+      say(RunSummary.of(end, before.done() + before.failed(), millis));
     }
     ended = Verdict.ended(end);
     boolean stopped = !ended && interruption.stop.requested();

@@ -17,7 +17,7 @@ import java.util.function.Function;
  * Job. So it takes a queue that answers, nobody who leads the Job, and more time than an {@link
  * Audit} that publishes again.
  */
-public final class LossWatch implements Function<JobSummary, Optional<String>> {
+public final class LostItemsCheck implements Function<JobSummary, Optional<String>> {
   /** Reason of a Job that failed because items were neither in the queue nor with a worker. */
   public static final String ITEMS_LOST = "ItemsLost";
 
@@ -36,7 +36,7 @@ public final class LossWatch implements Function<JobSummary, Optional<String>> {
   private String told = "";
 
   /** Has seen nothing yet. Tells when items look missing, and when the queue does not answer. */
-  public LossWatch(QueueAdmin admin, Consumer<String> notices) {
+  public LostItemsCheck(QueueAdmin admin, Consumer<String> notices) {
     this.audit = new Audit(admin);
     this.notices = notices;
   }

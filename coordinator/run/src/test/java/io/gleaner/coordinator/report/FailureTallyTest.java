@@ -8,10 +8,11 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
-class FailuresTest {
+class FailureTallyTest {
   private final List<String> said = new ArrayList<>();
-  private final Failures failures =
-      new Failures(said::add, index -> index == 1 ? "reading\ncannot read \u0007b.png\n\n" : "");
+  private final FailureTally failures =
+      new FailureTally(
+          said::add, index -> index == 1 ? "reading\ncannot read \u0007b.png\n\n" : "");
 
   @Test
   void an_item_is_named_when_it_fails_for_good_with_the_last_line_of_its_error() {

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The last word of a run. */
-public final class Summary {
-  private Summary() {}
+public final class RunSummary {
+  private RunSummary() {}
 
   /** How the Job stands, and how fast this run was, after {@code endedBefore} items; a sentence. */
   public static String of(JobSummary end, long endedBefore, long durationMillis) {
