@@ -45,8 +45,6 @@ final class ResultsCommand extends CommonOptions implements Callable<Integer> {
   @Option(names = "--follow", description = "Go on until the job has ended.")
   private boolean follow;
 
-  private boolean leads;
-
   @Override
   public Integer call() {
     options.check();
@@ -144,9 +142,8 @@ final class ResultsCommand extends CommonOptions implements Callable<Integer> {
 
   /** Only one may collect: another run may have to end first. */
   private void lead(JobSession session, Results results) {
-    if (!leads && results.claim()) {
+    if (results.claim()) {
       session.lead();
-      leads = true;
     }
   }
 }

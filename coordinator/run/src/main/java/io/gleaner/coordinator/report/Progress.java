@@ -212,17 +212,12 @@ public final class Progress implements Screen {
     }
   }
 
-  /** Prints a message for the person, above the progress line; of one line or more. */
-  public synchronized void say(String message) {
+  /** Prints a sentence for the person, above the progress line; of one line or more. */
+  public synchronized void tell(String sentence) {
     erase();
     startLine();
-    err.println(message);
+    err.println("gleaner: " + sentence);
     restore();
-  }
-
-  /** The same for a sentence of this program's. */
-  public void tell(String sentence) {
-    say("gleaner: " + sentence);
   }
 
   /** Takes the progress line away for good, before the summary. */

@@ -17,7 +17,42 @@ final class ProgressLine {
   /** Without a newline, of at most so many characters: what matters least is left out. */
   static String format(
       JobSummary job, OptionalLong total, OptionalDouble perSecond, int width, boolean bar) {
-    return fitted(parts(job, total, perSecond.orElse(0), bar), width);
+    double rate = perSecond.orElse(0);
+    List<Part> parts = new ArrayList<>();
+    long ended = job.done() + job.failed();
+    String done = Texts.number(job.done());
+    if (total.isPresent()) {
+      long all = total.getAsLong();
+      if (bar) {
+        parts.add(new Part(5, "", Texts.bar(BAR_WIDTH, ended, all)));
+      }
+      parts.add(new Part(0, " ", done + " of " + Texts.number(all) + " done"));
+      parts.add(new Part(3, " ", "(" + Texts.percent(job.done(), all) + " %)"));
+    } else {
+      parts.add(new Part(0, "", done + " done"));
+      // What a resumed run reads again has ended already.
+      long soFar = Math.max(job.filled(), ended);
+      parts.add(new Part(2, " ", "of " + Texts.number(soFar) + " so far"));
+    }
+    if (job.failed() > 0) {
+      parts.add(new Part(1, ", ", Texts.number(job.failed()) + " failed"));
+    }
+    parts.add(new Part(4, ", ", Texts.number(job.running()) + " running"));
+    if (job.retries() > 0) {
+      parts.add(new Part(4, ", ", Texts.number(job.retries()) + " tried again"));
+    }
+    if (job.view().suspended()) {
+      parts.add(new Part(2, ", ", "suspended"));
+    } else if (job.pausedMillis() > 0) {
+      parts.add(new Part(2, ", ", "paused for " + Texts.about(job.pausedMillis())));
+    } else if (rate > 0) {
+      parts.add(new Part(4, ", ", Texts.rate(rate) + "/s"));
+      double left = (total.orElse(0) - ended) / rate;
+      if (left > 0 && left < LONGEST_ETA_SECONDS) {
+        parts.add(new Part(2, ", ", Texts.about((long) (left * 1000)) + " left"));
+      }
+    }
+    return fitted(parts, width);
   }
 
   /** The same for a program; the total is null until it is known. */
@@ -53,44 +88,6 @@ final class ProgressLine {
     }
     String line = join(parts);
     return line.substring(0, Math.max(0, Math.min(width, line.length())));
-  }
-
-  private static List<Part> parts(JobSummary job, OptionalLong total, double rate, boolean bar) {
-    List<Part> parts = new ArrayList<>();
-    long ended = job.done() + job.failed();
-    String done = Texts.number(job.done());
-    if (total.isPresent()) {
-      long all = total.getAsLong();
-      if (bar) {
-        parts.add(new Part(5, "", Texts.bar(BAR_WIDTH, ended, all)));
-      }
-      parts.add(new Part(0, " ", done + " of " + Texts.number(all) + " done"));
-      parts.add(new Part(3, " ", "(" + Texts.percent(job.done(), all) + " %)"));
-    } else {
-      parts.add(new Part(0, "", done + " done"));
-      // What a resumed run reads again has ended already.
-      long soFar = Math.max(job.filled(), ended);
-      parts.add(new Part(2, " ", "of " + Texts.number(soFar) + " so far"));
-    }
-    if (job.failed() > 0) {
-      parts.add(new Part(1, ", ", Texts.number(job.failed()) + " failed"));
-    }
-    parts.add(new Part(4, ", ", Texts.number(job.running()) + " running"));
-    if (job.retries() > 0) {
-      parts.add(new Part(4, ", ", Texts.number(job.retries()) + " tried again"));
-    }
-    if (job.view().suspended()) {
-      parts.add(new Part(2, ", ", "suspended"));
-    } else if (job.pausedMillis() > 0) {
-      parts.add(new Part(2, ", ", "paused for " + Texts.about(job.pausedMillis())));
-    } else if (rate > 0) {
-      parts.add(new Part(4, ", ", Texts.rate(rate) + "/s"));
-      double left = (total.orElse(0) - ended) / rate;
-      if (left > 0 && left < LONGEST_ETA_SECONDS) {
-        parts.add(new Part(2, ", ", Texts.about((long) (left * 1000)) + " left"));
-      }
-    }
-    return parts;
   }
 
   private static String join(List<Part> parts) {

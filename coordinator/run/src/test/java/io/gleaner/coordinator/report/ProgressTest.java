@@ -36,14 +36,14 @@ class ProgressTest {
     progress.details(List.of("a", "b"));
     screen.reset();
 
-    progress.say("hello");
+    progress.tell("hello");
     progress.end();
     progress.details(List.of("late"));
 
     String gone = ERASE + "\u001b[J";
     String below = "\u001b[?7l\na\nb\u001b[?7h\u001b[2A\r";
     assertThat(screen.toString(UTF_8))
-        .isEqualTo(gone + "hello\n" + below + "1 item published" + gone);
+        .isEqualTo(gone + "gleaner: hello\n" + below + "1 item published" + gone);
   }
 
   @Test
@@ -193,8 +193,8 @@ class ProgressTest {
     printer.flush();
     assertThat(text()).isEqualTo(ERASE + "no newline\n" + line);
     screen.reset();
-    progress.say("worker 2 left");
-    assertThat(text()).isEqualTo(ERASE + "worker 2 left\n" + line);
+    progress.tell("worker 2 left");
+    assertThat(text()).isEqualTo(ERASE + "gleaner: worker 2 left\n" + line);
     screen.reset();
     progress.end();
     assertThat(text()).isEqualTo(ERASE);
@@ -221,9 +221,9 @@ class ProgressTest {
     progress.end();
     screen.reset();
     now += 200;
-    progress.say("interrupted");
+    progress.tell("interrupted");
     update(progress, sealed(2, 1, 0, 1));
-    assertThat(text()).isEqualTo("interrupted" + System.lineSeparator());
+    assertThat(text()).isEqualTo("gleaner: interrupted" + System.lineSeparator());
   }
 
   @Test
