@@ -273,8 +273,12 @@ final class ItemOptions {
     if (canReadAgain() || kept) {
       return "Resume with: ";
     }
+    String read =
+        begun == null
+            ? "not all was"
+            : begun.count() == 1 ? "1 item was" : begun.count() + " items were";
     return "Of its input %s read: to go on, pipe the same input, from its beginning, into: "
-        .formatted(begun == null ? "not all was" : begun.count() + " items were");
+        .formatted(read);
   }
 
   /** At most one of these. */
