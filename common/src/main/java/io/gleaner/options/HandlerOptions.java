@@ -3,6 +3,7 @@ package io.gleaner.options;
 import static io.gleaner.failure.GleanerException.refuseIf;
 
 import io.gleaner.config.SizeLimits;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.RawArguments;
 import java.time.Duration;
@@ -44,11 +45,9 @@ public class HandlerOptions {
   @Option(
       names = "--grace",
       paramLabel = "D",
-      defaultValue = "2s",
       converter = DurationConverter.class,
-      description =
-          "How long a handler has between SIGTERM and SIGKILL. Default: ${DEFAULT-VALUE}.")
-  private Duration grace = Duration.ofSeconds(2);
+      description = "How long a handler has between SIGTERM and SIGKILL. Default: 2s.")
+  private Duration grace = HandlerSettings.GRACE;
 
   @Option(
       names = "--max-result",
@@ -143,49 +142,29 @@ public class HandlerOptions {
     return IntStream.rangeClosed(1, items)
         .filter(workers -> items % workers == 0)
         .filter(workers -> SizeLimits.fitsIn(maxResult, items / workers))
-        .filter(workers -> HandlerSettings.wrongConcurrency(items / workers).isEmpty())
+        .filter(workers -> items / workers <= HandlerSettings.MOST_CONCURRENT)
         .findFirst()
         .orElse(items);
   }
 
   /** Refuses what can mean nothing; {@code how} says what to do if there is no command. */
-  public void check(boolean hasCommand, String how) {
-    settings(Duration.ZERO).check();
-    checkOutput();
-    if (handlerClasspath != null) {
-      refuseIf(
-          hasCommand,
-          "Give a command or --handler-classpath, not both: one of them runs for each item.");
-      return;
-    }
-    refuseIf(!hasCommand, "What shall run for each item? " + how);
+  public void check(String how) {
+    List<String> words = decodedCommand();
+    refuseIf(words.isEmpty() && handlerClasspath == null, "What shall run for each item? " + how);
     refuseIf(
-        handler != null && !handler.equals(HandlerSettings.STREAM),
+        handlerClasspath == null && handler != null && !handler.equals(HandlerSettings.STREAM),
         ("--handler %s names a Java WorkHandler, which needs --handler-classpath; a command can be"
                 + " --handler stream.")
             .formatted(handler));
     refuseIf(
-        handler != null && stdin,
-        "--stdin is for a command that is started for each item; with --handler stream the items"
-            + " come on standard input anyway.");
-  }
-
-  private void checkOutput() {
-    if (output == null) {
-      refuseIf(
-          whenNewer != null,
-          "--when-newer compares a file with what --output names: give that too, as in --output"
-              + " '{.}.jpg' --when-newer '{}'.");
-      // It may be a column.
-      refuseIf(
-          !columns && command.stream().anyMatch(word -> word.contains(OutputSettings.PLACE)),
-          "The command has {output}: say which file that becomes, as in --output '{.}.jpg'.");
-      return;
-    }
-    refuseIf(
-        handlerClasspath != null || handler != null,
-        "--output is for a command that is started for each item: a handler that stays names its"
-            + " files itself.");
-    SizeLimits.require("--output", OutputSettings.wrong(output, columns));
+        whenNewer != null && output == null,
+        "--when-newer compares a file with what --output names: give that too, as in --output"
+            + " '{.}.jpg' --when-newer '{}'.");
+    settings(Duration.ZERO)
+        .check(
+            words,
+            (wrong, why) -> {
+              throw GleanerException.configuration(wrong.option + " " + why);
+            });
   }
 }

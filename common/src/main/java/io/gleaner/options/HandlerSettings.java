@@ -6,7 +6,7 @@ import io.gleaner.item.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,19 +37,62 @@ public record HandlerSettings(
   /** Says of a command that it is started once a slot, and given one item after the other. */
   public static final String STREAM = "stream";
 
-  private static final int MOST_CONCURRENT = 1000;
+  /** The {@link #grace} unless another is given. */
+  public static final Duration GRACE = Duration.ofSeconds(2);
 
-  /** What is wrong with a number of items at once, to follow its name; empty if nothing is. */
-  public static Optional<String> wrongConcurrency(long items) {
-    return items >= 1 && items <= MOST_CONCURRENT
-        ? Optional.empty()
-        : Optional.of("must be between 1 and %d, not %d.".formatted(MOST_CONCURRENT, items));
+  /** The {@link #drain} of a worker that no person waits for, unless another is given. */
+  public static final Duration DRAIN = Duration.ofSeconds(20);
+
+  static final int MOST_CONCURRENT = 1000;
+
+  /** Each of them that can be wrong, by its name on the command line and in a manifest. */
+  public enum Setting {
+    CONCURRENCY("--concurrency", "concurrency"),
+    STDIN("--stdin", "stdin"),
+    ITEM_TIMEOUT("--item-timeout", "itemTimeout"),
+    MAX_RESULT("--max-result", "maxResultBytes"),
+    CLASSPATH("--handler-classpath", "classpath"),
+    OUTPUT("--output", "output");
+
+    public final String option;
+    public final String field;
+
+    Setting(String option, String field) {
+      this.option = option;
+      this.field = field;
+    }
   }
 
-  /** Refuses numbers that are out of range: a configuration error with the option's name. */
-  public void check() {
-    SizeLimits.require("--concurrency", wrongConcurrency(concurrency));
-    SizeLimits.require("--max-result", SizeLimits.wrongResult(maxResult, concurrency));
+  /** Tells what is wrong with them for a command, each time the rest of a sentence about one. */
+  public void check(List<String> command, BiConsumer<Setting, String> wrong) {
+    if (concurrency < 1 || concurrency > MOST_CONCURRENT) {
+      String range = "must be between 1 and %d, not %d.".formatted(MOST_CONCURRENT, concurrency);
+      wrong.accept(Setting.CONCURRENCY, range);
+    }
+    SizeLimits.wrongResult(maxResult, concurrency)
+        .ifPresent(why -> wrong.accept(Setting.MAX_RESULT, why));
+    if (itemTimeout != null && itemTimeout.isZero()) {
+      wrong.accept(Setting.ITEM_TIMEOUT, "must be more than 0; leave it out for no limit.");
+    }
+    if (classpath != null && !command.isEmpty()) {
+      wrong.accept(Setting.CLASSPATH, "names a Java handler: give that or a command, not both.");
+    }
+    boolean stays = classpath != null || handler != null;
+    String forEach = "is for a command that is started for each item: a handler that stays ";
+    if (stays && stdin) {
+      wrong.accept(Setting.STDIN, forEach + "is given its items anyway.");
+    }
+    if (output == null) {
+      // Where items have columns it may be one.
+      if (!columns && String.join(" ", command).contains(OutputSettings.PLACE)) {
+        String why = "is missing, though the command has {output}: name that file, as '{.}.jpg'.";
+        wrong.accept(Setting.OUTPUT, why);
+      }
+    } else if (stays) {
+      wrong.accept(Setting.OUTPUT, forEach + "names its files itself.");
+    } else {
+      output.wrong().ifPresent(why -> wrong.accept(Setting.OUTPUT, why));
+    }
   }
 
   /** Whether a command stays, and is given one item after the other. */

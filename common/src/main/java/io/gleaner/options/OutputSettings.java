@@ -27,8 +27,8 @@ public record OutputSettings(
   private static final Pattern BRACES = Pattern.compile("\\{[^{} ]*}");
   private static final Pattern OF_WHOLE = Pattern.compile("\\{1?(|\\.|/|//|/\\.|#)}");
 
-  /** What is wrong with a file's name, as the rest of a sentence; empty if nothing is. */
-  public static Optional<String> wrong(String file, boolean columns) {
+  /** What is wrong with the file's name, as the rest of a sentence; empty if nothing is. */
+  Optional<String> wrong() {
     if (file.contains("{%}")) {
       return Optional.of("must not have {%}: another attempt at the item may have another slot.");
     }

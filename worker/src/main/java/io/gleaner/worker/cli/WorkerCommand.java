@@ -70,12 +70,9 @@ final class WorkerCommand implements Callable<Integer> {
   @Option(
       names = "--drain",
       paramLabel = "D",
-      defaultValue = "20s",
       converter = DurationConverter.class,
-      description =
-          "How long running items may take to finish when asked to stop. Default:"
-              + " ${DEFAULT-VALUE}.")
-  private Duration drain = Duration.ofSeconds(20);
+      description = "How long running items may take to finish when asked to stop. Default: 20s.")
+  private Duration drain = HandlerSettings.DRAIN;
 
   @Option(names = "--uid", hidden = true, description = "The Job's uid, when the caller knows it.")
   private String uid = "";
@@ -132,7 +129,7 @@ final class WorkerCommand implements Callable<Integer> {
     }
     JobName name = new JobName(job);
     List<Bytes> command = command();
-    handlerOptions.check(!command.isEmpty(), "Give a command after --, or --handler-classpath.");
+    handlerOptions.check("Give a command after --, or --handler-classpath.");
     share.check();
     String worker =
         id != null ? id : WorkerRun.host() + "-" + UUID.randomUUID().toString().substring(0, 8);

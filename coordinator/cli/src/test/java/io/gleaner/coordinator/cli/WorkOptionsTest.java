@@ -71,7 +71,7 @@ class WorkOptionsTest {
   @Test
   void one_of_command_and_java_handler_is_enough() {
     assertRefused(
-        "Give a command or --handler-classpath, not both",
+        "--handler-classpath names a Java handler: give that or a command, not both",
         "--handler-classpath",
         "x.jar",
         "program");
@@ -81,6 +81,8 @@ class WorkOptionsTest {
   void a_stream_handler_is_a_command_that_is_given_items() {
     assertThatCode(() -> check("--handler", "stream", "program", "{}")).doesNotThrowAnyException();
     assertRefused("There is no command {x} on the PATH.", "--handler", "stream", "{x}");
+    assertRefused("--item-timeout must be more than 0", "--item-timeout", "0s", "program");
+    assertRefused("--stdin is for a command", "--handler-classpath", "a.jar", "--stdin");
     assertRefused("--handler other names a Java WorkHandler", "--handler", "other", "program");
     assertRefused(
         "--stdin is for a command that is started", "--handler", "stream", "--stdin", "program");

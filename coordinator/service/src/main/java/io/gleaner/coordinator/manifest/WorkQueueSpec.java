@@ -62,7 +62,7 @@ public record WorkQueueSpec(
     String named = items.path("format").asText("lines");
     ItemFormat format = ItemFormat.valueOf(named.toUpperCase(Locale.ROOT));
     int most = (int) bytes(json.path("maxItemBytes"), SizeLimits.DEFAULT);
-    HandlerSettings handler = handler(json.path("handler"), haveColumns(json));
+    HandlerSettings handler = handler(json);
     List<String> command = command(json);
     String parameters =
         JobParameters.text(format, handler, command.stream().map(Bytes::utf8).toList());
@@ -98,20 +98,17 @@ public record WorkQueueSpec(
     return job;
   }
 
-  /** Whether its items have columns: those of a table do. */
-  static boolean haveColumns(JsonNode spec) {
-    return spec.at("/handler/columns").asBoolean()
-        || spec.at("/items/format").asText().equals("csv");
-  }
-
-  private static HandlerSettings handler(JsonNode handler, boolean columns) {
+  static HandlerSettings handler(JsonNode spec) {
+    JsonNode handler = spec.path("handler");
+    boolean columns =
+        handler.path("columns").asBoolean() || spec.at("/items/format").asText().equals("csv");
     return new HandlerSettings(
         (int) handler.path("concurrency").asLong(1),
         handler.path("stdin").asBoolean(),
         columns,
         handler.has("itemTimeout") ? duration(handler.path("itemTimeout"), Duration.ZERO) : null,
-        duration(handler.path("grace"), Duration.ofSeconds(2)),
-        duration(handler.path("drain"), Duration.ofSeconds(20)),
+        duration(handler.path("grace"), HandlerSettings.GRACE),
+        duration(handler.path("drain"), HandlerSettings.DRAIN),
         bytes(handler.path("maxResultBytes"), SizeLimits.DEFAULT),
         handler.path("classpath").textValue(),
         handler.path("stream").asBoolean()

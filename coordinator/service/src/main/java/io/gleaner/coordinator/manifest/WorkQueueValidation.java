@@ -12,8 +12,6 @@ import io.gleaner.coordinator.control.RetryRequest;
 import io.gleaner.coordinator.runtime.EndNotice.EndListener;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerSpec;
-import io.gleaner.options.HandlerSettings;
-import io.gleaner.options.OutputSettings;
 import io.gleaner.retry.FailureRule;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -91,48 +89,23 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
   }
 
   private void handler() {
+    WorkQueueSpec.handler(spec)
+        .check(
+            WorkQueueSpec.command(spec), (setting, why) -> wrong("handler." + setting.field, why));
     JsonNode handler = spec.path("handler");
     boolean java = handler.has("classpath");
-    boolean stdin = handler.path("stdin").asBoolean();
-    boolean stream = handler.path("stream").asBoolean();
-    long slots = handler.path("concurrency").asLong(1);
-    HandlerSettings.wrongConcurrency(slots).ifPresent(why -> wrong("handler.concurrency", why));
-    long most = bytes(handler.path("maxResultBytes"), 1);
-    SizeLimits.wrongResult(most, slots).ifPresent(why -> wrong("handler.maxResultBytes", why));
-    Duration timeout = duration(handler.path("itemTimeout"), Duration.ofDays(1));
-    must(!timeout.isZero(), "handler.itemTimeout", "must be more than 0.");
-    if (!java && handler.has("name")) {
-      wrong("handler.name", "names a Java handler: give its classpath too.");
-    }
-    JsonNode container = spec.at("/template/spec/containers/0");
-    if (java && (container.has("command") || container.has("args"))) {
-      wrong("handler.classpath", "a Java handler or a command runs for each item, not both.");
-    }
-    must(!(java && stdin), "handler.stdin", "is about commands; a Java handler is given the item.");
     must(
-        !(stream && java),
+        java || !handler.has("name"),
+        "handler.name",
+        "names a Java handler: give its classpath too.");
+    must(
+        !java || !handler.path("stream").asBoolean(),
         "handler.stream",
         "is about commands; a Java handler is given one item after the other anyway.");
     must(
-        !(stream && stdin),
-        "handler.stream",
-        "gives the items on standard input; stdin is for a command that is started for each.");
-    if (handler.has("whenNewer") && !handler.has("output")) {
-      wrong("handler.whenNewer", "compares a file with what output names: give that too.");
-    }
-    if (handler.has("output")) {
-      OutputSettings.wrong(handler.get("output").asText(), WorkQueueSpec.haveColumns(spec))
-          .ifPresent(why -> wrong("handler.output", why));
-      String only = "is for a command that is started for each item.";
-      must(!java && !stream, "handler.output", only);
-    } else if (!WorkQueueSpec.haveColumns(spec)) {
-      // Where items have columns it may be one.
-      must(
-          WorkQueueSpec.command(spec).stream()
-              .noneMatch(word -> word.contains(OutputSettings.PLACE)),
-          "handler.output",
-          "is missing, though the command has {output}: say which file that becomes, as in {.}.jpg.");
-    }
+        !handler.has("whenNewer") || handler.has("output"),
+        "handler.whenNewer",
+        "compares a file with what output names: give that too.");
   }
 
   private void retries() {
