@@ -43,7 +43,7 @@ final class InProcessWorker implements StartedWorker {
     thread.setDaemon(true);
   }
 
-  static Program program(HandlerSettings handling, List<Bytes> command) {
+  static Starter program(HandlerSettings handling, List<Bytes> command) {
     return (id, order, log) -> {
       InProcessWorker started =
           new InProcessWorker(

@@ -154,7 +154,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
     HandlerSettings said = work.settings();
     HandlerSettings shared =
         said.withConcurrency(said.concurrency() * (parallelism() / spec.parallelism()));
-    StartedWorker.Program program =
+    StartedWorker.Starter program =
         spec.parallelism() == 1 && shares()
             ? InProcessWorker.program(shared, work.command())
             : WorkerProgram.ofDistribution(context.env());

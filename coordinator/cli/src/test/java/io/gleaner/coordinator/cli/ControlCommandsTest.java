@@ -10,7 +10,7 @@ import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.StoredObject.Deletion;
 import io.gleaner.coordinator.control.WorkerRecord;
 import io.gleaner.coordinator.control.WorkerStore.LeadReply.Leading;
-import io.gleaner.coordinator.job.Place;
+import io.gleaner.coordinator.job.CompletionSlot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -238,7 +238,7 @@ class ControlCommandsTest {
             "u",
             object(Kind.JOB, "pi").asOwner(),
             0,
-            Place.ANY,
+            CompletionSlot.ANY,
             Instant.EPOCH,
             null,
             "here",

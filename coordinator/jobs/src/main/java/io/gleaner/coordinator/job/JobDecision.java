@@ -13,7 +13,7 @@ public record JobDecision(
   /** What the caller is to do. */
   public sealed interface JobAction {
     /** Start one worker for a place, which is shown again with it as long as it is observed. */
-    record Start(Place place) implements JobAction {}
+    record Start(CompletionSlot place) implements JobAction {}
 
     /** Ask a worker that was observed active to stop gracefully. */
     record Stop(String workerId) implements JobAction {}

@@ -112,7 +112,7 @@ final class JobRound {
     return settled.add(worker.id());
   }
 
-  void start(Place place) {
+  void start(CompletionSlot place) {
     actions.add(new JobAction.Start(place));
     remaining++;
   }

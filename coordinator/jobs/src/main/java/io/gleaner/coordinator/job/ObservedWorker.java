@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ObservedWorker(
     String id,
-    Place place,
+    CompletionSlot place,
     Instant createdAt,
     int restarts,
     @Nullable Instant stopAskedAt,
@@ -47,7 +47,7 @@ public record ObservedWorker(
   }
 
   /** A worker that was just started. */
-  public static ObservedWorker started(String id, Place place, Instant at) {
+  public static ObservedWorker started(String id, CompletionSlot place, Instant at) {
     return new ObservedWorker(id, place, at, 0, null, new WorkerPhase.Running(at));
   }
 

@@ -86,11 +86,11 @@ final class WorkerCounts {
     return worker.place().failures() + worker.place().ignoredFailures();
   }
 
-  static Place after(JobSpec spec, ObservedWorker failed) {
-    Place place = failed.place();
+  static CompletionSlot after(JobSpec spec, ObservedWorker failed) {
+    CompletionSlot place = failed.place();
     return countsFailure(spec, failed)
-        ? new Place(place.index(), place.failures() + 1, place.ignoredFailures())
-        : new Place(place.index(), place.failures(), place.ignoredFailures() + 1);
+        ? new CompletionSlot(place.index(), place.failures() + 1, place.ignoredFailures())
+        : new CompletionSlot(place.index(), place.failures(), place.ignoredFailures() + 1);
   }
 
   /** The delays of one index, which count ignored failures too. */

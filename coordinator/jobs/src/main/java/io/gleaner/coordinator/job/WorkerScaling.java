@@ -42,7 +42,7 @@ final class WorkerScaling {
       startIndexes(round, missing);
     } else if (!isHeldUp(round, round.backoff)) {
       for (int i = 0; i < missing; i++) {
-        round.start(Place.ANY);
+        round.start(CompletionSlot.ANY);
       }
     }
   }
@@ -79,7 +79,7 @@ final class WorkerScaling {
     for (int index : taken.missing(missing, round.spec.indexes())) {
       ObservedWorker before = round.awaitingReplacement.get(index);
       if (before == null) {
-        round.start(Place.of(index));
+        round.start(CompletionSlot.of(index));
       } else if (!isHeldUp(round, WorkerCounts.backoff(before))) {
         round.start(WorkerCounts.after(round.spec, before));
       }

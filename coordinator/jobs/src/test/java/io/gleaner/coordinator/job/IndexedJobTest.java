@@ -236,8 +236,8 @@ class IndexedJobTest {
     Instant at = Instant.EPOCH;
     List<ObservedWorker> twins =
         List.of(
-            ObservedWorker.started("a", Place.of(0), at),
-            ObservedWorker.started("b", Place.of(0), at.plusSeconds(1)));
+            ObservedWorker.started("a", CompletionSlot.of(0), at),
+            ObservedWorker.started("b", CompletionSlot.of(0), at.plusSeconds(1)));
     assertThat(JobReconciler.reconcile(spec, JobStatus.NEW, twins, at.plusSeconds(2)).actions())
         .containsExactly(new JobAction.Stop("b"));
   }

@@ -234,7 +234,7 @@ class JobReconcilerTest {
   }
 
   private static ObservedWorker running(String id, Instant at) {
-    return ObservedWorker.started(id, Place.ANY, at);
+    return ObservedWorker.started(id, CompletionSlot.ANY, at);
   }
 
   private static ObservedWorker ended(String id, int exitCode, Instant at) {

@@ -336,7 +336,7 @@ public final class ResultLog implements Results.Sink {
    * Shows the items of all newest outcomes, also of those that are not in the list any more, from 0
    * or where earlier lists end. What they have put out is not read.
    */
-  public void items(long from, ItemReader reader) {
+  public void items(long from, EndedItems reader) {
     try {
       LineReader some = reader(from);
       while (some.end() < end() && some.next()) {
@@ -372,7 +372,7 @@ public final class ResultLog implements Results.Sink {
   }
 
   /** Sees an item that has ended, and its index in the log. */
-  public interface ItemReader {
+  public interface EndedItems {
     /** Sees one; {@code done} or failed for good. */
     void read(Bytes item, int index, boolean done);
   }

@@ -31,7 +31,7 @@ public final class Collector {
   private final JobSession session;
   private final Results results;
   private final Consumer<RuntimeException> failed;
-  private final HomeFiles files;
+  private final OutputFileMover files;
   private final StopSignal collected = new StopSignal();
   private final StopSignal kept = new StopSignal();
   private volatile boolean caughtUp;
@@ -46,7 +46,7 @@ public final class Collector {
     this.session = session;
     this.results = results;
     this.failed = failed;
-    this.files = new HomeFiles(session);
+    this.files = new OutputFileMover(session);
   }
 
   /** Takes what waits, or sees what another process has taken, and prints it; here and now. */

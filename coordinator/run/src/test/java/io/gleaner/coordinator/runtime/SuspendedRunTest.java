@@ -141,7 +141,7 @@ class SuspendedRunTest {
   }
 
   /** Workers that do nothing, not even stop, until they are told to end. */
-  private static final class IdleWorkers implements StartedWorker.Program {
+  private static final class IdleWorkers implements StartedWorker.Starter {
     final List<String> started = new CopyOnWriteArrayList<>();
     final Map<String, CompletableFuture<Integer>> running = new ConcurrentHashMap<>();
     final List<String> stopped = new CopyOnWriteArrayList<>();

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.control.StoredObject.Owner;
-import io.gleaner.coordinator.job.Place;
+import io.gleaner.coordinator.job.CompletionSlot;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ public record WorkerRecord(
     String uid,
     Owner owner,
     long ordinal,
-    Place place,
+    CompletionSlot place,
     Instant createdAt,
     @Nullable Instant stopAskedAt,
     String node,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.coordinator.control.StoredObject.Deletion;
 import io.gleaner.coordinator.control.StoredObject.Owner;
 import io.gleaner.coordinator.control.WorkerStore.LeadReply;
-import io.gleaner.coordinator.job.Place;
+import io.gleaner.coordinator.job.CompletionSlot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -272,7 +272,7 @@ public abstract class StoreContract {
         uid,
         new Owner(PI, "u1"),
         ordinal,
-        new Place(3, 1, 2),
+        new CompletionSlot(3, 1, 2),
         NOW,
         null,
         "host",

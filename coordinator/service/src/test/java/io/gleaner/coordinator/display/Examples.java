@@ -9,7 +9,7 @@ import io.gleaner.coordinator.control.StoredObject.Owner;
 import io.gleaner.coordinator.control.WorkerRecord;
 import io.gleaner.coordinator.control.WorkerRecord.PodPhase;
 import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
-import io.gleaner.coordinator.job.Place;
+import io.gleaner.coordinator.job.CompletionSlot;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -109,7 +109,7 @@ final class Examples {
         "w-" + suffix,
         new Owner(job.key(), job.uid()),
         0,
-        Place.ANY,
+        CompletionSlot.ANY,
         NOW.minusSeconds(85),
         null,
         "here",

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.conformance.job;
 
+import io.gleaner.coordinator.job.CompletionSlot;
 import io.gleaner.coordinator.job.Course;
 import io.gleaner.coordinator.job.JobDecision;
 import io.gleaner.coordinator.job.JobDecision.JobAction;
@@ -13,7 +14,6 @@ import io.gleaner.coordinator.job.ObservedWorker.WorkerPhase.Failed;
 import io.gleaner.coordinator.job.ObservedWorker.WorkerPhase.Pending;
 import io.gleaner.coordinator.job.ObservedWorker.WorkerPhase.Running;
 import io.gleaner.coordinator.job.ObservedWorker.WorkerPhase.Succeeded;
-import io.gleaner.coordinator.job.Place;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -176,7 +176,7 @@ final class SimulatedCluster {
 
   private void carryOut(JobAction action) {
     if (action instanceof JobAction.Start start) {
-      Place place = start.place();
+      CompletionSlot place = start.place();
       started++;
       String id = "w" + started;
       workers.put(id, new ObservedWorker(id, place, now, 0, null, new Pending()));

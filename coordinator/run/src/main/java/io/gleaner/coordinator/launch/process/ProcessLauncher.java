@@ -39,7 +39,7 @@ public final class ProcessLauncher implements AutoCloseable {
   /** What was written before the end is in the pipe: reading it takes no longer than this. */
   private static final Duration LAST_LINES = Duration.ofSeconds(2);
 
-  private final StartedWorker.Program program;
+  private final StartedWorker.Starter program;
   private final Path logs;
   private final Duration grace;
   private final WorkerListener listener;
@@ -51,7 +51,7 @@ public final class ProcessLauncher implements AutoCloseable {
    * the name of the {@code host}. Closing waits for {@code grace} between SIGTERM and SIGKILL.
    */
   public ProcessLauncher(
-      StartedWorker.Program program,
+      StartedWorker.Starter program,
       String host,
       Path logs,
       Duration grace,

@@ -19,7 +19,7 @@ public interface StartedWorker {
   void kill();
 
   @FunctionalInterface
-  interface Program {
+  interface Starter {
     /** Starts one; {@code log} is for what it prints beside its output. */
     StartedWorker start(String id, WorkerOrder order, Path log) throws IOException;
   }

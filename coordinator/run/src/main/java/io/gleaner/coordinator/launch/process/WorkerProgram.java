@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The worker program: what a command line begins with, before the worker's own arguments. */
-public record WorkerProgram(List<String> command) implements StartedWorker.Program {
+public record WorkerProgram(List<String> command) implements StartedWorker.Starter {
   /** The folder of the distribution, set by bin/gleaner. */
   public static final String HOME_VARIABLE = "GLEANER_HOME";
 

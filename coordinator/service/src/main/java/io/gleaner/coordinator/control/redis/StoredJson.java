@@ -13,7 +13,7 @@ import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.StoredObject.Owner;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.job.Place;
+import io.gleaner.coordinator.job.CompletionSlot;
 import io.gleaner.failure.GleanerException;
 import java.time.Instant;
 
@@ -36,7 +36,7 @@ final class StoredJson {
     ObjectKey key();
 
     @JsonUnwrapped
-    Place place();
+    CompletionSlot place();
 
     /** The version stands before the JSON: the scripts give it. */
     @JsonIgnore

@@ -6,6 +6,7 @@ import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.StoredObject.Deletion;
 import io.gleaner.coordinator.control.WorkerRecord;
 import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
+import io.gleaner.coordinator.job.CompletionSlot;
 import io.gleaner.coordinator.job.JobCondition;
 import io.gleaner.coordinator.job.JobDecision;
 import io.gleaner.coordinator.job.JobDecision.JobAction;
@@ -14,7 +15,6 @@ import io.gleaner.coordinator.job.ObservedWorker;
 import io.gleaner.coordinator.job.ObservedWorker.PodCondition;
 import io.gleaner.coordinator.job.ObservedWorker.WorkerPhase;
 import io.gleaner.coordinator.job.ObservedWorker.WorkerPhase.ContainerExit;
-import io.gleaner.coordinator.job.Place;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,7 +158,7 @@ final class RecordedWorkers {
   }
 
   private WorkerRecord record(
-      StoredObject job, Place place, Function<String, Program> programs, Instant now) {
+      StoredObject job, CompletionSlot place, Function<String, Program> programs, Instant now) {
     String name = podName(job.name(), place.index());
     String id = "%s-%08x".formatted(name, random.nextInt());
     return new WorkerRecord(

@@ -9,7 +9,7 @@ import io.gleaner.coordinator.control.ProgramRunner.Program;
 import io.gleaner.coordinator.control.StoredObject.Owner;
 import io.gleaner.coordinator.control.WorkerRecord;
 import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
-import io.gleaner.coordinator.job.Place;
+import io.gleaner.coordinator.job.CompletionSlot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -190,7 +190,7 @@ class ProcessRunnerTest {
         uid,
         new Owner(new ObjectKey(Kind.JOB, "pi"), "u"),
         0,
-        new Place(3, 0, 0),
+        new CompletionSlot(3, 0, 0),
         Instant.EPOCH,
         null,
         "host",

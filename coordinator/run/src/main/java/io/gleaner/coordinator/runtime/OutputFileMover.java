@@ -25,7 +25,7 @@ import java.util.Set;
  * ended its item: no other one's file gets the name. Killed at any point, the next collector does
  * the rest.
  */
-final class HomeFiles {
+final class OutputFileMover {
   /** Of folders, to be swept in the end: few Jobs write to more. */
   private static final int MOST_REMEMBERED = 10_000;
 
@@ -36,7 +36,7 @@ final class HomeFiles {
   private long upToDate;
   private boolean toldOfTwo;
 
-  HomeFiles(JobSession session) {
+  OutputFileMover(JobSession session) {
     this.session = session;
     this.job = session.job().value();
   }
