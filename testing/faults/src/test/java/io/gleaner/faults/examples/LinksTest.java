@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class LinksTest {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```.*?^```$");
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
+  private static final Pattern SOURCE = Pattern.compile("`([A-Z]\\w+|\\w+\\.lua)`");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
   @Test
@@ -32,6 +33,21 @@ class LinksTest {
       }
     }
     assertThat(broken).isEmpty();
+  }
+
+  @Test
+  void the_reading_tour_has_at_most_thirty_files_and_all_are_there() throws IOException {
+    String page = text(ExampleFolder.ROOT.resolve("docs/internals/architecture.md"));
+    String tour = page.substring(page.indexOf("## Reading tour")).split("\n## ", 2)[0];
+    List<String> files =
+        SOURCE.matcher(tour).results().map(found -> found.group(1)).distinct().toList();
+    List<String> there = new ArrayList<>();
+    for (String module : List.of("common", "worker", "coordinator/run", "coordinator/cli")) {
+      try (Stream<Path> all = Files.walk(ExampleFolder.ROOT.resolve(module + "/src/main"))) {
+        all.forEach(file -> there.add(file.getFileName().toString().replace(".java", "")));
+      }
+    }
+    assertThat(files).hasSizeBetween(1, 30).isSubsetOf(there);
   }
 
   private static List<Path> pages() throws IOException {
