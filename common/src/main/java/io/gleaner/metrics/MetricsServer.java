@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.gleaner.config.Authority;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +48,7 @@ public final class MetricsServer implements AutoCloseable {
   private static void answer(HttpExchange exchange, Supplier<String> text) throws IOException {
     try (exchange) {
       byte[] body = text.get().getBytes(StandardCharsets.UTF_8);
-      exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
+      exchange.getResponseHeaders().set("Content-Type", PrometheusTextFormatWriter.CONTENT_TYPE);
       exchange.sendResponseHeaders(200, body.length);
       exchange.getResponseBody().write(body);
     }

@@ -1,29 +1,27 @@
 package io.gleaner.worker.runtime;
 
 import io.gleaner.ledger.WorkerInfo;
-import io.gleaner.metrics.Exposition;
-import io.gleaner.metrics.Exposition.Family;
+import io.gleaner.metrics.MetricFamily;
 import java.util.List;
 import java.util.Map;
 
 /** A worker as Prometheus sees it, with the items that it has seen fail for good. */
 record WorkerMetrics(WorkerInfo info, long failed) {
-  private static final List<Family<WorkerMetrics>> FAMILIES =
+  private static final List<MetricFamily<WorkerMetrics>> FAMILIES =
       List.of(
-          new Family<>(
+          new MetricFamily<>(
               "gleaner_worker_items_running", "Items that it runs now.", of -> of.info.running()),
-          new Family<>(
+          new MetricFamily<>(
               "gleaner_worker_slots", "Items that it can run at once.", of -> of.info.slots()),
-          new Family<>(
+          new MetricFamily<>(
               "gleaner_worker_items_done_total", "Items that it has done.", of -> of.info.done()),
-          new Family<>(
+          new MetricFamily<>(
               "gleaner_worker_items_failed_total",
               "Items that failed for good with it.",
               WorkerMetrics::failed));
 
   static String text(WorkerInfo info, long failed) {
-    return Exposition.text(
-        FAMILIES,
-        List.of(Map.entry(Exposition.label("worker", info.id()), new WorkerMetrics(info, failed))));
+    return MetricFamily.text(
+        FAMILIES, "worker", Map.of(info.id(), new WorkerMetrics(info, failed)));
   }
 }

@@ -19,11 +19,11 @@ class WorkerMetricsTest {
         new WorkerInfo("w\"1", "host", 7, "working", 41, 3, 4, Collections.emptySortedMap());
     String text = WorkerMetrics.text(worker, 2);
     assertThat(text.lines().filter(line -> !line.startsWith("#")))
-        .containsExactly(
-            "gleaner_worker_items_running{worker=\"w\\\"1\"} 3",
-            "gleaner_worker_slots{worker=\"w\\\"1\"} 4",
-            "gleaner_worker_items_done_total{worker=\"w\\\"1\"} 41",
-            "gleaner_worker_items_failed_total{worker=\"w\\\"1\"} 2");
+        .containsExactlyInAnyOrder(
+            "gleaner_worker_items_running{worker=\"w\\\"1\"} 3.0",
+            "gleaner_worker_slots{worker=\"w\\\"1\"} 4.0",
+            "gleaner_worker_items_done_total{worker=\"w\\\"1\"} 41.0",
+            "gleaner_worker_items_failed_total{worker=\"w\\\"1\"} 2.0");
     List<String> names =
         Pattern.compile("gleaner_worker_[a-z_]+")
             .matcher(Files.readString(Path.of("../docs/metrics.md")))

@@ -1,8 +1,7 @@
 package io.gleaner.coordinator.report;
 
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.metrics.Exposition;
-import io.gleaner.metrics.Exposition.Family;
+import io.gleaner.metrics.MetricFamily;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -16,46 +15,47 @@ public final class JobMetrics {
 
   public synchronized String text(Collection<JobSummary> jobs) {
     waiting.keySet().retainAll(jobs.stream().map(JobSummary::uid).collect(Collectors.toSet()));
-    return Exposition.text(
-        families(),
-        jobs.stream().map(job -> Map.entry(Exposition.label("job_name", job.job()), job)).toList());
+    Map<String, JobSummary> byName = new HashMap<>();
+    jobs.forEach(job -> byName.put(job.job(), job));
+    return MetricFamily.text(families(), "job_name", byName);
   }
 
-  /** What an autoscaler wants comes first. Made when asked for: most runs never are. */
-  private List<Family<JobSummary>> families() {
+  /** Made when asked for: most runs never are. */
+  private List<MetricFamily<JobSummary>> families() {
     return List.of(
-        new Family<>(
+        new MetricFamily<>(
             "gleaner_job_items_open",
             "Items that have neither been done nor failed for good.",
             job -> job.waiting() + job.running()),
-        new Family<>(
+        new MetricFamily<>(
             "gleaner_job_oldest_item_age_seconds",
             "How long the item that is next has waited, as items start in their order.",
             job -> waiting.computeIfAbsent(job.uid(), first -> new WaitingTime()).seconds(job)),
-        new Family<>(
+        new MetricFamily<>(
             "gleaner_job_items_running", "Items that workers run now.", JobSummary::running),
-        new Family<>(
+        new MetricFamily<>(
             "gleaner_job_items",
             "All items; missing as long as more may come.",
             job -> job.total() < 0 ? Double.NaN : job.total()),
-        new Family<>("gleaner_job_items_done_total", "Items that are done.", JobSummary::done),
-        new Family<>(
+        new MetricFamily<>(
+            "gleaner_job_items_done_total", "Items that are done.", JobSummary::done),
+        new MetricFamily<>(
             "gleaner_job_items_failed",
             "Items that failed for good; fewer after a retry.",
             JobSummary::failed),
-        new Family<>(
+        new MetricFamily<>(
             "gleaner_job_attempts_failed_total",
             "Attempts that failed, or were lost, and are followed by another.",
             JobSummary::retries),
-        new Family<>(
+        new MetricFamily<>(
             "gleaner_job_workers",
             "Workers that were heard of within a lease time.",
             job -> job.workers().stream().filter(job::isLive).count()),
-        new Family<>(
+        new MetricFamily<>(
             "gleaner_job_suspended",
             "1 while it is suspended.",
             job -> job.view().suspended() ? 1 : 0),
-        new Family<>(
+        new MetricFamily<>(
             "gleaner_job_results_waiting_bytes",
             "Output that waits to be collected; workers pause when it is too much.",
             JobSummary::waitingResultBytes));

@@ -40,29 +40,31 @@ class JobMetricsTest {
     assertThat(metrics.text(List.of(job(100, 7, 3, 60_000))).lines())
         .contains(
             "# TYPE gleaner_job_items_open gauge",
-            "gleaner_job_items_open{job_name=\"thumbs\"} 90",
-            "gleaner_job_oldest_item_age_seconds{job_name=\"thumbs\"} 60",
+            "gleaner_job_items_open{job_name=\"thumbs\"} 90.0",
+            "gleaner_job_oldest_item_age_seconds{job_name=\"thumbs\"} 60.0",
             "# TYPE gleaner_job_items_done_total counter",
-            "gleaner_job_items_done_total{job_name=\"thumbs\"} 7",
-            "gleaner_job_items_failed{job_name=\"thumbs\"} 3",
-            "gleaner_job_items_running{job_name=\"thumbs\"} 2",
-            "gleaner_job_workers{job_name=\"thumbs\"} 1")
+            "gleaner_job_items_done_total{job_name=\"thumbs\"} 7.0",
+            "gleaner_job_items_failed{job_name=\"thumbs\"} 3.0",
+            "gleaner_job_items_running{job_name=\"thumbs\"} 2.0",
+            "gleaner_job_workers{job_name=\"thumbs\"} 1.0")
         .noneMatch(line -> line.startsWith("gleaner_job_items{"));
   }
 
   @Test
   void theNextItemHasWaitedSinceThereWereSoMany() {
-    assertThat(age(job(10, 0, 0, 5_000))).isEqualTo("5");
-    assertThat(age(job(20, 5, 0, 6_000))).isEqualTo("6");
+    assertThat(age(job(10, 0, 0, 5_000))).isEqualTo("5.0");
+    assertThat(age(job(20, 5, 0, 6_000))).isEqualTo("6.0");
     // The first ten have started by now, and the others came after the first look.
     assertThat(age(job(20, 9, 0, 8_500))).isEqualTo("3.5");
-    assertThat(age(job(20, 18, 0, 9_000))).isEqualTo("0");
+    assertThat(age(job(20, 18, 0, 9_000))).isEqualTo("0.0");
     assertThat(age(job(21, 18, 0, 9_500))).isEqualTo("0.5");
   }
 
   @Test
   void whatDashboardAndAlertsAskForIsThereAndAllOfItIsInTheDocs() throws IOException {
     Set<String> known = names(metrics.text(List.of(job(1, 0, 0, 0))));
+    // Missing until the Job is sealed.
+    known.add("gleaner_job_items");
     Set<String> told = names(Files.readString(DOCS.resolve("metrics.md")));
     assertThat(told.stream().filter(name -> name.startsWith("gleaner_job_")))
         .containsExactlyInAnyOrderElementsOf(known);

@@ -1,0 +1,52 @@
+package io.gleaner.metrics;
+
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * One figure of each thing, NaN where it has none; _total ends the name of what only grows. No
+ * signature names Prometheus' client, so that it is not loaded before somebody asks.
+ */
+public record MetricFamily<T>(String name, String help, ToDoubleFunction<T> value) {
+  /** The figures in Prometheus' text format; a thing's key is its value of the label. */
+  public static <T> String text(
+      List<MetricFamily<T>> families, String label, Map<String, T> things) {
+    List<MetricSnapshot> all = families.stream().map(one -> one.snapshot(label, things)).toList();
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try {
+      PrometheusTextFormatWriter.create().write(text, new MetricSnapshots(all));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toString(StandardCharsets.UTF_8);
+  }
+
+  private MetricSnapshot snapshot(String label, Map<String, T> things) {
+    CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help);
+    GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
+    boolean grows = name.endsWith("_total");
+    things.forEach(
+        (key, thing) -> {
+          double figure = value.applyAsDouble(thing);
+          if (grows) {
+            counter.dataPoint(new CounterDataPointSnapshot(figure, Labels.of(label, key), null, 0));
+          } else if (!Double.isNaN(figure)) {
+            gauge.dataPoint(new GaugeDataPointSnapshot(figure, Labels.of(label, key), null));
+          }
+        });
+    return grows ? counter.build() : gauge.build();
+  }
+}
