@@ -4,6 +4,7 @@ import io.gleaner.coordinator.report.Terminal;
 import io.gleaner.coordinator.runtime.StopSignal;
 import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ final class FullScreen implements AutoCloseable {
   private static final String ENTER = "\u001b[?1049h\u001b[?25l\u001b[?7l";
 
   private static final String LEAVE = "\u001b[?7h\u001b[?25h\u001b[?1049l";
+  private static final int ESCAPE = 0x1b;
 
   private final PrintStream out;
   private final FileInputStream keys = new FileInputStream("/dev/tty");
@@ -44,7 +46,8 @@ final class FullScreen implements AutoCloseable {
   }
 
   private synchronized void enter() {
-    String unused = Terminal.stty("-icanon", "-echo", "min", "0", "time", "0");
+    // A read waits a tenth of a second: so long the rest of an escape sequence may take.
+    String unused = Terminal.stty("-icanon", "-echo", "min", "0", "time", "1");
     out.print(ENTER);
     out.flush();
     here = true;
@@ -79,9 +82,27 @@ final class FullScreen implements AutoCloseable {
   char key(StopSignal until) throws IOException {
     do {
       if (here && keys.available() > 0) {
-        return (char) keys.read();
+        return read(keys);
       }
     } while (!changed && until.pause(Duration.ofMillis(50)));
+    return 0;
+  }
+
+  /** The next key; 0 for one that sends an escape sequence, whose letters nobody has typed. */
+  static char read(InputStream keys) throws IOException {
+    int key = keys.read();
+    if (key != ESCAPE) {
+      return (char) Math.max(0, key);
+    }
+    while (key == ESCAPE) {
+      key = keys.read();
+    }
+    if (key == '[' || key == 'O') {
+      // ECMA-48: parameters, then one final byte.
+      do {
+        key = keys.read();
+      } while (key >= ' ' && key < '@');
+    }
     return 0;
   }
 
