@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import org.jline.utils.AttributedString;
 
 /** A Job as a terminal shows it, line by line. Pure. */
 public final class JobScreen {
@@ -33,7 +34,7 @@ public final class JobScreen {
     lines.addAll(List.of("", last));
     return lines.stream()
         .skip(Math.max(0, lines.size() - height))
-        .map(line -> line.substring(0, line.offsetByCodePoints(0, Math.min(width, size(line)))))
+        .map(line -> beginning(line, width))
         .map(String::stripTrailing)
         .toList();
   }
@@ -53,8 +54,23 @@ public final class JobScreen {
     return lines;
   }
 
-  private static int size(String line) {
-    return line.codePointCount(0, line.length());
+  /** In a terminal's columns: a Chinese character or an emoji takes two, an accent none. */
+  private static int size(String text) {
+    return new AttributedString(text).columnLength();
+  }
+
+  private static String beginning(String text, int columns) {
+    return new AttributedString(text).columnSubSequence(0, columns).toString();
+  }
+
+  private static String padded(String text, int columns) {
+    return text + " ".repeat(Math.max(0, columns - size(text)));
+  }
+
+  /** Foreign text in so many columns, and an ellipsis if there was more. */
+  private static String shortened(String text, int columns) {
+    String line = OneLine.of(text, columns);
+    return size(line) > columns + 1 ? beginning(line, columns) + "…" : line;
   }
 
   private static List<String> cut(List<String> lines, int most) {
@@ -111,21 +127,22 @@ public final class JobScreen {
     if (rows.isEmpty()) {
       return List.of();
     }
-    int widest = rows.stream().mapToInt(row -> size(row.worker().id())).max().orElse(0);
+    int ids = rows.stream().mapToInt(row -> size(row.worker().id())).max().orElse(0);
+    int widest = Math.max(6, Math.min(WIDEST_WORKER, ids));
     List<String> names = rows.stream().map(row -> name(row.item())).toList();
     int longest = Math.max(14, names.stream().mapToInt(JobScreen::size).max().orElse(0));
-    String format =
-        "%%-%ds  %%-%ds  %%-7s  %%12s  %%s"
-            .formatted(Math.max(6, Math.min(WIDEST_WORKER, widest)), longest);
+    String format = "%s  %s  %-7s  %12s  %s";
     List<String> lines = new ArrayList<>();
-    lines.add(format.formatted("WORKER", "ITEM", "ATTEMPT", "FOR", "× MEDIAN"));
+    lines.add(
+        format.formatted(
+            padded("WORKER", widest), padded("ITEM", longest), "ATTEMPT", "FOR", "× MEDIAN"));
     for (int i = 0; i < rows.size(); i++) {
       ItemAtWorker row = rows.get(i);
       Running item = row.item();
       lines.add(
           format.formatted(
-              OneLine.of(row.worker().id(), WIDEST_WORKER - 1),
-              names.get(i),
+              padded(shortened(row.worker().id(), WIDEST_WORKER - 1), widest),
+              padded(names.get(i), longest),
               item.attempt(),
               Texts.duration(item.millis()),
               (item.times() == 0 ? "" : String.format(Locale.ROOT, "%8.1f", item.times()))
@@ -139,7 +156,7 @@ public final class JobScreen {
     long first = item.index() + 1;
     return item.count() > 1
         ? first + "-" + (item.index() + item.count())
-        : (first + " " + OneLine.of(item.name(), WIDEST_ITEM)).strip();
+        : (first + " " + shortened(item.name(), WIDEST_ITEM)).strip();
   }
 
   private static List<String> failed(FailedItems failed) {

@@ -57,13 +57,28 @@ class JobScreenTest {
     assertThat(JobScreen.lines(picture(200), 80, 20, KEYS)).contains("… and 190 more");
   }
 
+  @Test
+  void wideCharactersTakeTwoColumnsAndAccentsNone() {
+    assertThat(JobScreen.lines(picture(2, "写真🙂e\u0301.png"), 80, 24, KEYS))
+        .contains(
+            "w0      1               1               3.0 s",
+            "w1      2 写真🙂e\u0301.png   1               2.0 s");
+    assertThat(JobScreen.lines(picture(2, "写真"), 13, 24, KEYS)).contains("w1      2 写");
+    assertThat(JobScreen.lines(picture(2, "写".repeat(30)), 80, 24, KEYS))
+        .contains("w1      2 " + "写".repeat(16) + "…  1               2.0 s");
+  }
+
   private static JobPicture picture(int running) {
+    return picture(running, "b.png");
+  }
+
+  private static JobPicture picture(int running, String second) {
     List<RegisteredWorker> workers =
         IntStream.range(0, running)
             .mapToObj(
                 i ->
                     new WorkerInfo(
-                        "w" + i, "host", i, "working", 0, 1, 1, new TreeMap<>(Map.of(1L, "b.png"))))
+                        "w" + i, "host", i, "working", 0, 1, 1, new TreeMap<>(Map.of(1L, second))))
             .map(info -> new RegisteredWorker(info, 0, 60_000))
             .toList();
     List<ItemInHand> held =
