@@ -148,8 +148,7 @@ public class HandlerOptions {
   }
 
   /** Refuses what can mean nothing; {@code how} says what to do if there is no command. */
-  public void check(String how) {
-    List<String> words = decodedCommand();
+  public void check(List<String> words, String how) {
     refuseIf(words.isEmpty() && handlerClasspath == null, "What shall run for each item? " + how);
     refuseIf(
         handlerClasspath == null && handler != null && !handler.equals(HandlerSettings.STREAM),

@@ -129,7 +129,9 @@ final class WorkerCommand implements Callable<Integer> {
     }
     JobName name = new JobName(job);
     List<Bytes> command = command();
-    handlerOptions.check("Give a command after --, or --handler-classpath.");
+    handlerOptions.check(
+        command.stream().map(Bytes::text).toList(),
+        "Give a command after --, or --handler-classpath.");
     share.check();
     String worker =
         id != null ? id : WorkerRun.host() + "-" + UUID.randomUUID().toString().substring(0, 8);

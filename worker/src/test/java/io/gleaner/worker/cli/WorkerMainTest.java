@@ -78,6 +78,13 @@ class WorkerMainTest {
   }
 
   @Test
+  void aCommandInAFileIsACommand() throws IOException {
+    Path file = Files.writeString(home.resolve("command"), "true\0");
+    run("--job", "j", "--command-file", file.toString());
+    assertThat(err.toString()).contains("No servers for Job 'j'");
+  }
+
+  @Test
   void verboseShowsWhereAnErrorCameFrom() {
     assertThat(run("--job", "j", "--verbose", "--concurrency", "0", "--", "true")).isEqualTo(2);
     assertThat(err.toString()).contains("\tat ");

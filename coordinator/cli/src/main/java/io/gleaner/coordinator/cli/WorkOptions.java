@@ -119,7 +119,7 @@ final class WorkOptions extends HandlerOptions {
    * script's {@code $0}. It would run for all items, and do nothing of use.
    */
   void checkWords() {
-    check("Give a command after --, as in: gleaner run -- ./process {}");
+    check(decodedCommand(), "Give a command after --, as in: gleaner run -- ./process {}");
     List<String> command = decodedCommand();
     if (words().addsItem()
         && command.size() == 3
