@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Files of items on their way from a worker to their names, and collectors that are killed. */
 @NullMarked
-class HomeFilesTest {
+class OutputFileMoverTest {
   private final MemoryServers stage = new MemoryServers();
   private final JobSession session = stage.open("collector");
   private final LedgerCalls worker = stage.connect();
