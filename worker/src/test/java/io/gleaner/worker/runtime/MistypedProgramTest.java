@@ -13,7 +13,6 @@ import io.gleaner.worker.handler.exec.ExecSettings;
 import io.gleaner.worker.handler.exec.StreamHandler;
 import io.gleaner.worker.handler.posix.NoGuard;
 import io.gleaner.worker.state.WorkerSettings;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -62,13 +61,6 @@ class MistypedProgramTest extends WorkerCase {
   void soWithOneThatDoesNothing() {
     assertThat(refusal("/bin/sh", "-c", ":"))
         .contains("before it had read an item: exited with 0.");
-  }
-
-  @Test
-  void soWithAScriptWhoseInterpreterIsMistyped() throws Exception {
-    Path script = Files.writeString(folder.resolve("script"), "#!/usr/bin/pyton\n");
-    assertThat(script.toFile().setExecutable(true)).isTrue();
-    assertThat(refusal(script.toString())).contains("its first line");
   }
 
   @Test

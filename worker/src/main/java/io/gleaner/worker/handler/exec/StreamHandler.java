@@ -110,9 +110,6 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     try {
       child = program(assignment);
     } catch (SpawnException e) {
-      if (e.exitCode() == SpawnException.NOT_FOUND) {
-        unusable("cannot be started: it is not there, or the program that its first line names");
-      }
       String error = "the program " + name() + " could not be started: " + e.getMessage();
       return watch.failed(Kind.FAILED, e.exitCode(), error, "");
     }
@@ -144,12 +141,16 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     if (child.saidTooMuch()) {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, settings.tooLarge(), errors.tail());
     }
-    if (child.readNothing && status.signal() == 0 && !child.timedOut && !run.stopRequested()) {
+    boolean byItself = status.signal() == 0 && !child.timedOut && !run.stopRequested();
+    // What has worked before may work again: then the attempt fails as any other.
+    if (child.readNothing && byItself && !worked) {
+      String command = String.join(" ", words.stream().map(Bytes::text).toList());
       String said = OneLine.last(errors.tail(), LONGEST_QUOTE);
-      unusable(
-          "ended before it had read an item: "
-              + status.text()
-              + (said.isEmpty() ? "" : ", and said: " + said));
+      defect =
+          "The stream handler (%s) ended before it had read an item: %s. Mend it, and start again."
+              .formatted(
+                  OneLine.of(command, LONGEST_QUOTE),
+                  status.text() + (said.isEmpty() ? "" : ", and said: " + said));
     }
     String error =
         child.timedOut
@@ -176,16 +177,6 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     Pipes pipes = PipedProgram.newPipes();
     return new StreamChild(
         PipedProgram.start(spawner, guard, pipes, file, words, variables, true), settings);
-  }
-
-  /** What has worked before may work again: then the attempt fails as any other. */
-  private void unusable(String what) {
-    if (!worked) {
-      String command = String.join(" ", words.stream().map(Bytes::text).toList());
-      defect =
-          "The stream handler (%s) %s. Mend it, and start again."
-              .formatted(OneLine.of(command, LONGEST_QUOTE), what);
-    }
   }
 
   private String name() {

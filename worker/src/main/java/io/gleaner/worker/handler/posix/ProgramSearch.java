@@ -1,14 +1,22 @@
 package io.gleaner.worker.handler.posix;
 
 import com.sun.jna.Memory;
+import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the file of a command as execvp(3) does. */
 public final class ProgramSearch {
   private static final String DEFAULT_PATH = "/bin:/usr/bin";
+  private static final Pattern SHEBANG = Pattern.compile("#![ \t]*([^ \t\n]+)[^\n]*\n");
+  private static final int LONGEST_SHEBANG = 256;
   private static final int EXISTS = 0;
   private static final int EXECUTABLE = 1;
 
@@ -52,7 +60,29 @@ public final class ProgramSearch {
     if (access(file + "/.", EXISTS)) {
       return "is a directory";
     }
-    return access(file, EXECUTABLE) ? null : "is not executable (no permission to execute it)";
+    return access(file, EXECUTABLE)
+        ? whatIsWrongWithFirstLine(file)
+        : "is not executable (no permission to execute it)";
+  }
+
+  /** Of a script without its interpreter the system says that the script is not there. */
+  private static @Nullable String whatIsWrongWithFirstLine(String file) {
+    Matcher line;
+    try (InputStream in = Files.newInputStream(RawPath.of(Bytes.latin1(file)))) {
+      line = SHEBANG.matcher(Bytes.wrap(in.readNBytes(LONGEST_SHEBANG)).latin1());
+    } catch (IOException unreadable) {
+      return null;
+    }
+    if (!line.lookingAt()) {
+      return null;
+    }
+    String interpreter = line.group(1);
+    if (interpreter.endsWith("\r") || line.group().matches(".*/env +[^ ]+\r\n")) {
+      return "has the line ends of Windows: convert it, as with dos2unix";
+    }
+    return access(interpreter, EXISTS)
+        ? null
+        : "names %s in its first line, which does not exist".formatted(Bytes.latin1(interpreter));
   }
 
   private static boolean access(String file, int mode) {

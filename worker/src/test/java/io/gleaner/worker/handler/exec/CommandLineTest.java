@@ -16,6 +16,8 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CommandLineTest {
   private static final Assignment ASSIGNMENT =
@@ -77,6 +79,20 @@ class CommandLineTest {
     assertConfiguration(() -> CommandLine.resolve(bytes("no-such-command"), false, false))
         .hasMessageStartingWith("there is no command no-such-command in PATH (")
         .hasMessageContaining(System.getenv("PATH"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "#!/bin/sh\\r, has the line ends of Windows",
+    "#!/usr/bin/env python3\\r, has the line ends of Windows",
+    "#! /bin/shh -e, 'names /bin/shh in its first line, which does not exist'"
+  })
+  void aScriptWithoutItsInterpreterIsRefused(String line, String why, @TempDir Path folder)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve("script"), line.translateEscapes() + "\necho\n");
+    assertThat(file.toFile().setExecutable(true)).isTrue();
+    assertConfiguration(() -> CommandLine.resolve(bytes(file.toString()), false, false))
+        .hasMessageContaining(file + " " + why);
   }
 
   @Test
