@@ -34,7 +34,7 @@ final class OutputFileMover {
   private final Set<Path> folders = new HashSet<>();
   private long openedAt = -1;
   private long upToDate;
-  private boolean toldOfTwo;
+  private long replaced;
 
   OutputFileMover(JobSession session) {
     this.session = session;
@@ -78,8 +78,7 @@ final class OutputFileMover {
       if (result.file().isSent()) {
         receive(result.file(), waiting);
       }
-      if (DiskSpace.insist(target, waiting::moveHome) && second) {
-        toldOfTwo = true;
+      if (DiskSpace.insist(target, waiting::moveHome) && second && ++replaced == 1) {
         session.tell(
             "%s has replaced %s, which was written while the job ran: do several items have that --output?"
                 .formatted(new WorkItem(result.index(), result.item()), target));
@@ -121,7 +120,7 @@ final class OutputFileMover {
 
   /** Whether a file was written since the Job began: by another item, as far as can be known. */
   private boolean isOfThisJob(Path target) throws IOException {
-    if (toldOfTwo || !Files.exists(target)) {
+    if (!Files.exists(target)) {
       return false;
     }
     openedAt = openedAt < 0 ? session.summary().openedAt() : openedAt;
@@ -142,6 +141,9 @@ final class OutputFileMover {
   void finish(boolean over) {
     if (upToDate > 0) {
       session.tell("up to date, and so not run: " + Texts.count(upToDate, "item") + ".");
+    }
+    if (replaced > 0) {
+      session.tell("overwritten by other items' --output: " + Texts.count(replaced, "file") + ".");
     }
     if (over) {
       folders.forEach(folder -> PrivateFile.removeAll(folder, job));

@@ -120,17 +120,19 @@ class OutputFileMoverTest {
   }
 
   @Test
-  void twoItemsOfOneNameAreTold() throws IOException {
+  void itemsOfOneNameAreToldOnceAndCountedInTheEnd() throws IOException {
     Path target = folder.resolve("a.txt");
-    for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < 3; i++) {
       done(i, 1, OutputFile.at(name(written(target, i, 1, "of " + i).path())));
     }
-    collect();
-    assertThat(target).hasContent("of 1");
+    try (Results results = results()) {
+      assertThat(new Collector(session, results, error -> {}).finish(new StopSignal())).isTrue();
+    }
+    assertThat(target).hasContent("of 2");
     assertThat(stage.notices)
-        .singleElement()
-        .asString()
-        .contains("item 2", "has replaced " + target);
+        .satisfiesExactly(
+            first -> assertThat(first).contains("item 2", "has replaced " + target),
+            last -> assertThat(last).contains("overwritten", "2 files"));
   }
 
   private static PrivateFile written(Path target, long index, long token, String content)
