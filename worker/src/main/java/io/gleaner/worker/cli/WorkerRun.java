@@ -112,7 +112,7 @@ public record WorkerRun(
         WorkerSettings.DEFAULT_MAX_PARKED,
         maxItems,
         WorkerSettings.DEFAULT_POLL_MILLIS,
-        WorkerSettings.DEFAULT_MAX_AHEAD,
+        WorkerSettings.usualMaxAhead(handling.concurrency()),
         batchMillis);
   }
 

@@ -60,7 +60,7 @@ abstract class WorkerCase {
             200,
             maxItems,
             20,
-            WorkerSettings.DEFAULT_MAX_AHEAD,
+            WorkerSettings.usualMaxAhead(1),
             BATCH_MILLIS);
     return new Worker("job", settings, ledger, spec -> queue.consumer(), handler, deadlines::add);
   }
