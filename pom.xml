@@ -696,6 +696,7 @@
           <properties>
             <configurationParameters>${junit.parallel}</configurationParameters>
           </properties>
+          <skipITs>${skipTests}</skipITs>
           <includes>
             <include>**/*IT.java</include>
           </includes>
