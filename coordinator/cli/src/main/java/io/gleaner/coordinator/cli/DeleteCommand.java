@@ -85,9 +85,7 @@ final class DeleteCommand extends CommonOptions implements Runnable {
 
   private void deleteRun(JobServers servers) {
     JobName name = servers.job();
-    require(
-        !servers.haveApplied(),
-        "Job %s was applied: gleaner delete wqj/%s deletes it.".formatted(name, name));
+    servers.requireNotApplied("delete", Kind.WORK_QUEUE_JOB);
     boolean there = servers.summary("delete", new StopSignal()).isPresent();
     if (there) {
       // The ledger first: from then on workers stop. Killed before the queues are gone, the same
@@ -100,6 +98,10 @@ final class DeleteCommand extends CommonOptions implements Runnable {
                 .formatted(name, workers));
         session.delete();
       }
+    } else {
+      servers.requireNotApplied("delete", Kind.JOB, Kind.CRON_JOB);
+      // Else these are the coordinator's servers, where no run can have left queues.
+      require(endpoints().isPresent() || folder(name).exists(), "There is no job " + name + ".");
     }
     try (QueueAccess queue = servers.queue("delete")) {
       queue.admin().delete();

@@ -92,6 +92,9 @@ final class ForegroundRun {
         boolean whole = Collector.showAll(session, collected);
         code = unlessUnread(endedBefore(before), whole);
       } else {
+        if (before.view().suspended()) {
+          say("the job is suspended: it waits for gleaner resume %s.".formatted(session.job()));
+        }
         try (ItemSource input = open()) {
           JobRunner.End end = work(filler(input), collected, workers, progress::tell);
           code = unlessUnread(verdict(before, end.job(), failures, began), end.shown());

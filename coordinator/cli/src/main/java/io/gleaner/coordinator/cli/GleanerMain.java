@@ -32,10 +32,12 @@ public final class GleanerMain {
 
   private static final Set<String> SWEEP_SIGNS = Set.of(":::", ":::+", "::::", "::::+");
 
-  /** What options of GNU parallel are called here. */
+  /** What options of GNU parallel and xargs are called here. */
   private static final Map<String, String> OF_PARALLEL =
       Map.of(
           "--jobs", "-j",
+          "-P", "-p",
+          "-I", "{} in the command",
           "--retries", "--max-attempts",
           "--halt", "--max-failed-items",
           "--timeout", "--item-timeout",
@@ -141,7 +143,7 @@ public final class GleanerMain {
           first.startsWith("-")
               ? "unknown option"
               : inCommand ? "unexpected argument" : "unknown command";
-      String ours = OF_PARALLEL.get(first.split("=", 2)[0]);
+      String ours = OF_PARALLEL.get(first.replaceFirst("=.*|(?<=^-[PI]).*", ""));
       List<String> similar = ours == null ? unmatched.getSuggestions() : List.of(ours);
       String hint = similar.isEmpty() ? "" : " Did you mean " + String.join(" or ", similar) + "?";
       if (!inCommand && first.matches("-[jp].*")) {

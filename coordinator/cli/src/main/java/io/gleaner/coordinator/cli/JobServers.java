@@ -4,6 +4,8 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.ServerWait;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.embedded.EmbeddedServers.FolderInUseException;
 import io.gleaner.coordinator.runtime.JobFiles;
@@ -108,7 +110,7 @@ record JobServers(
             CommonOptions.refusal(
                 ("Job %s was not run on this machine (gleaner status lists those that were), and no"
                         + " servers are configured: give --broker and --ledger, or set"
-                        + " GLEANER_BROKER and GLEANER_LEDGER.")
+                        + " GLEANER_BROKER and GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
                     .formatted(job)));
   }
 
@@ -187,6 +189,18 @@ record JobServers(
   boolean haveApplied() {
     try (ControlPlane control = control()) {
       return control.objects().get(ControlPlane.key(job)).isPresent();
+    }
+  }
+
+  /** Refuses a name that is an applied object's, with the command that was probably meant. */
+  void requireNotApplied(String command, Kind... kinds) {
+    try (ControlPlane control = control()) {
+      for (Kind kind : kinds) {
+        String object = kind.singular() + "/" + job;
+        GleanerException.refuseIf(
+            control.objects().get(new ObjectKey(kind, job.value())).isPresent(),
+            "%s was applied: use gleaner %s %s.".formatted(job, command, object));
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.ClusterOptions.AppliedCluster;
+import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterJobState;
 import io.gleaner.coordinator.report.Texts;
@@ -61,6 +62,9 @@ final class StatusCommand extends CommonOptions implements Runnable {
 
   private void show(JobServers servers) {
     Optional<JobSummary> summary = servers.summary("status", new StopSignal());
+    if (summary.isEmpty()) {
+      servers.requireNotApplied("get", Kind.JOB, Kind.CRON_JOB);
+    }
     require(summary.isPresent(), "There is no job %s in this ledger.".formatted(job));
     ObjectNode figures = figures(summary.get());
     addCluster(figures, servers);
@@ -133,8 +137,9 @@ final class StatusCommand extends CommonOptions implements Runnable {
   private static String table(ObjectNode job) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("job", job.path("job").asText()));
-    String reason = job.path("reason").asText();
     String phase = job.path("phase").asText();
+    boolean suspended = phase.equals("Active") && job.path("suspended").asBoolean();
+    String reason = suspended ? "suspended" : job.path("reason").asText();
     rows.add(List.of("phase", phase + (reason.isEmpty() ? "" : " (" + reason + ")")));
     String filled = job.path("filled") + " so far, not sealed";
     rows.add(List.of("items", job.path("total").isNull() ? filled : job.path("total").asText()));

@@ -56,6 +56,8 @@ class RunCommandTest {
         "run --output \uFFFD{} -- cat|--output has letters that this locale does not know",
         "run --output {%}.jpg -- cat|--output must not have {%}",
         "run --output {} --handler stream -- cat|--output is for a command that is started",
+        "run -P4 -- cat|unknown option '-P4'. Did you mean -p?",
+        "run -I{} -- cat|Did you mean {} in the command?",
         "run --retries 3 -- cat|unknown option '--retries'. Did you mean --max-attempts?",
         "run -j +1 -- cat|'+1' is no number. Without it, one item runs on each processor.",
         "run --max-result lots -- cat|'lots' is not a number of bytes",

@@ -38,6 +38,7 @@ public record WorkerAtWork(
     private static final int ENOUGH = 5;
 
     private static final int LONG = 3;
+    private static final long NOTICEABLE_MILLIS = 1_000;
 
     private static Running of(
         ItemInHand held, WorkerInfo worker, JobSummary job, Spread durations) {
@@ -52,7 +53,9 @@ public record WorkerAtWork(
           held.backup(),
           millis,
           times,
-          durations.count() >= ENOUGH && times >= LONG && millis > durations.p95());
+          durations.count() >= ENOUGH
+              && times >= LONG
+              && millis > Math.max(durations.p95(), NOTICEABLE_MILLIS));
     }
   }
 

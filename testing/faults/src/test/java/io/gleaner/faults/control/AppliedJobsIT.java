@@ -46,6 +46,8 @@ class AppliedJobsIT {
       assertThat(here.gleaner("results", "queue", "--keep-order"))
           .isEqualTo("out a\nout b\nout c\n");
       assertThat(here.gleaner("logs", "job/plain")).contains("hello");
+      assertThat(here.exitOf("delete", "plain")).isEqualTo(2);
+      assertThat(here.lines("command.log").get(0)).contains("delete job/plain");
     }
   }
 }
