@@ -49,7 +49,7 @@ class RunCommandTest {
         "run -- no-such-command|There is no command no-such-command on the PATH.",
         "run -a no/such/file -- cat|no/such/file",
         "run --grace 5 -- cat|'5' is not a duration",
-        "run -- cat {output}|say which file that becomes, as in --output '{.}.jpg'.",
+        "run -- cat {output}|--output is missing, though the command has {output}: name that file",
         "run --when-newer {} -- cat|--when-newer compares a file with what --output names",
         "run --output all.jpg -- cat|--output must have something of the item in it",
         "run --output {}/ -- cat|--output must name a file, not a folder: {}/",
