@@ -28,6 +28,12 @@
       <artifactId>gleaner-kubernetes</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <!-- Its files are inside gleaner-run; named here so that a release's list of parts has it. -->
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>

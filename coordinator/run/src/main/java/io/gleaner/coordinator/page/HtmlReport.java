@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.page;
 
+import static java.util.regex.Matcher.quoteReplacement;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -26,29 +28,33 @@ public final class HtmlReport {
 
   /** An HTML document, which asks no server for anything. */
   public static String of(JobPicture picture) {
-    String style = PackagedFile.text(HtmlReport.class, "page.css");
-    String script = PackagedFile.text(HtmlReport.class, "picture.js");
+    String style = file("uplot/uPlot.min.css") + file("page.css");
+    String library = "/*\n" + file("uplot/LICENSE") + "*/\n" + file("uplot/uPlot.iife.min.js");
+    String script = file("plots.js") + file("picture.js");
     String data =
         json(new OfJob(picture, List.of(), true), "")
             .toString()
             // Outputs may hold anything: nothing of them may end the element.
             .replace("<", "\\u003c");
     String policy =
-        "default-src 'none'; img-src data:; style-src 'sha256-%s'; script-src 'sha256-%s'"
-            .formatted(digest(style), digest(script));
+        "default-src 'none'; img-src data:; style-src %s; script-src %s %s"
+            .formatted(digest(style), digest(library), digest(script));
     String head = "<meta http-equiv=\"Content-Security-Policy\" content=\"" + policy + "\">\n";
+    String styles = "<style>" + style + "</style>\n";
     String json = "<script type=\"application/json\" id=\"data\">" + data + "</script>\n";
-    return PackagedFile.text(HtmlReport.class, "page.html")
-        .replace(
-            "<link rel=\"stylesheet\" href=\"page.css\">", head + "<style>" + style + "</style>")
-        .replace(
-            "<script src=\"picture.js\"></script>\n<script src=\"live.js\"></script>",
-            json + "<script>" + script + "</script>");
+    String scripts = json + "<script>" + library + "</script>\n<script>" + script + "</script>\n";
+    return file("page.html")
+        .replaceFirst("(<link rel=.style.*\n)+", quoteReplacement(head + styles))
+        .replaceFirst("(<script src=.*\n)+", quoteReplacement(scripts));
+  }
+
+  private static String file(String name) {
+    return PackagedFile.text(HtmlReport.class, name);
   }
 
   private static String digest(String text) {
     byte[] hash = ItemDigest.sha256().digest(text.getBytes(StandardCharsets.UTF_8));
-    return Base64.getEncoder().encodeToString(hash);
+    return "'sha256-" + Base64.getEncoder().encodeToString(hash) + "'";
   }
 
   /** As {@code picture.js} reads it, without the failed items if {@code known} is their version. */

@@ -43,6 +43,9 @@ public final class PageServer implements AutoCloseable {
       Map.of(
           "page.html", "text/html",
           "page.css", "text/css",
+          "uplot/uPlot.min.css", "text/css",
+          "uplot/uPlot.iife.min.js", "text/javascript",
+          "plots.js", "text/javascript",
           "picture.js", "text/javascript",
           "live.js", "text/javascript");
 

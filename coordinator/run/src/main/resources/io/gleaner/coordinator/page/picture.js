@@ -9,13 +9,6 @@ function element(tag, properties, ...children) {
   return made;
 }
 
-function shape(tag, attributes, ...children) {
-  const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
-  for (const name in attributes) made.setAttribute(name, attributes[name]);
-  made.append(...children);
-  return made;
-}
-
 const sum = numbers => numbers.reduce((a, b) => a + b, 0);
 const number = n => n.toLocaleString('en-US');
 const items = n => number(n) + (n === 1 ? ' item' : ' items');
@@ -164,82 +157,9 @@ function showWorkers({workers}) {
 /** What depends on the width of the page and on its colours. */
 function draw() {
   if (shown === null || $('picture').hidden) return;
-  drawCourse($('course'), shown);
-  drawDurations($('durations'), shown.durations);
+  plot('course', courseOptions, courseView(shown));
+  plot('durations', durationsOptions, durationsView(shown.durations));
   drawLanes($('lanes'), shown);
-}
-
-function chart(box, label, ...children) {
-  box.replaceChildren(shape('svg', {width: box.clientWidth, height: box.clientHeight, role: 'img', 'aria-label': label}, ...children));
-}
-
-const text = (x, y, content, anchor = 'start', kind = '') => shape('text', {x, y, 'text-anchor': anchor, class: kind}, content);
-
-function drawCourse(box, p) {
-  const {from, width, done, failed} = p.course;
-  const ended = done.map((count, i) => count + failed[i]);
-  if (!ended.length) return box.replaceChildren(element('p', {className: 'none', textContent: 'No item has ended yet.'}));
-  const now = p.over ? from + width * ended.length : Math.max(p.now, from + 1);
-  // What is behind keeps a quarter of the room.
-  const end = p.left === null ? now : Math.min(now + p.left, now + 3 * (now - from));
-  const all = p.total === null ? Math.max(p.filled, p.done + p.failed) : p.total;
-  const [left, right, top, bottom] = [8 + 7.5 * number(all).length, box.clientWidth - 12, 16, box.clientHeight - 24];
-  const x = time => left + (right - left) * (time - from) / (end - from);
-  const y = count => bottom - (bottom - top) * count / Math.max(1, all);
-  let count = Math.max(0, p.done + p.failed - sum(ended));
-  const curve = [[x(from), y(count)]];
-  const bad = [];
-  ended.forEach((more, i) => {
-    count += more;
-    const at = [x(Math.min(now, from + width * (i + 1))), y(count)];
-    curve.push(at);
-    if (failed[i]) bad.push(shape('circle', {cx: at[0], cy: at[1], r: 4, class: 'bad'}, shape('title', {}, `${failed[i]} failed at ${clock(from + width * i)}`)));
-  });
-  curve.push([x(now), y(count)]);
-  const path = 'M' + curve.map(at => at.map(n => n.toFixed(1)).join(' ')).join('L');
-  const parts = [
-    shape('line', {x1: left, x2: right, y1: top, y2: top, class: 'grid'}), shape('line', {x1: left, x2: right, y1: bottom, y2: bottom, class: 'grid'}),
-    text(left - 7, top + 4, number(all), 'end'), text(left - 7, bottom + 4, '0', 'end'),
-    shape('path', {d: `${path}L${x(now)} ${bottom}L${left} ${bottom}Z`, class: 'area'}), shape('path', {d: path, class: 'curve'}), ...bad,
-    text(left, bottom + 18, clock(from, end - from)), text(right, bottom + 18, clock(end, end - from), 'end', p.left !== null && end === now + p.left ? 'strong' : '')];
-  if (p.left !== null) {
-    const reached = count + (all - count) * (end - now) / p.left;
-    parts.push(shape('path', {d: `M${x(now)} ${y(count)}L${x(end)} ${y(reached)}`, class: 'ahead'}), shape('line', {x1: x(now), x2: x(now), y1: y(count), y2: bottom, class: 'mark'}));
-    if (x(now) - left > 90 && right - x(now) > 90) parts.push(text(x(now), bottom + 18, 'now', 'middle'));
-  }
-  chart(box, `${number(count)} of ${number(all)} items ended between ${clock(from)} and ${clock(now)}, ${sum(failed)} of them failed.`, ...parts);
-}
-
-function drawDurations(box, {count, median, p95, longest, spans}) {
-  if (!count) return box.replaceChildren(element('p', {className: 'none', textContent: 'No item has ended yet.'}));
-  const [left, right, top, bottom] = [0, box.clientWidth, 38, box.clientHeight - 24];
-  const {to} = spans.at(-1);
-  const bounds = [...spans.map(span => span.from), to];
-  const step = Math.min(56, (right - left) / spans.length);
-  const most = Math.max(...spans.map(span => span.count));
-  const parts = [shape('line', {x1: left, x2: right, y1: bottom, y2: bottom, class: 'grid'})];
-  spans.forEach(({from, count: inside}, i) => {
-    const high = inside && Math.max(2, (bottom - top) * inside / most);
-    parts.push(shape('rect', {x: left + i * step + 1, y: bottom - high, width: Math.max(1, step - 2), height: high, rx: 2, class: 'column'},
-      shape('title', {}, `${items(inside)}: ${duration(from)} to ${duration(bounds[i + 1])}`)));
-  });
-  const every = Math.ceil((to > 60e3 ? 84 : 62) / step);
-  bounds.forEach((bound, i) => {
-    const at = left + i * step;
-    if (i % every === 0 && at < right - 20) parts.push(text(at, bottom + 18, duration(bound), i ? 'middle' : 'start'));
-  });
-  const labels = [];
-  const mark = (value, name, height, end) => {
-    const i = Math.max(0, bounds.findLastIndex(bound => bound <= value));
-    const at = left + step * Math.min(spans.length, i + (value - bounds[i]) / Math.max(1, bounds[i + 1] - bounds[i]));
-    parts.push(shape('line', {x1: at, x2: at, y1: height - 9, y2: bottom, class: 'mark'}));
-    labels.push(text(at + (end ? -5 : 5), height, `${name} ${duration(value)}`, end ? 'end' : 'start', 'strong'));
-  };
-  // One to the left and one to the right of its line, where there is room.
-  const reach = value => value > 0 && bounds.findLastIndex(bound => bound <= value) * step;
-  mark(median, 'half up to', 30, reach(median) > 140);
-  if (count >= 20) mark(p95, '95 % up to', 12, reach(p95) > right - 190);
-  chart(box, `Half of ${items(count)} took up to ${duration(median)}, 95 % up to ${duration(p95)}, the longest ${duration(longest)}.`, ...parts, ...labels);
 }
 
 const WRONG = ['failed', 'lost', 'retried', 'outrun'];
@@ -266,11 +186,9 @@ function drawLanes(canvas, p) {
   canvas.style.height = height + 'px';
   const pen = canvas.getContext('2d');
   pen.scale(scale, scale);
-  const style = getComputedStyle(document.documentElement);
-  const colour = name => style.getPropertyValue('--' + name);
   const colours = Object.fromEntries(['done', 'running', 'slow', 'rest', 'text', 'quiet', ...WRONG].map(name => [name, colour(name)]));
   const end = Math.max(p.lanesFrom + 1, ...lanes.map(lane => lane.blocks.length ? p.lanesFrom + lane.blocks[lane.blocks.length - 1].to : 0));
-  pen.font = '12px ' + getComputedStyle(document.body).fontFamily;
+  pen.font = font();
   const left = Math.min(width / 4, 14 + Math.max(40, ...[...names.values()].map(name => pen.measureText(name).width)));
   const x = time => left + (width - left - 2) * time / (end - p.lanesFrom);
   lanes.forEach((lane, i) => {
@@ -350,6 +268,13 @@ $('lanes').addEventListener('pointermove', pointAt);
 $('lanes').addEventListener('pointerdown', pointAt);
 $('lanes').addEventListener('keydown', move);
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', draw);
+// A canvas keeps the colours that it was drawn in, and paper is white.
+for (const type of ['beforeprint', 'afterprint']) {
+  addEventListener(type, () => {
+    document.documentElement.classList.toggle('paper', type === 'beforeprint');
+    draw();
+  });
+}
 let width = 0;
 new ResizeObserver(() => {
   // Not for a change of the height, which drawing itself brings about.

@@ -45,6 +45,7 @@ class PageServerTest {
       assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
           .startsWith("default-src 'none'; script-src 'self'; style-src 'self'");
       assertThat(page.body()).contains("picture.js").doesNotContain("secret");
+      assertThat(get(server, "/uplot/uPlot.iife.min.js", "").body()).contains("var uPlot=");
       assertThat(get(server, "/api/look?at=x", "").statusCode()).isEqualTo(401);
       assertThat(get(server, "/api/look?at=x", "Secret").statusCode()).isEqualTo(401);
       assertThat(get(server, "/api/look?at=job%2Fpi", "secret").body())

@@ -121,6 +121,23 @@ final class Browser implements AutoCloseable {
     call("Emulation.setEmulatedMedia", media);
   }
 
+  /** Moves the pointer to the middle of an element. */
+  void point(String id) {
+    JsonNode box =
+        evaluate("document.getElementById('" + id + "').getBoundingClientRect().toJSON()");
+    ObjectNode move = JSON.createObjectNode().put("type", "mouseMoved");
+    move.put("x", box.path("x").asInt() + box.path("width").asInt() / 2);
+    move.put("y", box.path("y").asInt() + box.path("height").asInt() / 2);
+    call("Input.dispatchMouseEvent", move);
+  }
+
+  /** Presses a key, named as in {@code KeyboardEvent.key}. */
+  void press(String key) {
+    for (String type : List.of("keyDown", "keyUp")) {
+      call("Input.dispatchKeyEvent", JSON.createObjectNode().put("type", type).put("key", key));
+    }
+  }
+
   /** What an expression comes to on the page, awaited if it is a promise. */
   JsonNode evaluate(String expression) {
     ObjectNode asked =

@@ -71,10 +71,14 @@ class PageE2E {
           .contains(
               "thumbs", "of 400 items done", " left, done at ", "#17 frame-17.png", "× median")
           .contains("× exit 2", "not a PNG file");
+      awaitPlots(browser);
       browser.picture(pictures.resolve("light.png"));
       browser.appear(1280, 1090, true);
+      awaitPlots(browser);
+      plotsSayTheirValues(browser);
       browser.picture(pictures.resolve("dark.png"));
       browser.appear(390, 1900, false);
+      awaitPlots(browser);
       browser.picture(pictures.resolve("narrow.png"));
       assertThat(browser.evaluate("document.body.scrollWidth").asInt()).isLessThanOrEqualTo(390);
 
@@ -101,6 +105,50 @@ class PageE2E {
     }
   }
 
+  /** Until both fill their boxes and have pixels in the colours that the page has now. */
+  private static void awaitPlots(Browser browser) {
+    browser.await(painted("course", "done") + " && " + painted("durations", "done"));
+    browser.await("!shown.failed || " + painted("course", "failed"));
+  }
+
+  private static String painted(String plot, String colour) {
+    return """
+        (canvas => canvas?.offsetWidth === $('%1$s').clientWidth && new Uint32Array(
+            canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.buffer)
+          .includes(parseInt('ff' + colour('%2$s').match(/\\w\\w/g).reverse().join(''), 16))
+        )($('%1$s').querySelector('canvas'))"""
+        .formatted(plot, colour);
+  }
+
+  private static void plotsSayTheirValues(Browser browser) {
+    browser.evaluate("$('course').focus()");
+    browser.press("Home");
+    browser.press("ArrowRight");
+    String chosen = browser.evaluate("$('course-reading').value").asText();
+    assertThat(chosen).matches("[\\d:]+ · \\d+ items? ended.*");
+    browser.point("durations");
+    browser.await("shown.now > " + browser.evaluate("shown.now").asLong());
+    assertThat(browser.evaluate("$('course-reading').value").asText()).contains(" ended");
+    assertThat(browser.evaluate("$('durations-reading').value").asText())
+        .matches(".+s to .+s · \\d+ items?");
+    assertThat(browser.evaluate("document.querySelectorAll('.uplot').length").asInt()).isEqualTo(2);
+    assertThat(browser.evaluate("$('course').ariaLabel").asText()).contains("of 400 items ended");
+    assertThat(browser.evaluate("$('durations').ariaLabel").asText()).startsWith("Half of ");
+  }
+
+  private static void plotsShowOneItemAndNone(Browser browser) {
+    browser.evaluate(
+        """
+        show({...shown, total: 1, done: 1, failed: 0, over: true, left: null,
+          course: {from: shown.now, width: 100, done: [1], failed: [0]},
+          durations: {count: 1, median: 0, p95: 0, longest: 0, spans: [{from: 0, to: 1, count: 1}]}})""");
+    awaitPlots(browser);
+    browser.evaluate("show({...shown, course: {done: []}, durations: {count: 0}})");
+    assertThat(browser.text()).contains("Over time\n\nNo item has ended yet.");
+    assertThat(browser.evaluate("$('course').querySelector('canvas').offsetWidth").asInt())
+        .isZero();
+  }
+
   /** Between two runs nobody answers: that alone may be in the console. */
   private static List<String> errors(Browser browser) {
     return browser.errors().stream()
@@ -114,6 +162,9 @@ class PageE2E {
     browser.open(report.toUri().toString());
     browser.await("typeof shown === 'object' && shown");
     assertThat(browser.text()).contains("thumbs", "of 400 items done", "failed, tried again");
+    awaitPlots(browser);
+    assertThat(report).content().contains("Leon Sorokin", "Permission is hereby granted");
+    plotsShowOneItemAndNone(browser);
   }
 
   private Process run(String name) throws IOException {
