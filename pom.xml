@@ -62,6 +62,9 @@
       junit.jupiter.execution.parallel.config.strategy=fixed
       junit.jupiter.execution.parallel.config.fixed.parallelism=4
     </junit.parallel>
+    <!-- Failsafe has not taken the one for the other since 3.6. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -702,7 +705,6 @@
           <properties>
             <configurationParameters>${junit.parallel}</configurationParameters>
           </properties>
-          <skipITs>${skipTests}</skipITs>
           <includes>
             <include>**/*IT.java</include>
           </includes>

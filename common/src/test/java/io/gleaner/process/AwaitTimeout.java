@@ -10,5 +10,7 @@ public final class AwaitTimeout implements BeforeAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) {
     Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
+    // Classes run side by side: another thread's exception may be another test's.
+    Awaitility.doNotCatchUncaughtExceptionsByDefault();
   }
 }
