@@ -68,7 +68,7 @@ final class ApplyCommand extends CommonOptions implements Runnable {
   private void applyToCluster(List<Manifest> manifests) {
     Endpoints inside = cluster.servers(this);
     List<Wanted> all = manifests.stream().map(manifest -> wanted(manifest, inside)).toList();
-    try (Cluster there = cluster.connect(context, new StopSignal())) {
+    try (Cluster there = cluster.connect(context)) {
       all.forEach(wanted -> there.check(wanted.job()));
       for (Wanted wanted : all) {
         String done = dryRun ? "not applied (dry run)" : apply(wanted, there);

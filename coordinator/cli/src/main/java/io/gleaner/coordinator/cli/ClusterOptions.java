@@ -23,6 +23,7 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,22 @@ class ClusterOptions {
     return connect(new ClusterAddress(kubeconfig, context, namespace), cli, stop);
   }
 
+  /** The same for a command that nobody attends: it waits for a minute in all. */
+  Cluster connect(CliContext cli) {
+    return connect(cli, forAMinute());
+  }
+
+  private static StopToken forAMinute() {
+    AtomicLong waited = new AtomicLong();
+    return pause -> {
+      if (waited.addAndGet(pause.toMillis()) > Duration.ofMinutes(1).toMillis()) {
+        throw GleanerException.permanent(
+            "The cluster has been away for a minute: try again later.");
+      }
+      return new StopSignal().pause(pause);
+    };
+  }
+
   private static Cluster connect(ClusterAddress address, CliContext cli, StopToken stop) {
     return ClusterConnector.find(cli.env()).connect(address, new RetryLoop(stop, cli::say));
   }
@@ -90,12 +107,12 @@ class ClusterOptions {
     JobName job = servers.job();
     Optional<Cluster> cluster = Optional.empty();
     if (onKubernetes()) {
-      cluster = Optional.of(connect(context, new StopSignal()));
+      cluster = Optional.of(connect(context));
     } else {
       requireNone();
       try {
         Optional<ClusterAddress> noted = ClusterAddress.notedIn(servers.files(uid));
-        cluster = noted.map(there -> connect(there, context, new StopSignal()));
+        cluster = noted.map(there -> connect(there, context, forAMinute()));
       } catch (GleanerException e) {
         context.say(
             "the cluster that job %s was applied to is not asked: %s"

@@ -14,7 +14,6 @@ import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.display.Tables;
 import io.gleaner.coordinator.display.YamlText;
 import io.gleaner.coordinator.launch.cluster.Cluster;
-import io.gleaner.coordinator.runtime.StopSignal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,7 +67,7 @@ final class GetCommand extends CommonOptions implements Runnable {
               && !watch
               && List.of("", "wide", "name").contains(format),
           "Of a cluster, get lists workers, as a table or by name; kubectl shows the rest.");
-      try (Cluster there = cluster.connect(context, new StopSignal())) {
+      try (Cluster there = cluster.connect(context)) {
         print(Map.of(Kind.WORKER, Tables.clusterWorkers(there.workers(), Instant.now())));
       }
       return;
