@@ -83,8 +83,9 @@ public record HandlerSettings(
       wrong.accept(Setting.STDIN, forEach + "is given its items anyway.");
     }
     if (output == null) {
-      // Where items have columns it may be one.
-      if (!columns && String.join(" ", command).contains(OutputSettings.PLACE)) {
+      // Where items have columns it may be one; behind a dollar it is a shell's variable.
+      String words = String.join(" ", command).replace("$" + OutputSettings.PLACE, "");
+      if (!stays && !columns && words.contains(OutputSettings.PLACE)) {
         String why = "is missing, though the command has {output}: name that file, as '{.}.jpg'.";
         wrong.accept(Setting.OUTPUT, why);
       }

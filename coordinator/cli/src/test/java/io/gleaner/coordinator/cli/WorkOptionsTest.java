@@ -81,12 +81,20 @@ class WorkOptionsTest {
   void a_stream_handler_is_a_command_that_is_given_items() {
     assertThatCode(() -> check("--handler", "stream", "program", "{}")).doesNotThrowAnyException();
     assertRefused("There is no command {x} on the PATH.", "--handler", "stream", "{x}");
-    assertRefused("--item-timeout must be more than 0", "--item-timeout", "0s", "program");
-    assertRefused("--stdin is for a command", "--handler-classpath", "a.jar", "--stdin");
     assertRefused("--handler other names a Java WorkHandler", "--handler", "other", "program");
     assertRefused(
         "--stdin is for a command that is started", "--handler", "stream", "--stdin", "program");
     assertRefused("What shall run for each item?", "--handler", "stream");
+  }
+
+  @Test
+  void settings_that_can_mean_nothing_are_refused() {
+    assertRefused("--item-timeout must be more than 0", "--item-timeout", "0s", "program");
+    assertRefused("--stdin is for a command", "--handler-classpath", "a.jar", "--stdin");
+    assertRefused("--output is missing", "program", "{output}");
+    assertThatCode(() -> check("program", "${output}")).doesNotThrowAnyException();
+    assertThatCode(() -> check("--handler=stream", "program", "{output}"))
+        .doesNotThrowAnyException();
   }
 
   @Test
