@@ -85,7 +85,14 @@ public record WorkerRun(
                         endpoints.ledger(), job.value(), "gleaner-worker-" + id))) {
       Worker worker =
           new Worker(job.value(), settings(), ledger, this::consumer, opened, guard::deadlineIn);
-      return work.with(worker, opened, ledger);
+      try {
+        return work.with(worker, opened, ledger);
+      } catch (GleanerException e) {
+        // Where others get items done it is this machine or this moment: exit 2 would end the Job.
+        boolean own =
+            opened.defect() != null && ledger.summary().filter(it -> it.done() > 0).isPresent();
+        throw own ? GleanerException.permanent(String.valueOf(e.getMessage()), e) : e;
+      }
     }
   }
 

@@ -58,7 +58,14 @@ class MistypedProgramTest extends WorkerCase {
   }
 
   @Test
-  void soWithOneThatDoesNothing() {
+  void aFirstStartThatFailsByChanceCostsNothing() throws Exception {
+    String once = "cd \"$0\"; if mkdir hiccup 2>/dev/null; then exit 2; fi\n";
+    String program = once + WORKING.formatted("none) :");
+    assertThat(work(1, "/bin/sh", "-c", program, folder.toString())).isEqualTo(ExitCode.COMPLETE);
+  }
+
+  @Test
+  void aProgramThatDoesNothingIsRefusedToo() {
     assertThat(refusal("/bin/sh", "-c", ":"))
         .contains("before it had read an item: exited with 0.");
   }

@@ -25,13 +25,16 @@ import org.slf4j.LoggerFactory;
  * Keeps one program running for each slot, and gives it the slot's items one after the other, as
  * JSON Lines (docs/stream-handlers.md). A program that fails its item by dying, by taking too long
  * or by an answer that cannot be understood is ended with its whole process group; the next item
- * starts another. Where none has ever answered, one that exits without having read its item is a
- * {@link #defect}.
+ * starts another. Where none has ever answered, one that keeps exiting without having read its item
+ * is a {@link #defect}.
  */
 public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private static final Logger LOG = LoggerFactory.getLogger(StreamHandler.class);
 
   private static final int LONGEST_QUOTE = 300;
+
+  /** One start may fail by chance. */
+  private static final int STARTS = 3;
 
   private final Bytes file;
   private final List<Bytes> words;
@@ -102,6 +105,11 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   /** Gives an item to its slot's program, and makes an ending of what came of it. */
   @Override
   protected AttemptOutcome run(ProcessAttempt run, Assignment assignment, Stopwatch watch) {
+    return run(run, assignment, watch, 1);
+  }
+
+  private AttemptOutcome run(
+      ProcessAttempt run, Assignment assignment, Stopwatch watch, int start) {
     if (run.stopRequested() || defect != null) {
       takeBack(assignment.slot());
       return watch.failed("stopped before it was started");
@@ -144,6 +152,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     boolean byItself = status.signal() == 0 && !child.timedOut && !run.stopRequested();
     // What has worked before may work again: then the attempt fails as any other.
     if (child.readNothing && byItself && !worked) {
+      if (start < STARTS) {
+        return run(run, assignment, watch, start + 1);
+      }
       String command = String.join(" ", words.stream().map(Bytes::text).toList());
       String said = OneLine.last(errors.tail(), LONGEST_QUOTE);
       defect =

@@ -30,7 +30,7 @@ public final class LocalWorkerPool implements WorkerPool {
   private JobStatus status = JobStatus.NEW;
   private Instant due = Instant.MIN;
 
-  /** A worker wants what only a person can give: the run ends, and the Job stays as it is. */
+  /** A worker wants what only a person can give: the run ends, and the Job does not fail. */
   private boolean refused;
 
   /** A pool without workers yet, which closes the launcher. */
@@ -68,9 +68,11 @@ public final class LocalWorkerPool implements WorkerPool {
 
   @Override
   public void tick(JobSummary job, boolean ready, Instant now) {
-    GleanerException.refuseIf(
-        refused && status().atWork() == 0,
-        "No worker can go on until that is mended. No item has failed of it.");
+    if (refused && status().atWork() == 0) {
+      String kept = job.done() > 0 ? " Then resume with --job " + job.job() + "." : "";
+      throw GleanerException.configuration(
+          "No worker can go on until that is mended. No item has failed of it." + kept);
+    }
     boolean suspended = job.view().suspended() || refused;
     if (spec.suspend() != suspended) {
       spec = spec.withSuspend(suspended);
