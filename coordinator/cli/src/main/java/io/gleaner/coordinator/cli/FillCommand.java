@@ -107,7 +107,7 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
             new ListUpdate(options, servers, queue, interruption).open("fill", spec, false)) {
       ForegroundRun run = new ForegroundRun(options, servers, queue, session, interruption);
       try (ItemSource input = run.open()) {
-        session.lead();
+        session.lead(run.files);
         interruption.during(run.progress, () -> {});
         if (!follow) {
           return fill(run.filler(input), run);

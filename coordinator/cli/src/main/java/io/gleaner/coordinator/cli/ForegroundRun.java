@@ -71,7 +71,7 @@ final class ForegroundRun {
 
   ExitCode run(Function<WorkItem, Bytes> lines, Workers workers) {
     long began = System.nanoTime();
-    session.lead();
+    session.lead(files);
     JobSummary before = session.summary();
     ResultOptions.ShownJob shown =
         new ResultOptions.ShownJob(

@@ -68,7 +68,7 @@ record ListUpdate(
       if (!newCommand) {
         SpecDifference.checkCommand(name, session.spec(), asked);
       }
-      session.lead();
+      session.lead(servers.files(session.uid()));
       JobFiles files = servers.files(session.uid()).prepare();
       if (options.items.typed()
           && Spool.hasEnd(files.items())

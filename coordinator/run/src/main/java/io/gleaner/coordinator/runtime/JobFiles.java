@@ -8,6 +8,8 @@ import io.gleaner.coordinator.report.EarlierResults;
 import io.gleaner.coordinator.report.ResultLog;
 import io.gleaner.coordinator.report.Results;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.RawArguments;
 import java.io.IOException;
@@ -60,7 +62,19 @@ public record JobFiles(StateFolder folder, String uid) {
     return new Results(ResultLog.open(file, folder.job().value(), earlier()));
   }
 
-  /** The same to read along with whoever adds to them. */
+  /** Whether another process has them open to add to them. Not for one that has so itself. */
+  boolean resultsAreInUse() {
+    try {
+      if (Files.exists(results())) {
+        new AppendChannel(results()).close();
+      }
+      return false;
+    } catch (GleanerException e) {
+      return e.kind() == ErrorKind.TRANSIENT;
+    }
+  }
+
+  /** Opens them to read along with whoever adds to them. */
   public Results followResults(Path file) {
     return new Results(ResultLog.follow(file, folder.job().value(), earlier()));
   }

@@ -116,6 +116,18 @@ public record JobSession(
     leadership.keep();
   }
 
+  /**
+   * The same for who will collect results. A restart of Redis ends every lead: one that still has
+   * the Job's results open is left to take it back, and is waited for again.
+   */
+  public void lead(JobFiles files) {
+    boolean again;
+    do {
+      lead();
+      again = files.resultsAreInUse() && leadership.giveWay();
+    } while (again);
+  }
+
   /** Sends a request, maybe more than once, once this process leads; throws if the Job is gone. */
   public LedgerReply asLeader(LongFunction<LedgerRequest> request) {
     return present(leadership.send(request));

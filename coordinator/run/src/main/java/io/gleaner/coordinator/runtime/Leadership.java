@@ -2,6 +2,7 @@ package io.gleaner.coordinator.runtime;
 
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import java.time.Duration;
@@ -100,10 +101,21 @@ final class Leadership implements AutoCloseable {
     }
   }
 
+  /** Leaves the lead free for longer than a leader needs to renew it; whether one has taken it. */
+  synchronized boolean giveWay() {
+    stepDown();
+    calls.stopToken().goOnOrThrow(RENEW_EVERY.plusSeconds(1));
+    return calls.read(LedgerReading::summary).filter(it -> !it.leader().isEmpty()).isPresent();
+  }
+
   /** Gives the lead back; without insisting, as it expires by itself. */
   @Override
   public synchronized void close() {
     closed.request();
+    stepDown();
+  }
+
+  private void stepDown() {
     long held = token.getAndSet(0);
     try {
       if (held != 0) {
