@@ -17,8 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every example of README, of the pages in docs and of each command's help is run, as it stands
- * there, and must end with 0 or with the exit code that its comment names. The reference has every
- * option that a help has.
+ * there, and must end with 0 or with the exit code that its comment names.
  */
 @Timeout(1_200)
 class ExamplesE2E {
