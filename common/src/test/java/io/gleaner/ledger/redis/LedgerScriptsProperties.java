@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The scripts do what the rules say, on the installed Redis; {@link RedisLedgerServersIT} tries
- * more seeds.
+ * more seeds, until it has seen every kind of reply.
  */
 class LedgerScriptsProperties {
   private static final int SEEDS = 10;
@@ -13,7 +13,7 @@ class LedgerScriptsProperties {
   void everyReplyAndTheWholeStateAreThoseOfTheRules() {
     try (InstalledRedis redis = InstalledRedis.start("--appendfsync", "everysec");
         ScriptReplay replay = new ScriptReplay(redis.uri())) {
-      replay.replay(1, SEEDS, RedisLedgerServersIT.kinds());
+      replay.replay(1, SEEDS);
     }
   }
 }

@@ -12,6 +12,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -20,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * minute, in zones whose changes robfig/cron has no quirks with. Random schedules; the seed is in
  * what a failure says.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class CronScheduleProperties {
   private static final int ROUNDS = 120;
   private static final long DAYS = 70;

@@ -40,8 +40,7 @@ class AppliedJobsIT {
       here.write("items", "a\nb\nc\n");
       here.write("jobs.yaml", JOBS);
       here.gleaner("apply", "-f", "jobs.yaml");
-      here.gleaner("wait", "wqj/queue", "--for=condition=complete", "--timeout=4m");
-      here.gleaner("wait", "job/plain", "--for=condition=complete", "--timeout=4m");
+      here.gleaner("wait", "wqj/queue", "job/plain", "--for=condition=complete", "--timeout=4m");
 
       assertThat(here.gleaner("results", "queue", "--keep-order"))
           .isEqualTo("out a\nout b\nout c\n");

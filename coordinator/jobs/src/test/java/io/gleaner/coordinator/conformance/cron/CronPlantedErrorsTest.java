@@ -15,8 +15,11 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A recording of what Kubernetes did not do is found out. */
+@Execution(ExecutionMode.CONCURRENT)
 class CronPlantedErrorsTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String[] TIMELINES = {
