@@ -128,7 +128,7 @@ final class RedisSession {
                 throw GleanerException.unreachable(
                     "the barrier is void: Redis was restarted", null);
               }
-              Begun begun = new Begun(in.text(), in.number(), in.integer());
+              Begun begun = new Begun(runId, in.text(), in.number(), in.number(), in.integer());
               if (!begun.uid.isEmpty() && !begun.follows(before)) {
                 throw GleanerException.permanent(
                     keeper.options
@@ -190,10 +190,13 @@ final class RedisSession {
     }
   }
 
-  /** What {@code barrier.lua} returns but for the server: a barrier that has not passed yet. */
-  record Begun(String uid, long number, int replicas) {
+  /** What {@code barrier.lua} returns: a barrier that has not passed yet. */
+  record Begun(String runId, String uid, long number, long inherited, int replicas) {
+    /** Another server is judged by what it began with: every barrier since has raised its count. */
     boolean follows(@Nullable Begun other) {
-      return other == null || !uid.equals(other.uid) || number > other.number;
+      return other == null
+          || !uid.equals(other.uid)
+          || (runId.equals(other.runId) ? number > other.number : inherited >= other.number);
     }
   }
 }

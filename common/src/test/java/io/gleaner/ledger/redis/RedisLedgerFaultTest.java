@@ -133,6 +133,16 @@ class RedisLedgerFaultTest extends OwnRedis {
     server.putBack(backup);
     heard.forget();
     server.startAgain();
+    // Who comes now has seen nothing else, and may go on with what is there.
+    try (RedisLedger other = ledgers.connect(JOB)) {
+      assertThat(ask(other, OPEN)).isInstanceOf(Restarted.class);
+      for (int i = 0; i < 3; i++) {
+        join(other.barrier());
+      }
+    }
+    // The copy's count has caught up now, and the next try to connect adds one.
+    long caughtUp = barriers();
+    await().until(() -> heard.heard().contains("connected") || barriers() > caughtUp);
     GleanerException refused =
         await()
             .until(
@@ -141,10 +151,10 @@ class RedisLedgerFaultTest extends OwnRedis {
     assertThat(refused.kind()).isEqualTo(ErrorKind.PERMANENT);
     assertThat(refused).hasMessageContaining("older state of this Job than it had confirmed");
     assertThat(heard.heard()).doesNotContain("connected");
-    // Who comes now has seen nothing else, and may go on with what is there.
-    try (RedisLedger other = ledgers.connect(JOB)) {
-      assertThat(ask(other, OPEN)).isInstanceOf(Restarted.class);
-    }
+  }
+
+  private long barriers() {
+    return Long.parseLong(redis.hget("gleaner:{" + JOB + "}:job", "barriers"));
   }
 
   @Test
