@@ -2,6 +2,9 @@ package io.gleaner.coordinator.report;
 
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.failure.GleanerException;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -36,6 +39,7 @@ public final class OutputPlace implements AutoCloseable {
   private final Path noted;
   private final @Nullable FileChannel note;
   private final @Nullable FileChannel file;
+  private final @Nullable FileChannel writer;
   private Shown shown = Shown.NOTHING;
 
   /** Up to where the file was found to have what would be written; -1 once it is known. */
@@ -43,16 +47,24 @@ public final class OutputPlace implements AutoCloseable {
 
   private boolean writing;
 
+  // The file's end, when it was looked at last.
+  private long length;
+  private long tail;
+  private boolean emptied;
+
   private OutputPlace() {
     noted = Path.of("");
     note = null;
     file = null;
+    writer = null;
   }
 
-  private OutputPlace(Path noted, @Nullable FileChannel file) throws IOException {
+  private OutputPlace(Path noted, @Nullable FileChannel file, @Nullable FileChannel writer)
+      throws IOException {
     this.noted = noted;
     this.note = DiskSpace.open(noted);
     this.file = file;
+    this.writer = writer;
     ByteBuffer last = ByteBuffer.allocate(NOTE_BYTES);
     if (note.read(last, 0) < NOTE_BYTES) {
       // There is none: nothing was shown.
@@ -60,13 +72,14 @@ public final class OutputPlace implements AutoCloseable {
     }
     last.clear();
     Shown before = new Shown(last.getLong(), last.getLong(), last.getLong());
-    long length = last.getLong();
-    long tail = last.getLong();
+    long then = last.getLong();
+    long checksum = last.getLong();
     boolean cut = last.getLong() == 1;
-    if (file == null || (length <= file.size() && tail == tail(file, length))) {
+    if (file == null || (then <= file.size() && checksum == tail(file, then))) {
       shown = before;
-      compared = cut ? length : -1;
+      compared = cut ? then : -1;
     }
+    look();
   }
 
   /**
@@ -81,7 +94,8 @@ public final class OutputPlace implements AutoCloseable {
       BasicFileAttributes attributes = Files.readAttributes(output, BasicFileAttributes.class);
       if (attributes.isRegularFile() && attributes.fileKey() != null) {
         String name = attributes.fileKey().toString().replaceAll("[^0-9A-Za-z]+", "-");
-        return file(output, notes.apply("file" + name));
+        FileChannel writer = new FileOutputStream(FileDescriptor.out).getChannel();
+        return file(output, writer, notes.apply("file" + name));
       }
       return !again && Terminal.isStandardOutput() ? terminal(notes.apply("terminal")) : UNKNOWN;
     } catch (IOException e) {
@@ -91,12 +105,12 @@ public final class OutputPlace implements AutoCloseable {
   }
 
   static OutputPlace terminal(Path note) throws IOException {
-    return new OutputPlace(note, null);
+    return new OutputPlace(note, null, null);
   }
 
-  /** A file that standard output was redirected to, and where it can be read. */
-  static OutputPlace file(Path path, Path note) throws IOException {
-    return new OutputPlace(note, FileChannel.open(path, StandardOpenOption.READ));
+  /** A file that standard output was redirected to: where it can be read, and who writes it. */
+  static OutputPlace file(Path path, FileChannel writer, Path note) throws IOException {
+    return new OutputPlace(note, FileChannel.open(path, StandardOpenOption.READ), writer);
   }
 
   Shown shown() {
@@ -145,22 +159,45 @@ public final class OutputPlace implements AutoCloseable {
     }
     shown = now;
     writing = false;
-    if (file == null) {
-      try {
+    try {
+      look();
+      if (file == null) {
         write();
-      } catch (IOException e) {
-        throw FileErrors.writing(noted, e);
+      }
+    } catch (IOException e) {
+      throw FileErrors.writing(noted, e);
+    }
+  }
+
+  /**
+   * Notices that somebody has emptied the file: then the next run writes all again. Behind {@code
+   * >>} this one goes on, as logs are rotated so; behind {@code >} it would leave a gap of zeros.
+   */
+  private void look() throws IOException {
+    if (file == null || writer == null) {
+      return;
+    }
+    if (tail(file, length) != tail) {
+      emptied = true;
+      Objects.requireNonNull(note).truncate(0);
+      if (writer.position() >= length) {
+        throw GleanerException.permanent(
+            "The file behind > was emptied or overwritten meanwhile, as by a second start"
+                + " of this command. They are kept: a run of this job writes all of them again.");
       }
     }
+    length = file.size();
+    tail = tail(file, length);
   }
 
   /** Writes the note anew in one go: a kill leaves the old one or the new one. */
   private void write() throws IOException {
     FileChannel to = Objects.requireNonNull(note);
-    long length = file == null ? 0 : file.size();
+    look();
     ByteBuffer out = ByteBuffer.allocate(NOTE_BYTES);
-    out.putLong(shown.all()).putLong(shown.next()).putLong(shown.seen());
-    out.putLong(length).putLong(file == null ? 0 : tail(file, length)).putLong(writing ? 1 : 0);
+    Shown has = emptied ? Shown.NOTHING : shown;
+    out.putLong(has.all()).putLong(has.next()).putLong(has.seen());
+    out.putLong(length).putLong(tail).putLong(writing ? 1 : 0);
     int unused = DiskSpace.insist(noted, () -> to.write(out.flip(), 0));
   }
 

@@ -1,10 +1,12 @@
 package io.gleaner.coordinator.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.coordinator.report.OutputPrinter.Screen;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ItemResult;
+import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a person finds at the place that results were printed to, after any number of runs. */
 @NullMarked
@@ -84,6 +88,43 @@ class PrintedResultsTest {
     assertThat(file()).isEqualTo("a\ngleaner: going on\nglass\n");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRunWhoseFileASecondOneEmptiesFailsAndTheSecondWritesAll(boolean more) throws IOException {
+    File file = folder.resolve("out").toFile();
+    try (FileOutputStream out = new FileOutputStream(file)) {
+      PrintedResults first = new PrintedResults(log, printer(out, out), false, 0);
+      ItemResults.add(log, ItemResults.done(0, "a\n"));
+      first.update(false);
+      try (FileOutputStream second = new FileOutputStream(file)) {
+        ItemResults.add(log, ItemResults.done(1, "b\n"));
+
+        assertThatThrownBy(more ? () -> first.update(false) : first::close)
+            .hasMessageContaining("was emptied");
+
+        print(printer(second, second));
+      }
+    }
+    assertThat(file()).isEqualTo("a\nb\n");
+  }
+
+  @Test
+  void aFileThatIsAppendedToMayBeRotated() throws IOException {
+    try (FileOutputStream out = new FileOutputStream(folder.resolve("out").toFile(), APPENDED);
+        PrintedResults results = new PrintedResults(log, printer(out, out), false, 0)) {
+      ItemResults.add(log, ItemResults.done(0, "a\n"));
+      results.update(false);
+      Files.writeString(folder.resolve("out"), "");
+      ItemResults.add(log, ItemResults.done(1, "longer\n"));
+      results.update(false);
+    }
+    assertThat(file()).isEqualTo("longer\n");
+
+    run(APPENDED);
+
+    assertThat(file()).as("nothing is missing after a resume").contains("a\nlonger\n");
+  }
+
   @Test
   void aTerminalShowsEachOnceOverAllRuns() throws IOException {
     runOnTerminal(ItemResults.done(0, "a\n"), ItemResults.failed(1, 1, "b\n"));
@@ -125,8 +166,8 @@ class PrintedResultsTest {
   void atTheEndOfAJobThatWasCutShortTheRestIsShownInOrder() throws IOException {
     keepOrder = true;
     ItemResults.add(log, ItemResults.done(5, "5"), ItemResults.done(3, "3"));
-    try (OutputStream out = new FileOutputStream(folder.resolve("out").toFile(), true);
-        PrintedResults results = new PrintedResults(log, printer(out), true, 0)) {
+    try (FileOutputStream out = new FileOutputStream(folder.resolve("out").toFile(), true);
+        PrintedResults results = new PrintedResults(log, printer(out, out), true, 0)) {
       results.update(false);
       assertThat(file()).isEmpty();
       results.update(true);
@@ -217,16 +258,16 @@ class PrintedResultsTest {
               }
             }
           };
-      new PrintedResults(log, printer(dying), keepOrder, 0).update(false);
+      new PrintedResults(log, printer(dying, file), keepOrder, 0).update(false);
     } catch (GleanerException e) {
       assertThat(e).hasMessageContaining("killed");
     }
   }
 
   private void run(boolean append, ItemResult... outcomes) throws IOException {
-    try (OutputStream out = new FileOutputStream(folder.resolve("out").toFile(), append)) {
+    try (FileOutputStream out = new FileOutputStream(folder.resolve("out").toFile(), append)) {
       ItemResults.add(log, outcomes);
-      print(printer(out));
+      print(printer(out, out));
     }
   }
 
@@ -244,8 +285,9 @@ class PrintedResultsTest {
     }
   }
 
-  private OutputPrinter printer(OutputStream out) throws IOException {
-    OutputPlace place = OutputPlace.file(folder.resolve("out"), folder.resolve("shown"));
+  private OutputPrinter printer(OutputStream out, FileOutputStream file) throws IOException {
+    OutputPlace place =
+        OutputPlace.file(folder.resolve("out"), file.getChannel(), folder.resolve("shown"));
     return new OutputPrinter(out, false, Screen.NONE, place);
   }
 
