@@ -45,7 +45,7 @@ final class Program {
     if (shape.speculates()) {
       words.add("--speculate");
     }
-    if (shape.chunked()) {
+    if (shape.brief()) {
       words.addAll(List.of("--chunk", "8"));
     }
     words.addAll(List.of("--retry-delay", "100ms", "--max-retry-delay", "500ms"));

@@ -19,9 +19,8 @@ import java.util.stream.IntStream;
  * @param concurrency how many items each runs at once
  * @param sparse few items, all of several leases: there is always a worker with nothing to do, so
  *     that what is taken over need not wait its turn
- * @param brief many items, most of them so short that workers take them in batches
+ * @param brief many items, most of them short, which travel in small chunks
  * @param speculates whether idle workers start the longest of the items that run once more
- * @param chunked whether items but the first travel in small chunks
  * @param finds whether some items find others
  * @param deaths what becomes of items that never succeed, if there are any
  */
@@ -34,7 +33,6 @@ public record Shape(
     boolean sparse,
     boolean brief,
     boolean speculates,
-    boolean chunked,
     boolean finds,
     Deaths deaths) {
   /** What a handler exits with whose item is to fail at once. */
@@ -45,13 +43,9 @@ public record Shape(
 
   private static final int LONG_EVERY = 12;
   private static final int LAST_ONES = 6;
-  private static final int SPARSE_EVERY = 3;
 
-  /** Every second run that is neither sparse nor with items that never succeed. */
-  private static final int BRIEF_TURN = 2 * SPARSE_EVERY;
-
-  /** Every second sparse run: backups take idle workers. */
-  private static final int SPECULATING_TURN = 2 * SPARSE_EVERY;
+  /** The runs that are not brief take turns: usual, sparse, with items that never succeed. */
+  private static final int TURN = 6;
 
   /** So many brief items instead of one. */
   private static final int BRIEF_TIMES = 8;
@@ -70,7 +64,9 @@ public record Shape(
   /** Few enough to wait for, and more than faults take of one item. */
   private static final int FEW_ATTEMPTS = 8;
 
-  private static final int DEADLY_INDEX = 5;
+  /** Of brief items it is in the middle of a chunk. */
+  private static final int DEADLY_INDEX = 20;
+
   private static final int DOOMED_EVERY = 40;
   private static final int WORKERS = 2;
 
@@ -90,10 +86,12 @@ public record Shape(
    * @param items how many items, if it is not sparse
    */
   public static Shape of(int run, long seed, int items, long leaseMillis) {
-    boolean sparse = run % SPARSE_EVERY == SPARSE_EVERY - 1;
-    Deaths deaths = run % SPARSE_EVERY == 1 ? Deaths.ofTurn(run / SPARSE_EVERY) : Deaths.NONE;
-    boolean brief = run % BRIEF_TURN == SPARSE_EVERY;
-    boolean speculates = run % SPECULATING_TURN == SPECULATING_TURN - 1;
+    boolean brief = run % 2 == 1;
+    boolean sparse = run % TURN == 2;
+    boolean deadly = brief ? run % 4 == 1 : run % TURN == 4;
+    Deaths deaths = deadly ? Deaths.ofTurn(run / 4) : Deaths.NONE;
+    // Backups take idle workers.
+    boolean speculates = run % (2 * TURN) == 2;
     int concurrency = sparse ? 2 : 1 + new Random(seed).nextInt(2);
     if (deaths != Deaths.NONE) {
       // An item that kills its worker every time would use up its neighbour's attempts.
@@ -111,7 +109,6 @@ public record Shape(
         sparse,
         brief,
         speculates,
-        !speculates && run % 2 == 1,
         !sparse && deaths == Deaths.NONE,
         deaths);
   }
@@ -150,7 +147,7 @@ public record Shape(
     if (index == DEADLY_INDEX) {
       return "deadly";
     }
-    return switch (index % DOOMED_EVERY) {
+    return switch (index % (brief ? BRIEF_TIMES * DOOMED_EVERY : DOOMED_EVERY)) {
       case 15 -> "failing";
       case 25 -> "hopeless";
       default -> "";
@@ -162,7 +159,8 @@ public record Shape(
     Random random = new Random(seed + 1);
     List<Item> list = new ArrayList<>();
     for (int index = 0; index < items; index++) {
-      if (brief && index % USUAL_EVERY != 0 && index % USUAL_EVERY != SUICIDE_AT) {
+      boolean usual = index % USUAL_EVERY == 0 || index % USUAL_EVERY == SUICIDE_AT;
+      if (brief && !usual && doom(index).isEmpty()) {
         list.add(new Item(0, isFinder(index) ? "finder" : "brief"));
         continue;
       }
