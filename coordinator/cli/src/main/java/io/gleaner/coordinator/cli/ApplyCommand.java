@@ -102,7 +102,7 @@ final class ApplyCommand extends CommonOptions implements Runnable {
             wanted.backoffLimit(),
             deadline == null ? null : Duration.ofSeconds(deadline),
             cluster.pod(spec, json.path("template")),
-            new ClusterJob.After(true, ttl == null ? null : Duration.ofSeconds(ttl)));
+            cluster.afterApplied(ttl == null ? null : Duration.ofSeconds(ttl)));
     return new Wanted(spec, items(spec), job);
   }
 

@@ -72,6 +72,7 @@ final class GetCommand extends CommonOptions implements Runnable {
       }
       return;
     }
+    cluster.requireNone();
     try (ControlPlane open = ControlPlane.open(this)) {
       require(
           List.of("", "wide", "json", "yaml", "name").contains(format),

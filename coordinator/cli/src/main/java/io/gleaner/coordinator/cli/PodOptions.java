@@ -113,6 +113,11 @@ final class PodOptions extends ClusterOptions {
     return new ClusterJob.After(keep || ttl != null, ttl);
   }
 
+  /** Nobody stays to delete what was applied. The option goes before the manifest. */
+  ClusterJob.After afterApplied(@Nullable Duration ofManifest) {
+    return new ClusterJob.After(true, ttl != null ? ttl : ofManifest);
+  }
+
   WorkerPod pod(WorkOptions work) {
     List<String> command = work.command().stream().map(PodOptions::text).toList();
     return pod(image(), work.settings(), command, null);
