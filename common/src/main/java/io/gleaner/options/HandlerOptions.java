@@ -38,14 +38,14 @@ public class HandlerOptions {
   @Option(
       names = "--item-timeout",
       paramLabel = "D",
-      converter = DurationConverter.class,
+      converter = Converters.OfDuration.class,
       description = "How long one item may take. Default: as long as it likes.")
   private @Nullable Duration itemTimeout;
 
   @Option(
       names = "--grace",
       paramLabel = "D",
-      converter = DurationConverter.class,
+      converter = Converters.OfDuration.class,
       description = "How long a handler has between SIGTERM and SIGKILL. Default: 2s.")
   private Duration grace = HandlerSettings.GRACE;
 
@@ -53,7 +53,7 @@ public class HandlerOptions {
       names = "--max-result",
       paramLabel = "BYTES",
       defaultValue = "1MiB",
-      converter = SizeConverter.class,
+      converter = Converters.OfSize.class,
       description =
           "The largest output of an item; a larger one fails it for good. Default:"
               + " ${DEFAULT-VALUE}.")

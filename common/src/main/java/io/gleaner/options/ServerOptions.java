@@ -42,7 +42,7 @@ public class ServerOptions {
       names = "--await-servers",
       paramLabel = "D",
       defaultValue = "0",
-      converter = DurationConverter.class,
+      converter = Converters.OfDuration.class,
       description =
           "How long to wait at the start for configured servers that do not answer yet. Default:"
               + " not at all.")

@@ -2,6 +2,9 @@ package io.gleaner.queue;
 
 /** Makes, inspects and removes the queues of a Job. */
 public interface QueueAdmin extends AutoCloseable {
+  /** Reaches the server now, or throws; else that is done when it is needed. */
+  default void connect() {}
+
   /**
    * Declares the Job's queue with its companions (returned and foreign messages); a configuration
    * error when a queue of that name exists with other properties.
@@ -10,8 +13,8 @@ public interface QueueAdmin extends AutoCloseable {
    */
   boolean create();
 
-  /** Proves that a message survives two returns, or throws; waits while publishers are blocked. */
-  void proveReturns();
+  /** Where policies may drop messages, proves that one survives two returns, or throws. */
+  default void proveReturns() {}
 
   /** Counts what is ready; an error is permanent if there is no queue, else transient. */
   Depth depth();

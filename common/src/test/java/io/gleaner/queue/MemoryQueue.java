@@ -221,9 +221,6 @@ public final class MemoryQueue {
     }
 
     @Override
-    public void proveReturns() {}
-
-    @Override
     public Depth depth() {
       synchronized (MemoryQueue.this) {
         if (!reachable) {

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -218,7 +217,7 @@ final class SessionKeeper implements AutoCloseable {
   }
 
   private void connectLater() {
-    long pause = BACKOFF.after(failures + 1, ThreadLocalRandom.current().nextDouble()).toMillis();
+    long pause = BACKOFF.after(failures + 1).toMillis();
     var unused = timer.schedule(this::connect, pause, TimeUnit.MILLISECONDS);
   }
 

@@ -22,6 +22,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
   private final QueueType type;
   private final Consumer<String> notices;
   private final QueueNames names;
+  private final String place;
   private @Nullable Connection connection;
 
   /**
@@ -35,6 +36,12 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     this.type = type;
     this.notices = notices;
     this.names = connections.queues();
+    this.place = connections.address().place();
+  }
+
+  @Override
+  public void connect() {
+    var unused = connected();
   }
 
   @Override
@@ -59,7 +66,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     long items = ready(names.items());
     if (items < 0) {
       throw GleanerException.permanent(
-          "The queue %s is not there on the broker at %s.".formatted(names.items(), place()));
+          "The queue %s is not there on the broker at %s.".formatted(names.items(), place));
     }
     return new Depth(
         items, Math.max(counted(names.returned()), 0), Math.max(counted(names.foreign()), 0));
@@ -106,7 +113,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
       throw GleanerException.unreachable(
           ("The queue %s on the broker at %s does not answer (%s): most of the nodes that keep it"
                   + " may be down.")
-              .formatted(queue, place(), AmqpErrors.reason(e)),
+              .formatted(queue, place, AmqpErrors.reason(e)),
           e);
     }
   }
@@ -130,7 +137,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
       throw GleanerException.configuration(
           ("The queue %s on the broker at %s exists with other properties than this Job wants (%s):"
                   + " delete it, choose its queue type, or another name for the Job.")
-              .formatted(queue, place(), AmqpErrors.reason(e)),
+              .formatted(queue, place, AmqpErrors.reason(e)),
           e);
     }
   }
@@ -164,10 +171,6 @@ public final class AmqpQueueAdmin implements QueueAdmin {
       connection = connections.open("admin");
     }
     return connection;
-  }
-
-  private String place() {
-    return connections.address().place();
   }
 
   private interface Question {

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -92,8 +91,7 @@ final class MessageMover implements AutoCloseable {
         if (e.kind() == ErrorKind.CONFIGURATION && refusals.counts()) {
           refused.accept(e);
         }
-        double chance = ThreadLocalRandom.current().nextDouble();
-        LockSupport.parkNanos(backoff.after(failures, chance).toNanos());
+        LockSupport.parkNanos(backoff.after(failures).toNanos());
       }
     }
   }

@@ -11,12 +11,13 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.metrics.MetricsServer;
-import io.gleaner.options.DurationConverter;
+import io.gleaner.options.Converters;
 import io.gleaner.options.HandlerOptions;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.MetricsOptions;
 import io.gleaner.options.ServerOptions;
 import io.gleaner.process.RawArguments;
+import io.gleaner.process.ThisHost;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.WorkerEffect;
@@ -70,7 +71,7 @@ final class WorkerCommand implements Callable<Integer> {
   @Option(
       names = "--drain",
       paramLabel = "D",
-      converter = DurationConverter.class,
+      converter = Converters.OfDuration.class,
       description = "How long running items may take to finish when asked to stop. Default: 20s.")
   private Duration drain = HandlerSettings.DRAIN;
 
@@ -84,7 +85,7 @@ final class WorkerCommand implements Callable<Integer> {
       names = "--batch-time",
       hidden = true,
       paramLabel = "D",
-      converter = DurationConverter.class,
+      converter = Converters.OfDuration.class,
       description = "How much work of short items is taken ahead at most; 0ms for none.")
   private @Nullable Duration batchTime;
 
@@ -134,7 +135,7 @@ final class WorkerCommand implements Callable<Integer> {
         "Give a command after --, or --handler-classpath.");
     share.check();
     String worker =
-        id != null ? id : WorkerRun.host() + "-" + UUID.randomUUID().toString().substring(0, 8);
+        id != null ? id : ThisHost.name() + "-" + UUID.randomUUID().toString().substring(0, 8);
     HandlerSettings said = handlerOptions.settings(drain);
     GleanerException.refuseIf(
         sendOutput && said.output() == null,

@@ -13,6 +13,7 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.process.ThisHost;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.queue.amqp.AmqpItemConsumer;
@@ -22,8 +23,6 @@ import io.gleaner.worker.handler.posix.HandlerGuard;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.WorkerSettings;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.LoggerFactory;
@@ -111,7 +110,7 @@ public record WorkerRun(
   private WorkerSettings settings() {
     return new WorkerSettings(
         id,
-        host(),
+        ThisHost.name(),
         ProcessHandle.current().pid(),
         uid,
         handling.concurrency(),
@@ -119,7 +118,7 @@ public record WorkerRun(
         WorkerSettings.DEFAULT_MAX_PARKED,
         maxItems,
         WorkerSettings.DEFAULT_POLL_MILLIS,
-        WorkerSettings.usualMaxAhead(handling.concurrency()),
+        WorkerSettings.DEFAULT_MAX_AHEAD,
         batchMillis);
   }
 
@@ -131,13 +130,5 @@ public record WorkerRun(
     }
     return new AmqpItemConsumer(
         AmqpConnections.to(endpoints.broker(), heartbeat).of(endpoints.queueOf(job), id));
-  }
-
-  static String host() {
-    try {
-      return InetAddress.getLocalHost().getHostName().replaceAll("[^A-Za-z0-9._-]", "_");
-    } catch (UnknownHostException e) {
-      return "localhost";
-    }
   }
 }

@@ -30,13 +30,9 @@ public record WorkerSettings(
 
   // What the settings of these names are unless somebody says otherwise.
   public static final int DEFAULT_MAX_PARKED = 200;
+  public static final int DEFAULT_MAX_AHEAD = 64;
   public static final long DEFAULT_BATCH_MILLIS = 250;
   public static final long DEFAULT_POLL_MILLIS = 500;
-
-  /** The usual {@link #maxAhead}: each slot must have enough to bridge the servers' syncs. */
-  public static int usualMaxAhead(int slots) {
-    return Math.max(64, Math.min(32 * slots, 1_024));
-  }
 
   /** How long the items of a chunk may take together, before others get what is left of it. */
   public long longestChunkMillis() {

@@ -60,7 +60,7 @@ abstract class WorkerCase {
             200,
             maxItems,
             20,
-            WorkerSettings.usualMaxAhead(1),
+            WorkerSettings.DEFAULT_MAX_AHEAD,
             BATCH_MILLIS);
     return new Worker("job", settings, ledger, spec -> queue.consumer(), handler, deadlines::add);
   }

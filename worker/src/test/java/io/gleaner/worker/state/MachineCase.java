@@ -63,7 +63,7 @@ abstract class MachineCase {
         WorkerSettings.DEFAULT_MAX_PARKED,
         WorkerSettings.UNLIMITED,
         WorkerSettings.DEFAULT_POLL_MILLIS,
-        WorkerSettings.usualMaxAhead(1),
+        WorkerSettings.DEFAULT_MAX_AHEAD,
         WorkerSettings.DEFAULT_BATCH_MILLIS);
   }
 

@@ -4,6 +4,7 @@ import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.report.Terminal;
 import io.gleaner.disk.WaitingOutput;
+import io.gleaner.process.ThisHost;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -12,8 +13,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -64,11 +63,7 @@ public record CliContext(
   }
 
   boolean isOwnOutput() {
-    try {
-      return out instanceof FileOutputStream file && file.getFD() == FileDescriptor.out;
-    } catch (IOException e) {
-      return false;
-    }
+    return out instanceof WaitingOutput;
   }
 
   Progress progress() {
@@ -127,16 +122,6 @@ public record CliContext(
   /** A name of this process that no other has: {@code pid 4711 on myhost (1f2e3d4c)}. */
   String holder() {
     String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
-    return "pid %d on %s (%s)".formatted(ProcessHandle.current().pid(), host(), unique);
-  }
-
-  /** This machine's name, without asking the network. */
-  String host() {
-    try {
-      return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-    } catch (IOException e) {
-      // Not on Linux.
-      return env.getOrDefault("HOSTNAME", "this machine");
-    }
+    return "pid %d on %s (%s)".formatted(ProcessHandle.current().pid(), ThisHost.name(), unique);
   }
 }

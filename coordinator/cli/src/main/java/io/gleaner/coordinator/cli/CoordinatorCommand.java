@@ -13,6 +13,7 @@ import io.gleaner.coordinator.report.JobMetrics;
 import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.metrics.MetricsServer;
 import io.gleaner.options.MetricsOptions;
+import io.gleaner.process.ThisHost;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -59,7 +60,7 @@ final class CoordinatorCommand extends CommonOptions implements Runnable {
             ControlPlane.items(context.env()),
             WorkerProgram.ofDistribution(context.env()).command(),
             context.holder(),
-            context.host());
+            ThisHost.name());
     ProcessRunner runner = new ProcessRunner(folder.createFolder("workers"), context.env(), clock);
     try (ControlPlane open = ControlPlane.at(servers, "coordinator");
         WatchedObjects watched = new WatchedObjects(open, servers, context, new HashMap<>());

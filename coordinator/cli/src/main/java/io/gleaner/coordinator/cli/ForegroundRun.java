@@ -44,7 +44,7 @@ final class ForegroundRun {
   private final QueueAccess queue;
 
   /** Whether the Job has ended, and this was told. */
-  private volatile boolean ended;
+  volatile boolean ended;
 
   /** Makes the pool for the Job of a uid. */
   interface Workers extends BiFunction<String, WorkerListener, WorkerPool> {}
@@ -63,10 +63,6 @@ final class ForegroundRun {
     this.interruption = interruption;
     this.files = servers.files(session.uid()).prepare();
     this.progress = options.progress.of(servers.context());
-  }
-
-  boolean hasEnded() {
-    return ended;
   }
 
   ExitCode run(Function<WorkItem, Bytes> lines, Workers workers) {

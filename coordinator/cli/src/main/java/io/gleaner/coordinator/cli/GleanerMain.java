@@ -6,7 +6,7 @@ import io.gleaner.coordinator.fill.KeyColumn;
 import io.gleaner.coordinator.runtime.StoppedException;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.options.DurationConverter;
+import io.gleaner.options.Converters;
 import io.gleaner.process.UncaughtErrors;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,6 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The program {@code gleaner}, but for its worker. */
@@ -88,23 +87,15 @@ public final class GleanerMain {
           List.of("", "%nExample:%n", "%nExamples:%n").get(Math.min(2, usage.footer().length)));
     }
     // Set last: they reach only the subcommands that are there. An item may begin with @.
-    return line.registerConverter(JobName.class, GleanerMain::jobName)
+    return line.registerConverter(JobName.class, text -> Converters.read(text, JobName::new))
         .registerConverter(KeyColumn.class, KeyColumn::new)
-        .registerConverter(Duration.class, new DurationConverter())
+        .registerConverter(Duration.class, new Converters.OfDuration())
         .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8))
         .setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8))
         .setParameterExceptionHandler((e, args) -> refuse(e, context))
         .setExecutionExceptionHandler((e, command, parsed) -> tell(e, command, context));
-  }
-
-  private static JobName jobName(String text) {
-    try {
-      return new JobName(text);
-    } catch (GleanerException e) {
-      throw new TypeConversionException(String.valueOf(e.getMessage()));
-    }
   }
 
   private static Object subcommand(String name) {

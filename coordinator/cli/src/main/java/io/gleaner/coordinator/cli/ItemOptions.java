@@ -16,7 +16,7 @@ import io.gleaner.coordinator.report.Terminal;
 import io.gleaner.coordinator.runtime.JobFiles;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
-import io.gleaner.options.SizeConverter;
+import io.gleaner.options.Converters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -60,7 +60,7 @@ final class ItemOptions {
   @Option(
       names = "--max-item",
       paramLabel = "BYTES",
-      converter = SizeConverter.class,
+      converter = Converters.OfSize.class,
       description = "The most that an item may have. Default: 1MiB.")
   private long maxItem = SizeLimits.DEFAULT;
 

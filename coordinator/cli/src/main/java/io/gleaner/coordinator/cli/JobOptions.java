@@ -5,7 +5,7 @@ import static io.gleaner.coordinator.cli.CommonOptions.require;
 import io.gleaner.config.Quantities;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerSpec;
-import io.gleaner.options.SizeConverter;
+import io.gleaner.options.Converters;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.FailureRule;
 import io.gleaner.retry.RetryPolicy;
@@ -80,7 +80,7 @@ final class JobOptions {
   @Option(
       names = "--max-waiting-results",
       paramLabel = "BYTES",
-      converter = SizeConverter.class,
+      converter = Converters.OfSize.class,
       description =
           "Workers take no more items while so much output waits to be collected. Default: 64MiB.")
   private long maxWaitingResults = LedgerSpec.DEFAULT_MAX_WAITING_RESULT_BYTES;

@@ -6,7 +6,6 @@ import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.coordinator.runtime.Republisher;
-import io.gleaner.coordinator.runtime.RetryLoop;
 import io.gleaner.queue.amqp.QueueType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,8 +79,7 @@ final class RetryCommand extends CommonOptions implements Runnable {
     try (JobSession session = servers.attach("retry");
         QueueAccess queue = servers.queue(type, "retry")) {
       session.lead();
-      RetryLoop retry = new RetryLoop(session.calls().stopToken(), context::say);
-      String outcome = new Republisher(session, queue, retry).retry(indexes);
+      String outcome = new Republisher(session, queue, session.calls().retry()).retry(indexes);
       if (servers.own()) {
         JobList.LastSeen.write(folder(job), session);
       }

@@ -17,6 +17,7 @@ import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.process.ThisHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -167,7 +168,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
           (uid, listener) ->
               new LocalWorkerPool(
                   new ProcessLauncher(
-                      program, context.host(), folder.createFolder("logs"), grace, listener),
+                      program, ThisHost.name(), folder.createFolder("logs"), grace, listener),
                   new WorkerOrder(
                       name,
                       uid,
@@ -219,15 +220,24 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
         vain = !interruption.came() && run.isRefused(e);
         throw e;
       } finally {
-        if (vain) {
-          // Nobody has named it, or nothing was done of it: no trace stays.
-          queue.admin().delete();
-          session.delete();
-        } else {
-          JobList.LastSeen.write(folder, session);
-        }
+        leave(queue, session, folder);
       }
     }
+  }
+
+  /** Of a vain Job no trace stays; a broker that has gone by now changes nothing of the verdict. */
+  private void leave(QueueAccess queue, JobSession session, StateFolder folder) {
+    try {
+      if (vain) {
+        queue.admin().delete();
+        session.delete();
+        return;
+      }
+    } catch (GleanerException e) {
+      context.say("%s Later, gleaner delete %s tidies up.".formatted(e.getMessage(), folder.job()));
+      vain = false;
+    }
+    JobList.LastSeen.write(folder, session);
   }
 
   private JobSpec poolSpec() {
@@ -253,7 +263,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
     if (run == null && !known) {
       return "interrupted before anything was begun.";
     }
-    if (run != null && run.hasEnded()) {
+    if (run != null && run.ended) {
       // A complete run that nobody has named leaves nothing.
       return "interrupted when the job had ended already."
           + (vain

@@ -149,7 +149,7 @@ final class TopCommand extends CommonOptions implements Runnable {
         return "failed items are put back";
       }
       try (QueueAccess queue = servers.queue("top")) {
-        RetryLoop retry = new RetryLoop(session.calls().stopToken(), sentence -> {});
+        RetryLoop retry = new RetryLoop(session.calls().retry().stopToken(), sentence -> {});
         return new Republisher(session, queue, retry).retry(List.of());
       }
     }

@@ -115,8 +115,7 @@ public final class EmbeddedServers implements AutoCloseable {
 
   /** Only the server that was recorded takes its random password. */
   private static boolean answers(URI uri) {
-    String password = uri.getUserInfo().substring(1);
-    return RedisAnswer.of(uri.getPort(), password) == RedisAnswer.READY;
+    return RedisAnswer.of(uri.getPort(), uri.getUserInfo().substring(1)) == RedisAnswer.READY;
   }
 
   /**

@@ -221,6 +221,7 @@ public final class ResultLog implements Results.Sink {
     AppendChannel out = writer();
     long offset = out.length();
     out.append(encoder.encode(outcome));
+    // Until somebody reads, keeping them at hand would only cost time.
     if (isRead && out.length() - end <= RECENT_BYTES) {
       unsynced.add(new Entry(offset, out.length(), outcome));
     }

@@ -45,7 +45,7 @@ public final class Filler {
   private long markedNanos = System.nanoTime();
 
   /** Goes on beside the publishing: before the Job is sealed nobody takes it for done. */
-  private final FutureTask<Boolean> proof = new FutureTask<>(this::prove);
+  private final FutureTask<Boolean> proof;
 
   /** What is below this index is in the queue: confirmed, though the mark may not cover it yet. */
   private long confirmed;
@@ -69,6 +69,7 @@ public final class Filler {
     this.input = input;
     this.files = files;
     this.retry = new RetryLoop(stopToken, notices);
+    this.proof = new FutureTask<>(() -> retry.insistOn(queue.admin()::proveReturns), true);
     this.mark = new HighWaterMark(session.opened().mark(), session.opened().digest());
     this.checked = mark.items() > 0 ? 0 : -1;
   }
@@ -110,7 +111,7 @@ public final class Filler {
       boolean sealed = session.opened().total() >= 0;
       FillResult all = sealed ? new FillResult(mark.items(), true) : retry.insist(this::pass);
       if (all.complete()) {
-        requireProof();
+        Background.result(proof);
         if (seal && !sealed) {
           seal(all.items());
         }
@@ -142,19 +143,6 @@ public final class Filler {
       checked = item.index() + 1;
     }
     return item;
-  }
-
-  /** Whether the broker keeps what is returned. */
-  private boolean prove() {
-    return retry.insist(
-        () -> {
-          queue.admin().proveReturns();
-          return true;
-        });
-  }
-
-  private void requireProof() {
-    boolean unused = Background.result(proof);
   }
 
   /** Makes sure of the queue, and that everything below the mark that is not terminal is in it. */
@@ -259,7 +247,7 @@ public final class Filler {
     do {
       WorkItem item = cursor.next();
       if (proof.isDone()) {
-        requireProof();
+        Background.result(proof);
       }
       ended = item == null;
       if (item != null) {

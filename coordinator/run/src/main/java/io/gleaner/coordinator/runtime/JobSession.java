@@ -181,11 +181,11 @@ public record JobSession(
 
   /** Whether another process led the Job when this was seen. */
   public boolean isLedByAnother(JobSummary seen) {
-    return !seen.leader().isEmpty() && !seen.leader().equals(leadership.holder());
+    return !seen.leader().isEmpty() && !seen.leader().equals(leadership.holder);
   }
 
   void tell(String sentence) {
-    calls.tell(sentence);
+    calls.retry().notices().accept(sentence);
   }
 
   private static GleanerException gone(JobName job) {

@@ -18,7 +18,7 @@ final class Leadership implements AutoCloseable {
 
   private final LedgerCalls calls;
   private final String job;
-  private final String holder;
+  final String holder;
   private final StopSignal closed = new StopSignal();
   private final AtomicLong token = new AtomicLong();
   private boolean kept;
@@ -27,10 +27,6 @@ final class Leadership implements AutoCloseable {
     this.calls = calls;
     this.job = job;
     this.holder = holder;
-  }
-
-  String holder() {
-    return holder;
   }
 
   /** Sends a request as {@link JobSession#asLeader} does; Absent if the Job is gone. */
@@ -51,6 +47,7 @@ final class Leadership implements AutoCloseable {
   /** The leader token; waits while another coordinator leads. 0 if the Job is gone. */
   long acquire() {
     long held = token.get();
+    RetryLoop retry = calls.retry();
     boolean told = false;
     while (held == 0) {
       LedgerReply reply = calls.send(request());
@@ -59,13 +56,13 @@ final class Leadership implements AutoCloseable {
         token.set(held);
       } else if (reply instanceof LedgerReply.NotLeader other) {
         if (!told) {
-          calls.tell(
-              "Job %s is in use by %s: waiting until that ends (if it is dead, for %.0f s)."
-                  .formatted(job, other.holder(), other.waitMillis() / 1000.0));
+          String why =
+              "Job %s is in use by %s: waiting until that ends (if it is dead, for %.0f s).";
+          retry.notices().accept(why.formatted(job, other.holder(), other.waitMillis() / 1000.0));
           told = true;
         }
         long wait = Math.min(other.waitMillis() + 1, LONGEST_WAIT_MILLIS);
-        calls.stopToken().goOnOrThrow(Duration.ofMillis(Math.max(SHORTEST_WAIT_MILLIS, wait)));
+        retry.stopToken().goOnOrThrow(Duration.ofMillis(Math.max(SHORTEST_WAIT_MILLIS, wait)));
       } else {
         return 0;
       }
@@ -104,7 +101,7 @@ final class Leadership implements AutoCloseable {
   /** Leaves the lead free for longer than a leader needs to renew it; whether one has taken it. */
   synchronized boolean giveWay() {
     stepDown();
-    calls.stopToken().goOnOrThrow(RENEW_EVERY.plusSeconds(1));
+    calls.retry().stopToken().goOnOrThrow(RENEW_EVERY.plusSeconds(1));
     return calls.read(LedgerReading::summary).filter(it -> !it.leader().isEmpty()).isPresent();
   }
 

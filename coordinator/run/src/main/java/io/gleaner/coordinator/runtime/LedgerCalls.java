@@ -63,7 +63,7 @@ public final class LedgerCalls implements AutoCloseable {
       if (!(reply instanceof LedgerReply.Restarted)) {
         return reply;
       }
-      stopToken().goOnOrThrow(Duration.ZERO);
+      retry.stopToken().goOnOrThrow(Duration.ZERO);
     }
   }
 
@@ -95,7 +95,7 @@ public final class LedgerCalls implements AutoCloseable {
       if (passed) {
         return answer;
       }
-      stopToken().goOnOrThrow(Duration.ZERO);
+      retry.stopToken().goOnOrThrow(Duration.ZERO);
     }
   }
 
@@ -121,13 +121,9 @@ public final class LedgerCalls implements AutoCloseable {
     return breaks.get();
   }
 
-  /** How these calls wait. */
-  public StopToken stopToken() {
-    return retry.stopToken();
-  }
-
-  void tell(String sentence) {
-    retry.notices().accept(sentence);
+  /** How these calls wait and try again, and whom they tell of it. */
+  public RetryLoop retry() {
+    return retry;
   }
 
   /** Calls that have no answer yet end with a {@link StoppedException}. */

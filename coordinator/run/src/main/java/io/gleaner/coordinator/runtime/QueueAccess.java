@@ -44,9 +44,12 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
    * there is one with messages: these and the Job's would be set aside by each other's workers.
    */
   public void createFor(JobName job, LedgerCalls calls) {
-    if (calls.read(LedgerReading::summary).isEmpty()
-        && !admin.create()
-        && admin.depth().items() > 0
+    if (calls.read(LedgerReading::summary).isPresent()) {
+      return;
+    }
+    // A wrong address is told at once; a server that has answered is waited for.
+    admin.connect();
+    if (calls.retry().insist(() -> !admin.create() && admin.depth().items() > 0)
         && calls.read(LedgerReading::summary).isEmpty()) {
       throw GleanerException.configuration(
           ("The queue of Job %s has messages, but this ledger knows no such Job: its ledger is in"

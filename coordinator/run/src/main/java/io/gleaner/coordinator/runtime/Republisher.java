@@ -56,16 +56,14 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
       return 0;
     }
     retry.insist(queue.admin()::create);
-    boolean unused =
-        retry.insist(
-            () -> {
-              try (ItemPublisher publisher =
-                  queue.publishers().open(session.uid(), /* awaitsRoom= */ false)) {
-                items.forEach(publisher::publish);
-                publisher.flush();
-                return true;
-              }
-            });
+    retry.insistOn(
+        () -> {
+          try (ItemPublisher publisher =
+              queue.publishers().open(session.uid(), /* awaitsRoom= */ false)) {
+            items.forEach(publisher::publish);
+            publisher.flush();
+          }
+        });
     List<Long> indexes = items.stream().map(WorkItem::index).toList();
     session.asLeader(token -> new LedgerRequest.Republished(token, indexes));
     return items.size();
@@ -89,7 +87,7 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
             count++;
           }
         }
-        session.calls().stopToken().goOnOrThrow(Duration.ZERO);
+        session.calls().retry().stopToken().goOnOrThrow(Duration.ZERO);
       }
       publisher.flush();
     }

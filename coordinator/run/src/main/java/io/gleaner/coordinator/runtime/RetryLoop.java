@@ -46,6 +46,16 @@ public record RetryLoop(StopToken stopToken, Consumer<String> notices) {
     }
   }
 
+  /** The same for what has no answer. */
+  void insistOn(Runnable call) {
+    var unused =
+        insist(
+            () -> {
+              call.run();
+              return true;
+            });
+  }
+
   static String sentence(GleanerException e) {
     String text = String.valueOf(e.getMessage());
     String whole = text.isEmpty() || text.endsWith(".") ? text : text + ".";

@@ -38,6 +38,17 @@ class FillerTest {
   }
 
   @Test
+  void a_broker_that_is_lost_while_a_job_is_opened_is_waited_for() {
+    stage.queue.admin().create();
+    stage.queue.reachable(false);
+    stage.onPause = () -> stage.queue.reachable(true);
+
+    try (JobSession session = stage.open("a")) {
+      assertThat(session.opened().created()).isTrue();
+    }
+  }
+
+  @Test
   void an_input_of_more_items_than_a_job_can_have_is_refused() {
     try (JobSession session = stage.open("a")) {
       WorkItem beyond = new WorkItem(LedgerSpec.MAX_ITEMS, Bytes.EMPTY);

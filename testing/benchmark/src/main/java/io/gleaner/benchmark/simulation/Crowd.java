@@ -78,7 +78,7 @@ public final class Crowd {
             WorkerSettings.DEFAULT_MAX_PARKED,
             WorkerSettings.UNLIMITED,
             WorkerSettings.DEFAULT_POLL_MILLIS,
-            WorkerSettings.usualMaxAhead(SLOTS),
+            WorkerSettings.DEFAULT_MAX_AHEAD,
             WorkerSettings.DEFAULT_BATCH_MILLIS);
     Worker worker =
         new Worker(
