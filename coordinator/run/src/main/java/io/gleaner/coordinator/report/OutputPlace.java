@@ -183,7 +183,7 @@ public final class OutputPlace implements AutoCloseable {
       if (writer.position() >= length) {
         throw GleanerException.permanent(
             "The file behind > was emptied or overwritten meanwhile, as by a second start"
-                + " of this command. They are kept: a run of this job writes all of them again.");
+                + " of this command. The results are kept: the job's next run writes them all.");
       }
     }
     length = file.size();
