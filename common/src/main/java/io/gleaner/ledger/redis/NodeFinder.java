@@ -10,6 +10,7 @@ import io.lettuce.core.codec.ByteArrayCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -119,7 +120,7 @@ record NodeFinder(RedisClient client, RedisOptions options) {
               if (number == MOST_TRIES || !lostRace(error)) {
                 return CompletableFuture.failedFuture(error);
               }
-              Duration pause = PAUSES.after(number);
+              Duration pause = PAUSES.after(number, ThreadLocalRandom.current().nextDouble());
               // Not on the ledger's timer: shut down, it would leave the caller waiting for ever.
               return CompletableFuture.runAsync(
                       () -> {},

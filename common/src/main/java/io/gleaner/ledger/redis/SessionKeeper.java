@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -217,7 +218,7 @@ final class SessionKeeper implements AutoCloseable {
   }
 
   private void connectLater() {
-    long pause = BACKOFF.after(failures + 1).toMillis();
+    long pause = BACKOFF.after(failures + 1, ThreadLocalRandom.current().nextDouble()).toMillis();
     var unused = timer.schedule(this::connect, pause, TimeUnit.MILLISECONDS);
   }
 

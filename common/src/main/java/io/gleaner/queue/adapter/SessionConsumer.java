@@ -12,6 +12,7 @@ import io.gleaner.retry.ReconnectDelay;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -213,7 +214,8 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   }
 
   private void later(int inARow, Runnable task) {
-    long millis = inARow == 0 ? 0 : pauses.after(inARow).toMillis();
+    double chance = ThreadLocalRandom.current().nextDouble();
+    long millis = inARow == 0 ? 0 : pauses.after(inARow, chance).toMillis();
     var unused = thread.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
   }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -91,7 +92,8 @@ final class MessageMover implements AutoCloseable {
         if (e.kind() == ErrorKind.CONFIGURATION && refusals.counts()) {
           refused.accept(e);
         }
-        LockSupport.parkNanos(backoff.after(failures).toNanos());
+        double chance = ThreadLocalRandom.current().nextDouble();
+        LockSupport.parkNanos(backoff.after(failures, chance).toNanos());
       }
     }
   }

@@ -81,9 +81,7 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
   @Override
   protected void abandon(StreamSession broken) {
     down("The connection to the queue was given up.");
-    if (queue != null) {
-      queue.close();
-    }
+    disconnect();
     connect();
   }
 

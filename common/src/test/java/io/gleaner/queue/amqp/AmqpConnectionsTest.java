@@ -11,6 +11,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.retry.ReconnectDelay;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,14 +46,15 @@ class AmqpConnectionsTest {
   @Test
   void delaysDoubleUpToAMostAndLoseAtMostAHalf() {
     ReconnectDelay backoff = new ReconnectDelay(Duration.ofMillis(200), Duration.ofSeconds(5));
+    Random random = new Random(3);
     long[] most = {200, 400, 800, 1_600, 3_200, 5_000, 5_000};
     for (int failures = 1; failures <= most.length; failures++) {
       for (int i = 0; i < 100; i++) {
-        assertThat(backoff.after(failures).toMillis())
+        assertThat(backoff.after(failures, random.nextDouble()).toMillis())
             .isBetween(most[failures - 1] / 2, most[failures - 1]);
       }
     }
-    assertThat(backoff.after(1_000_000).toMillis()).isBetween(2_500L, 5_000L);
+    assertThat(backoff.after(1_000_000, random.nextDouble()).toMillis()).isBetween(2_500L, 5_000L);
   }
 
   @Test

@@ -36,7 +36,7 @@ record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable closing)
     }
     Endpoints servers =
         options
-            .endpoints(context.env())
+            .endpoints()
             .or(() -> EmbeddedServers.find(folder(context.env())))
             .orElseThrow(
                 CommonOptions.refusal(

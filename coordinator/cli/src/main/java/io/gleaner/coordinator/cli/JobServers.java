@@ -108,7 +108,7 @@ record JobServers(
                 Optional.of(folder).filter(JobServers::wereStarted).map(own -> start(job, options)))
         .orElseThrow(
             CommonOptions.refusal(
-                ("Job %s was not run on this machine (gleaner status lists those that were), and no"
+                ("Job %s is not known on this machine (gleaner status lists those that are), and no"
                         + " servers are configured: give --broker and --ledger, or set"
                         + " GLEANER_BROKER and GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
                     .formatted(job)));

@@ -194,7 +194,7 @@ class ControlCommandsTest {
   @Test
   void one_word_after_delete_and_wait_is_still_the_job_of_a_run() {
     assertThat(run("", "delete", "job")).isEqualTo(2);
-    assertThat(text(err)).contains("Job job was not run on this machine");
+    assertThat(text(err)).contains("Job job is not known on this machine");
   }
 
   @Test

@@ -37,7 +37,7 @@ class GleanerMainTest {
         "fill --job a --broker nonsense --ledger redis://h|--broker",
         "status -o json|-o json is for one job",
         "status a -o xml|expected one of [TABLE, JSON] (case-insensitive) but was 'xml'",
-        "status a|was not run on this machine",
+        "status a|is not known on this machine",
         "results a --results f --tag|--keep-order and --tag are for results on standard output",
         "frobnicate|unknown command 'frobnicate'"
       })

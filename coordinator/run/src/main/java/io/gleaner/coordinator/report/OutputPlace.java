@@ -47,10 +47,9 @@ public final class OutputPlace implements AutoCloseable {
 
   private boolean writing;
 
-  // The file's end, when it was looked at last.
+  // Where we wrote on when we looked last, and the checksum of what is before that.
   private long length;
   private long tail;
-  private boolean emptied;
 
   private OutputPlace() {
     noted = Path.of("");
@@ -75,11 +74,11 @@ public final class OutputPlace implements AutoCloseable {
     long then = last.getLong();
     long checksum = last.getLong();
     boolean cut = last.getLong() == 1;
-    if (file == null || (then <= file.size() && checksum == tail(file, then))) {
+    look();
+    if (file == null || (then <= length && checksum == tail(file, then))) {
       shown = before;
       compared = cut ? then : -1;
     }
-    look();
   }
 
   /**
@@ -170,32 +169,30 @@ public final class OutputPlace implements AutoCloseable {
   }
 
   /**
-   * Notices that somebody has emptied the file: then the next run writes all again. Behind {@code
-   * >>} this one goes on, as logs are rotated so; behind {@code >} it would leave a gap of zeros.
+   * Whether the file still has what we wrote last. Behind {@code >>} we go on without it, as logs
+   * are rotated so; behind {@code >} that would leave a gap of zeros, so the next run writes all.
    */
-  private void look() throws IOException {
+  private boolean look() throws IOException {
     if (file == null || writer == null) {
-      return;
+      return true;
     }
-    if (tail(file, length) != tail) {
-      emptied = true;
+    boolean whole = tail(file, length) == tail;
+    if (!whole && writer.position() >= length) {
       Objects.requireNonNull(note).truncate(0);
-      if (writer.position() >= length) {
-        throw GleanerException.permanent(
-            "The file behind > was emptied or overwritten meanwhile, as by a second start"
-                + " of this command. The results are kept: the job's next run writes them all.");
-      }
+      throw GleanerException.permanent(
+          "The file behind > was emptied or overwritten, as by a second start of this command."
+              + " Nothing is lost: resume with --job NAME, which gleaner status shows.");
     }
-    length = file.size();
+    length = writer.position();
     tail = tail(file, length);
+    return whole;
   }
 
   /** Writes the note anew in one go: a kill leaves the old one or the new one. */
   private void write() throws IOException {
     FileChannel to = Objects.requireNonNull(note);
-    look();
+    Shown has = look() ? shown : Shown.NOTHING;
     ByteBuffer out = ByteBuffer.allocate(NOTE_BYTES);
-    Shown has = emptied ? Shown.NOTHING : shown;
     out.putLong(has.all()).putLong(has.next()).putLong(has.seen());
     out.putLong(length).putLong(tail).putLong(writing ? 1 : 0);
     int unused = DiskSpace.insist(noted, () -> to.write(out.flip(), 0));

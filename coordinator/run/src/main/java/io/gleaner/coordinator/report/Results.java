@@ -98,8 +98,7 @@ public final class Results implements AutoCloseable {
   /** Makes all durable, in the files that the person named too: then the ledger may forget it. */
   public void sync() {
     log.sync();
-    current = true;
-    copies.forEach(Copy::update);
+    refresh();
   }
 
   /** Whether outcomes can be added: not while another process does so. */

@@ -121,11 +121,9 @@ public record JobSession(
    * the Job's results open is left to take it back, and is waited for again.
    */
   public void lead(JobFiles files) {
-    boolean again;
     do {
       lead();
-      again = files.resultsAreInUse() && leadership.giveWay();
-    } while (again);
+    } while (files.resultsAreInUse() && leadership.giveWay());
   }
 
   /** Sends a request, maybe more than once, once this process leads; throws if the Job is gone. */

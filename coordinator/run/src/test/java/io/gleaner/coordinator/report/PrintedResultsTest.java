@@ -101,6 +101,8 @@ class PrintedResultsTest {
 
         assertThatThrownBy(more ? () -> first.update(false) : first::close)
             .hasMessageContaining("was emptied");
+        // Its last word, with 2>&1.
+        out.write('!');
 
         print(printer(second, second));
       }
@@ -120,9 +122,9 @@ class PrintedResultsTest {
     }
     assertThat(file()).isEqualTo("longer\n");
 
-    run(APPENDED);
+    run(APPENDED, ItemResults.done(2, "c\n"));
 
-    assertThat(file()).as("nothing is missing after a resume").contains("a\nlonger\n");
+    assertThat(file()).isEqualTo("longer\nc\n");
   }
 
   @Test
