@@ -1,7 +1,7 @@
 -- Writes, always: what is answered behind this write is answered behind all that was written before (docs/internals/protocol.md).
 -- Stands alone, without the prelude.
 -- KEYS  1 a counter for when there is no Job, 2 the Job's hash
--- Returns the server's run_id, the Job's uid (empty if there is none), and how many barriers of it were begun: and how many of
+-- Returns the server's run_id, the Job's uid (empty if there is none), and how many barriers of it were begun, and how many of
 --         these before this run of the server; then how many replicas are online
 local SECONDS = 60 -- this counter means nothing, and nobody would delete it
 
