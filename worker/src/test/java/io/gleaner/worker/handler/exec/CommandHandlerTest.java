@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.exec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** What a command is given, and what becomes of how it ends. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Isolated("counts the process' open files")
+@Isolated("counts the process' open pipes")
 class CommandHandlerTest {
   private static final String[] ARGUMENT_IN_HEX = {
     "sh", "-c", "printf %s \"$1\" | od -An -v -tx1 | tr -d ' \\n'", "sh"
@@ -199,10 +200,10 @@ class CommandHandlerTest {
   }
 
   @Test
-  void twoHundredAtOnceEndOnceEachAndLeakNoDescriptor() throws Exception {
+  void twoHundredAtOnceEndOnceEachAndLeakNoPipe() throws Exception {
     try (Commands commands = Commands.of("echo", "{#}")) {
       commands.run("first, so that everything is loaded");
-      int before = openDescriptors();
+      long before = openPipes();
       int total = 200;
       CountDownLatch left = new CountDownLatch(total);
       ConcurrentHashMap<Long, AtomicInteger> endings = new ConcurrentHashMap<>();
@@ -226,13 +227,22 @@ class CommandHandlerTest {
       commands.close();
       assertThat(wrong).isEmpty();
       assertThat(endings).hasSize(total).allSatisfy((i, n) -> assertThat(n).hasValue(1));
-      assertThat(openDescriptors()).isLessThanOrEqualTo(before);
+      await().untilAsserted(() -> assertThat(openPipes()).isLessThanOrEqualTo(before));
     }
   }
 
-  private static int openDescriptors() throws IOException {
+  /** Not all descriptors: the Java machine opens files of its own at any time. */
+  private static long openPipes() throws IOException {
     try (var fds = Files.list(Path.of("/proc/self/fd"))) {
-      return (int) fds.count();
+      return fds.filter(CommandHandlerTest::isPipe).count();
+    }
+  }
+
+  private static boolean isPipe(Path descriptor) {
+    try {
+      return Files.readSymbolicLink(descriptor).toString().startsWith("pipe:");
+    } catch (IOException closedMeanwhile) {
+      return false;
     }
   }
 
