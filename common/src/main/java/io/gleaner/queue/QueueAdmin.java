@@ -13,8 +13,8 @@ public interface QueueAdmin extends AutoCloseable {
    */
   boolean create();
 
-  /** Where policies may drop messages, proves that one survives two returns, or throws. */
-  default void proveReturns() {}
+  /** Proves that a message survives two returns, or throws; waits while publishers are blocked. */
+  void proveReturns();
 
   /** Counts what is ready; an error is permanent if there is no queue, else transient. */
   Depth depth();

@@ -221,6 +221,9 @@ public final class MemoryQueue {
     }
 
     @Override
+    public void proveReturns() {}
+
+    @Override
     public Depth depth() {
       synchronized (MemoryQueue.this) {
         if (!reachable) {
