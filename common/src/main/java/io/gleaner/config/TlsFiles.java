@@ -67,7 +67,7 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
 
   /** Whether nothing is said that Java's own settings do not say. */
   public boolean isEmpty() {
-    return equals(NONE);
+    return authorities == null && certificate == null;
   }
 
   /** For clients of Java's own TLS; a configuration error if a file is not what it should be. */

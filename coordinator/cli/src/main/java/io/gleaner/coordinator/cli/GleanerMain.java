@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli;
 
+import picocli.CommandLine.Model.CommandSpec;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.fill.KeyColumn;
@@ -67,10 +68,12 @@ public final class GleanerMain {
 
   /** The program with its subcommands, or only that of the first word: to describe all is slow. */
   public static CommandLine commandLine(CliContext context, String first) {
-    CommandLine line = new CommandLine(new GleanerCommand(context));
-    line.getCommandSpec().versionProvider(() -> PackagedFile.version(GleanerMain.class));
-    for (String name : COMMANDS.contains(first) ? List.of(first) : COMMANDS) {
-      line.addSubcommand(name, subcommand(name));
+    GleanerCommand root = new GleanerCommand(context);
+boolean named = COMMANDS.contains(first);
+CommandLine line = new CommandLine(named ? CommandSpec.wrapWithoutInspection(root).name("gleaner") : root);
+line.getCommandSpec().versionProvider(() -> PackagedFile.version(GleanerMain.class));
+for (String name : named ? List.of(first) : COMMANDS) {
+line.addSubcommand(name, subcommand(name));
     }
     for (CommandLine command : line.getSubcommands().values()) {
       List<Object> parts = new ArrayList<>(command.getMixins().values());
