@@ -41,6 +41,7 @@ final class StreamSession implements Lanes {
   /** Commands that Redis did not take just then: their messages are still this worker's. */
   private final List<Runnable> refused = new ArrayList<>();
 
+  private final List<byte[]> acknowledged = new ArrayList<>();
   private long lastTag;
   private boolean taking;
   private boolean hinted;
@@ -67,17 +68,31 @@ final class StreamSession implements Lanes {
   @Override
   public void close(int lane) {
     credits.remove(lane);
-    settle("giveBack", heldBy(lane));
+    giveBack(heldBy(lane));
   }
 
   @Override
   public void acknowledge(DeliveryId delivery) {
-    settle("acknowledge", only(delivery));
+    StreamEntry entry = held.remove(delivery);
+    if (entry != null) {
+      acknowledged.add(entry.id());
+      if (acknowledged.size() == 1) {
+        // Behind the calls that wait: a barrier frees many at once.
+        consumer.post(this::sendAcknowledged);
+      }
+    }
+  }
+
+  private void sendAcknowledged() {
+    if (!acknowledged.isEmpty()) {
+      send("acknowledge", acknowledged.stream());
+      acknowledged.clear();
+    }
   }
 
   @Override
   public void giveBack(DeliveryId delivery) {
-    settle("giveBack", only(delivery));
+    giveBack(held.subMap(delivery, new DeliveryId(delivery.lane(), delivery.tag() + 1)));
   }
 
   @Override
@@ -111,7 +126,8 @@ final class StreamSession implements Lanes {
 
   /** Gives everything back. A connection that is closed sends no more of what waits. */
   void end() {
-    settle("giveBack", held);
+    sendAcknowledged();
+    giveBack(held);
     var unused =
         queue
             .send("depth", List.of())
@@ -189,16 +205,12 @@ final class StreamSession implements Lanes {
     return held.subMap(new DeliveryId(lane, 0), new DeliveryId(lane + 1, 0));
   }
 
-  private SortedMap<DeliveryId, StreamEntry> only(DeliveryId delivery) {
-    return held.subMap(delivery, new DeliveryId(delivery.lane(), delivery.tag() + 1));
-  }
-
   /** What is settled once is held no more. */
-  private void settle(String command, SortedMap<DeliveryId, StreamEntry> which) {
+  private void giveBack(SortedMap<DeliveryId, StreamEntry> which) {
     List<byte[]> ids = which.values().stream().map(StreamEntry::id).toList();
     which.clear();
     if (!ids.isEmpty()) {
-      send(command, ids.stream());
+      send("giveBack", ids.stream());
     }
   }
 

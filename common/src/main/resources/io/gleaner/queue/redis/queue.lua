@@ -165,17 +165,17 @@ function commands.take(worker, silence, most, waited)
 end
 
 -- ARGV: the worker, and ids.
-function commands.acknowledge(worker, ...)
-  for _, id in ipairs({ ... }) do
-    settle(worker, id)
+function commands.acknowledge(worker)
+  for at = 3, #ARGV do
+    settle(worker, ARGV[at])
   end
   return { 1 }
 end
 
 -- ARGV: the worker, and ids.
-function commands.giveBack(worker, ...)
-  for _, id in ipairs({ ... }) do
-    putBack(worker, id)
+function commands.giveBack(worker)
+  for at = 3, #ARGV do
+    putBack(worker, ARGV[at])
   end
   wake()
   return { 1 }
@@ -193,7 +193,6 @@ end
 -- ARGV: the worker, the id, how many fields a message has, and the fields of all messages that come in its place.
 function commands.replace(worker, id, width)
   if settle(worker, id) then
-    -- They may be more than a function takes.
     for first = 5, #ARGV, width do
       add('0-*', { unpack(ARGV, first, first + width - 1) })
     end
@@ -205,4 +204,5 @@ end
 if ARGV[1] ~= 'create' and ARGV[1] ~= 'delete' and redis.call('EXISTS', unpack(STREAMS)) < #STREAMS then
   return {}
 end
-return commands[ARGV[1]](unpack(ARGV, 2, ARGV[1] == 'replace' and 4 or #ARGV))
+-- A list may be longer than a function takes: who has one reads it from ARGV.
+return commands[ARGV[1]](unpack(ARGV, 2, math.min(#ARGV, 7)))

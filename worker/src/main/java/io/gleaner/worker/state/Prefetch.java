@@ -25,6 +25,7 @@ record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long ba
   /** Of chunks: what is granted ahead is granted again one by one, if its worker is lost. */
   private static final int MOST_CHUNKS = 8;
 
+  private static final int SINGLES_A_SLOT = 32;
   private static final int MOST_BEHIND = 8_192;
   private static final int BARRIERS_AVERAGED = 4;
   private static final int FIRST_STEP = 8;
@@ -62,9 +63,17 @@ record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long ba
     long room = settings.batchMillis() * NANOS_PER_MILLI * settings.slots();
     long fitting =
         Math.min(room / Math.max(1, meanNanos), MOST_BYTES / Math.max(1, meanBytes)) / items;
-    int most = chunks ? Math.min(MOST_CHUNKS, settings.maxAhead()) : settings.maxAhead();
+    int most = Math.min(chunks ? MOST_CHUNKS : mostSingles(settings.slots()), settings.maxAhead());
     int next = ahead(fitting, chunks ? 1 : FIRST_STEP, most);
     return new Prefetch(meanNanos, meanBytes, next, movedAt, barrierMillis);
+  }
+
+  /**
+   * Enough for each slot to bridge the servers' syncs; but that credit may bring as many chunks.
+   */
+  private int mostSingles(int slots) {
+    long chunksFitting = 2 * MOST_BYTES / Chunk.SIZE / Math.max(1, meanBytes);
+    return (int) Math.max(2 * SINGLES_A_SLOT, Math.min(SINGLES_A_SLOT * slots, chunksFitting));
   }
 
   /** Less only when it is far too many: otherwise it would go up and down with every item. */

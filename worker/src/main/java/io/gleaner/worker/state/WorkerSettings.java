@@ -30,7 +30,7 @@ public record WorkerSettings(
 
   // What the settings of these names are unless somebody says otherwise.
   public static final int DEFAULT_MAX_PARKED = 200;
-  public static final int DEFAULT_MAX_AHEAD = 64;
+  public static final int DEFAULT_MAX_AHEAD = 256;
   public static final long DEFAULT_BATCH_MILLIS = 250;
   public static final long DEFAULT_POLL_MILLIS = 500;
 

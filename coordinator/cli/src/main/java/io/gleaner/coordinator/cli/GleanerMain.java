@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli;
 
-import picocli.CommandLine.Model.CommandSpec;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.fill.KeyColumn;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -69,11 +69,12 @@ public final class GleanerMain {
   /** The program with its subcommands, or only that of the first word: to describe all is slow. */
   public static CommandLine commandLine(CliContext context, String first) {
     GleanerCommand root = new GleanerCommand(context);
-boolean named = COMMANDS.contains(first);
-CommandLine line = new CommandLine(named ? CommandSpec.wrapWithoutInspection(root).name("gleaner") : root);
-line.getCommandSpec().versionProvider(() -> PackagedFile.version(GleanerMain.class));
-for (String name : named ? List.of(first) : COMMANDS) {
-line.addSubcommand(name, subcommand(name));
+    boolean named = COMMANDS.contains(first);
+    CommandLine line =
+        new CommandLine(named ? CommandSpec.wrapWithoutInspection(root).name("gleaner") : root);
+    line.getCommandSpec().versionProvider(() -> PackagedFile.version(GleanerMain.class));
+    for (String name : named ? List.of(first) : COMMANDS) {
+      line.addSubcommand(name, subcommand(name));
     }
     for (CommandLine command : line.getSubcommands().values()) {
       List<Object> parts = new ArrayList<>(command.getMixins().values());

@@ -65,7 +65,8 @@ record RedisConfiguration(int port, String password) {
             "dir " + quoted(folder.file(DATA)),
             "logfile " + quoted(folder.file(LOG)),
             // It looks for SIGTERM only so often, and each run waits for its end.
-"hz 100", "appendonly yes",
+            "hz 100",
+            "appendonly yes",
             "appendfsync always",
             "no-appendfsync-on-rewrite no",
             "aof-load-truncated yes",

@@ -70,7 +70,7 @@ public final class Contenders {
               rates.lasting("0.1", 1, 100_000),
               rates.lasting("1", 8, 60_000),
               // A chunk of these takes longer than a chunk may.
-              rates.lasting("3", 8, 20_000),
+              rates.lasting("3", 8, 60_000),
               rates.lasting("10", 8, 8_000),
               rates.lasting("100", 32, 3_000),
               rates.lasting("1000", 32, 320),
