@@ -19,9 +19,7 @@ local function failed(index, token, kind, result, attempt, jitter, errorTail, le
   local forGood = kind == 'FAILED_FOR_GOOD' or kind == 'FAILED_THE_JOB'
   if backup and not forGood then
     put('retries', job.retries + 1)
-    local left = goOn(
-      index, lease, backup, mine == backup, counts, before.attempts, before.notBefore, 0, before.suspect, error,
-      before.token, failures)
+    local left = goOn(index, lease, backup, mine == backup, counts, before, {releases = 0, error = error, failures = failures})
     return {'retryAfter', math.max(0, left.expiresAt - now)}
   end
   if kind == 'FAILED_THE_JOB' then
@@ -34,7 +32,8 @@ local function failed(index, token, kind, result, attempt, jitter, errorTail, le
   unlease(index)
   put('retries', job.retries + 1)
   local wait = delayAfter(attempt, jitter)
-  putHistory(index, attempts, now + wait, 0, before.suspect, error, newest(token, before.token), failures)
+  putHistory(index, before, {
+    attempts = attempts, notBefore = now + wait, releases = 0, error = error, token = newest(token, before.token), failures = failures})
   return {'retryAfter', wait}
 end
 

@@ -58,11 +58,18 @@ local function historyOf(index)
     suspect = suspect == '1', error = string.sub(rest, 1, tonumber(length)), token = token, failures = string.sub(rest, tonumber(length) + 1)}
 end
 
-local function putHistory(index, attempts, notBefore, releases, suspect, error, token, failures)
+-- Writes an item's history: what it was before, but for what is given.
+local function putHistory(index, before, given)
+  local it = setmetatable(given, {__index = before})
   redis.call(
     'HSET', HISTORIES, index,
-    digits(attempts) .. ' ' .. digits(notBefore) .. ' ' .. digits(releases) .. (suspect and ' 1 ' or ' 0 ') .. token
-      .. ' ' .. #error .. ' ' .. error .. failures)
+    digits(it.attempts) .. ' ' .. digits(it.notBefore) .. ' ' .. digits(it.releases) .. (it.suspect and ' 1 ' or ' 0 ') ..
+      it.token .. ' ' .. #it.error .. ' ' .. it.error .. it.failures)
+end
+
+-- An item that has failed keeps that error.
+local function lostUnless(history)
+  return history.error == '' and LOST or history.error
 end
 
 -- Packed failures (see LedgerBlobs) with one more; the oldest goes when there are too many.
@@ -97,7 +104,7 @@ end
 
 -- One of two attempts has ended and has not decided the item: the other is all that is left (Speculating.goOn). Returns its
 -- lease.
-local function goOn(index, first, second, secondEnded, counts, attempts, notBefore, releases, suspect, error, token, failures)
+local function goOn(index, first, second, secondEnded, counts, before, given)
   local left = secondEnded and first or second
   local number = first.attempt
   left.attempt = counts and number + 1 or number
@@ -107,8 +114,8 @@ local function goOn(index, first, second, secondEnded, counts, attempts, notBefo
   else
     redis.call('HDEL', BACKUPS, index)
   end
-  putHistory(
-    index, counts and number or attempts, notBefore, releases, suspect, error, newest(token, second.token), failures)
+  given.attempts, given.token = counts and number or nil, newest(given.token or before.token, second.token)
+  putHistory(index, before, given)
   return left
 end
 
@@ -120,15 +127,13 @@ local function loseOneOfTwo(index, first, second, secondEnded, time)
   end
   put('retries', job.retries + 1)
   local before = historyOf(index)
-  return goOn(
-    index, first, second, secondEnded, true, before.attempts, before.notBefore, 0, before.suspect,
-    before.error == '' and LOST or before.error, before.token, failuresAndEnded(before.failures, lost, time, LOST))
+  return goOn(index, first, second, secondEnded, true, before, {
+    releases = 0, error = lostUnless(before), failures = failuresAndEnded(before.failures, lost, time, LOST)})
 end
 
 -- Of a batch nothing counts, since it may not have been started; but it is granted alone from now on.
 local function drop(index, lease)
-  local before = historyOf(index)
-  putHistory(index, before.attempts, before.notBefore, 0, true, before.error, lease.token, before.failures)
+  putHistory(index, historyOf(index), {releases = 0, suspect = true, token = lease.token})
 end
 
 local function firstOf(chunk)
@@ -167,10 +172,9 @@ local function lose(index, lease, time, jitter)
   end
   put('retries', job.retries + 1)
   local before = historyOf(index)
-  putHistory(
-    index, lease.attempt, time + delayAfter(lease.attempt - 1, jitter), 0, before.suspect,
-    before.error == '' and LOST or before.error, newest(lease.token, before.token),
-    failuresAndEnded(before.failures, lease, time, LOST))
+  putHistory(index, before, {
+    attempts = lease.attempt, notBefore = time + delayAfter(lease.attempt - 1, jitter), releases = 0, error = lostUnless(before),
+    token = newest(lease.token, before.token), failures = failuresAndEnded(before.failures, lease, time, LOST)})
 end
 
 -- Calls act(index, lease) for every lease. Only for what is rare: a restart, a dead worker.

@@ -136,7 +136,7 @@ function requests.Retry()
       redis.call('HDEL', DEAD, index)
       redis.call('HSET', REPUBLISH, index, (struct.unpack('>I4c0', letter)))
       -- Every token that the item had before is older than this one will be.
-      putHistory(index, 0, 0, 0, false, '', digits(job.lastToken), '')
+      putHistory(index, NO_HISTORY, {token = digits(job.lastToken)})
       moved[#moved + 1] = tonumber(index)
     end
   end

@@ -19,9 +19,8 @@ if job.runId ~= runId then
       drop(index, lease)
     else
       local before, backup = historyOf(index), backupOf(index)
-      putHistory(
-        index, lease.attempt, before.notBefore, 0, before.suspect, before.error == '' and LOST or before.error,
-        backup and backup.token or newest(lease.token, before.token), before.failures)
+      local token = backup and backup.token or newest(lease.token, before.token)
+      putHistory(index, before, {attempts = lease.attempt, releases = 0, error = lostUnless(before), token = token})
     end
   end)
   redis.call('DEL', LEASES, BACKUPS)

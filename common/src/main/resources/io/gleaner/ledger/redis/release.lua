@@ -22,15 +22,12 @@ for _ = 1, number() do
       local before = historyOf(index)
       local releases = before.releases + (started and 1 or 0)
       local counts = started and releases > FREE_RELEASES
-      local attempts = counts and lease.attempt or before.attempts
-      local newer = newest(lease.token, before.token)
+      local given = {attempts = counts and lease.attempt or nil, releases = releases, token = newest(lease.token, before.token)}
       if backup then
-        goOn(
-          index, lease, backup, second, counts, attempts, before.notBefore, releases, before.suspect, before.error, newer,
-          before.failures)
+        goOn(index, lease, backup, second, counts, before, given)
       else
         unlease(index)
-        putHistory(index, attempts, before.notBefore, releases, before.suspect, before.error, newer, before.failures)
+        putHistory(index, before, given)
         freed[#freed + 1] = index
       end
     end
