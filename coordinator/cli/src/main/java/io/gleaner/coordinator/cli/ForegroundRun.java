@@ -25,6 +25,7 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.metrics.MetricsServer;
 import java.time.Duration;
@@ -112,7 +113,10 @@ final class ForegroundRun {
   }
 
   FailureTally failures(Results collected) {
-    FailureTally failures = new FailureTally(progress::tell, session::errorTail);
+    FailureTally failures =
+        new FailureTally(
+            progress::tell,
+            index -> session.deadLetter(index).map(DeadLetter::errorTail).orElse(""));
     collected.tell(failures);
     return failures;
   }

@@ -6,6 +6,7 @@ import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.coordinator.runtime.Republisher;
+import io.gleaner.ledger.LedgerReading;
 import io.gleaner.queue.amqp.QueueType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +73,23 @@ final class RetryCommand extends CommonOptions implements Runnable {
     }
   }
 
+  /** Of a retry that was interrupted they are on their way back. */
+  private void requireFailed(JobServers servers, List<Long> indexes) {
+    try (JobSession session = servers.attach("retry")) {
+      List<Long> begun = session.read(LedgerReading::indexesToRepublish);
+      for (long index : indexes) {
+        require(
+            begun.contains(index) || session.deadLetter(index).isPresent(),
+            "Item %d is not among those that failed: gleaner dead-letters %s lists them."
+                .formatted(index + 1, job));
+      }
+    }
+  }
+
   private String retry(JobServers servers, List<Long> indexes) {
+    if (!indexes.isEmpty()) {
+      requireFailed(servers, indexes);
+    }
     if (servers.haveApplied()) {
       return ask(servers, indexes);
     }

@@ -3,12 +3,15 @@ package io.gleaner.coordinator.runtime;
 import io.gleaner.config.JobName;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -151,13 +154,12 @@ public record JobSession(
     return calls.durably(question);
   }
 
-  /** The end of the standard error of a failed item; empty if it is no dead letter any more. */
-  public String errorTail(long index) {
+  /** What is kept of an item that has failed for good, unless it was put back. */
+  public Optional<DeadLetter> deadLetter(long index) {
     return read(ledger -> ledger.deadLetters(index, 1)).stream()
         .filter(failed -> failed.index() == index)
-        .map(failed -> failed.letter().errorTail())
-        .findFirst()
-        .orElse("");
+        .map(NumberedDeadLetter::letter)
+        .findFirst();
   }
 
   /** Reads the ledger until there is an answer. */

@@ -119,7 +119,10 @@ class RepeatedRunE2E {
     write("tries", "1");
     assertThat(exit(shell(run))).isEqualTo(3);
     write("tries", "2");
-    assertThat(exit(shell("gleaner retry again 2>said"))).isZero();
+    assertThat(exit(shell("gleaner retry again 2 3 2>said"))).isEqualTo(2);
+    assertThat(lines("said")).singleElement().asString().contains("Item 3 is not among those that");
+    assertThat(exit(shell("gleaner retry again 2 2>said"))).isZero();
+    assertThat(lines("said")).singleElement().asString().contains("1 item put back");
     assertThat(exit(shell(run))).isEqualTo(3);
     assertThat(lines("out.jsonl")).hasSize(5);
     assertThat(lines("out.jsonl"))
