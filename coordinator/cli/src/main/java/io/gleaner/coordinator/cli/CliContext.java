@@ -83,8 +83,7 @@ public record CliContext(
       out.write(bytes);
       return true;
     } catch (IOException e) {
-      // The text is the C library's; Java has no other sign of it.
-      if (String.valueOf(e.getMessage()).contains("Broken pipe")) {
+      if (FileErrors.isBrokenPipe(e)) {
         return false;
       }
       throw FileErrors.writing("standard output", e);

@@ -10,9 +10,6 @@ import io.gleaner.options.HandlerOptions;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.OutputSettings;
 import io.gleaner.process.Executables;
-import java.io.BufferedOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -90,15 +87,12 @@ final class WorkOptions extends HandlerOptions {
 
   void print(ItemOptions items, CliContext context) {
     try (ItemCursor cursor = items.read(context, bytes -> {})) {
-      OutputStream out = new BufferedOutputStream(context.out());
       Function<WorkItem, Bytes> lines = lines();
-      for (WorkItem item = cursor.next(); item != null; item = cursor.next()) {
-        out.write(lines.apply(item).array());
-        out.write('\n');
+      WorkItem item = cursor.next();
+      while (item != null
+          && context.print(Bytes.latin1(lines.apply(item).latin1() + "\n").array())) {
+        item = cursor.next();
       }
-      out.flush();
-    } catch (IOException e) {
-      throw GleanerException.configuration("Standard output was closed: " + e.getMessage());
     }
   }
 

@@ -200,7 +200,7 @@ class RunCommandTest {
   }
 
   @Test
-  void a_dry_run_whose_reader_is_gone_says_so() {
+  void a_dry_run_ends_quietly_when_its_reader_has_seen_enough() {
     OutputStream closed =
         new OutputStream() {
           @Override
@@ -208,10 +208,8 @@ class RunCommandTest {
             throw new IOException("Broken pipe");
           }
         };
-    assertThat(run("x\n", closed, "run", "--dry-run", "--", "cat")).isEqualTo(2);
-    assertThat(err.toString(StandardCharsets.UTF_8))
-        .contains("Standard output was closed: Broken pipe")
-        .doesNotContain("\tat ");
+    assertThat(run("x\ny\n", closed, "run", "--dry-run", "--", "cat")).isZero();
+    assertThat(err.toString(StandardCharsets.UTF_8)).isEmpty();
   }
 
   @Test

@@ -14,6 +14,11 @@ public final class FileErrors {
         "Cannot write " + what + ": " + DiskSpace.reason(cause) + ".", cause);
   }
 
+  /** Whether nobody reads any more. The text is the C library's; Java has no other sign of it. */
+  public static boolean isBrokenPipe(IOException error) {
+    return String.valueOf(error.getMessage()).contains("Broken pipe");
+  }
+
   /** An error while reading {@code what}, after it could be opened. */
   public static GleanerException reading(Object what, IOException cause) {
     return GleanerException.permanent(

@@ -88,11 +88,9 @@ public final class OutputPrinter implements AutoCloseable {
             return bytes[bytes.length - 1] == '\n';
           });
     } catch (IOException e) {
-      // The text is the C library's; Java has no other sign of it.
-      if (String.valueOf(e.getMessage()).contains("Broken pipe")) {
-        throw new OutputClosedException(e);
-      }
-      throw FileErrors.writing("standard output", e);
+      throw FileErrors.isBrokenPipe(e)
+          ? new OutputClosedException(e)
+          : FileErrors.writing("standard output", e);
     }
   }
 
