@@ -5,8 +5,6 @@ package io.gleaner.ledger;
  *
  * @param index the item's, or that of a {@link io.gleaner.item.Chunk}
  * @param grantedAt since when, on the ledger's clock in milliseconds
- * @param ahead whether it was taken ahead: then it may still wait at its worker behind others
  * @param backup whether it is a second attempt, beside one that still runs
  */
-public record ItemInHand(
-    long index, String worker, int attempt, long grantedAt, boolean ahead, boolean backup) {}
+public record ItemInHand(long index, String worker, int attempt, long grantedAt, boolean backup) {}

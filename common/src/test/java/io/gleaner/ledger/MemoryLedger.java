@@ -135,8 +135,7 @@ public final class MemoryLedger implements Ledger, LedgerReading {
   }
 
   private static ItemInHand inHand(long index, Lease lease, boolean backup) {
-    return new ItemInHand(
-        index, lease.worker(), lease.attempt(), lease.token() / 1_000, lease.batch(), backup);
+    return new ItemInHand(index, lease.worker(), lease.attempt(), lease.token() / 1_000, backup);
   }
 
   @Override

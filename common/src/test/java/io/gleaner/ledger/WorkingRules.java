@@ -95,8 +95,8 @@ abstract class WorkingRules extends FillingRules {
     claimed(ledger, "b", new Claim(8, 0, null, true));
     assertThat(reading(ledger).inHand(10))
         .allSatisfy(held -> assertThat(held.grantedAt()).isBetween(before, before + LEASE))
-        .extracting(ItemInHand::index, ItemInHand::worker, ItemInHand::attempt, ItemInHand::ahead)
-        .containsExactlyInAnyOrder(tuple(7L, "a", 1, false), tuple(8L, "b", 1, true));
+        .extracting(ItemInHand::index, ItemInHand::worker, ItemInHand::attempt)
+        .containsExactlyInAnyOrder(tuple(7L, "a", 1), tuple(8L, "b", 1));
     assertThat(reading(ledger).inHand(1)).isEmpty();
     committed(ledger, "a", commit(grant));
     assertThat(reading(ledger).inHand(10)).extracting(ItemInHand::index).containsExactly(8L);

@@ -172,8 +172,8 @@ public final class RedisLedger implements Ledger, LedgerReading {
     String[] lease = value.split(" ", 5);
     // A token is the time of its grant, in microseconds.
     long since = Long.parseLong(lease[0]) / 1_000;
-    boolean batch = lease[3].equals("1");
-    return new ItemInHand(index, lease[4], Integer.parseInt(lease[1]), since, batch, backup);
+
+    return new ItemInHand(index, lease[4], Integer.parseInt(lease[1]), since, backup);
   }
 
   @Override

@@ -99,7 +99,7 @@ public final class Worker {
   /** The worker at this moment, in Prometheus' format; from any thread. */
   public String metrics() {
     WorkerState now = state;
-    return WorkerMetrics.text(machine.describe(now), now.dead());
+    return new WorkerMetrics(machine.describe(now), now.dead()).text();
   }
 
   /** From now on no handler is started; from any thread. For a process that is about to halt. */

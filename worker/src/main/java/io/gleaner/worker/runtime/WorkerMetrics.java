@@ -20,8 +20,7 @@ record WorkerMetrics(WorkerInfo info, long failed) {
               "Items that failed for good with it.",
               WorkerMetrics::failed));
 
-  static String text(WorkerInfo info, long failed) {
-    return MetricFamily.text(
-        FAMILIES, "worker", Map.of(info.id(), new WorkerMetrics(info, failed)));
+  String text() {
+    return MetricFamily.text(FAMILIES, "worker", Map.of(info.id(), this));
   }
 }

@@ -17,7 +17,7 @@ class WorkerMetricsTest {
   void aWorkerHasItsFiguresAndTheDocsHaveTheirNames() throws IOException {
     WorkerInfo worker =
         new WorkerInfo("w\"1", "host", 7, "working", 41, 3, 4, Collections.emptySortedMap());
-    String text = WorkerMetrics.text(worker, 2);
+    String text = new WorkerMetrics(worker, 2).text();
     assertThat(text.lines().filter(line -> !line.startsWith("#")))
         .containsExactlyInAnyOrder(
             "gleaner_worker_items_running{worker=\"w\\\"1\"} 3.0",

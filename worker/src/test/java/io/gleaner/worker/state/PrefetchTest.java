@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** How many items are taken ahead, from how long handlers take. */
 class PrefetchTest {
   private static final long BATCH_MILLIS = 100;
-  private static final int MOST = 512;
+  private static final int MOST = 64;
   private static final WorkerSettings SETTINGS =
       new WorkerSettings(
           "worker", "", 1, "", 1, 0, 0, WorkerSettings.UNLIMITED, 0, MOST, BATCH_MILLIS);
@@ -34,6 +34,15 @@ class PrefetchTest {
     run(10_000, i -> 20);
     assertThat(prefetch.ahead()).isEqualTo(MOST);
     assertThat(changes).isPositive();
+  }
+
+  @Test
+  void manySlotsTakeMoreAheadUnlessAsManyChunksWouldNotFitTheHeap() {
+    WorkerSettings eight =
+        new WorkerSettings("worker", "", 1, "", 8, 0, 0, WorkerSettings.UNLIMITED, 0, 512, 250);
+    assertThat(Prefetch.UNKNOWN.ended(1, 3_000, 64, 0).fitted(false, eight).ahead()).isEqualTo(256);
+    assertThat(Prefetch.UNKNOWN.ended(1, 3_000, 1_024, 0).fitted(false, eight).ahead())
+        .isEqualTo(64);
   }
 
   @Test

@@ -1,14 +1,14 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.config.Authority;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.page.PageServer;
 import io.gleaner.coordinator.page.Watched;
-import io.gleaner.failure.GleanerException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -45,14 +45,12 @@ final class PageOptions {
       return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     }
     String refusal = "--ui-address wants HOST:PORT, as in 127.0.0.1:4577, not " + address + ".";
-    int colon = address.lastIndexOf(':');
-    try {
-      int port = Integer.parseInt(address.substring(colon + 1));
-      CommonOptions.require(colon > 0 && port > 0, refusal);
-      return new InetSocketAddress(InetAddress.getByName(address.substring(0, colon)), port);
-    } catch (UnknownHostException | IllegalArgumentException e) {
-      throw GleanerException.configuration(refusal, e);
-    }
+    List<Authority.Host> hosts =
+        Authority.parse(address, 0).map(Authority::hosts).orElse(List.of());
+    CommonOptions.require(hosts.size() == 1, refusal);
+    InetSocketAddress found = new InetSocketAddress(hosts.get(0).name(), hosts.get(0).port());
+    CommonOptions.require(!found.isUnresolved(), refusal);
+    return found;
   }
 
   /** One for each person: an open page goes on with the next run, or the next coordinator. */

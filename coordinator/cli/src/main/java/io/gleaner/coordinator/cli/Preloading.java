@@ -15,9 +15,6 @@ final class Preloading {
           "io.netty.channel.DefaultChannelId",
           "io.netty.channel.nio.NioIoHandler");
 
-  /** Nobody waits for these here: they use no library, and are not needed before a server is. */
-  static final List<String> LATER = List.of("io.gleaner.ledger.redis.LuaScript");
-
   /** Instead of waiting for those. Two threads that initialize one library may deadlock. */
   static final List<String> AFTER = List.of("io.gleaner.worker.handler.posix.Libc");
 
@@ -29,7 +26,7 @@ final class Preloading {
     T result = work.get();
     load(AFTER);
     Background.join(other, Duration.ZERO);
-    Background.run("preloading", () -> load(LATER), error -> {});
+
     return result;
   }
 

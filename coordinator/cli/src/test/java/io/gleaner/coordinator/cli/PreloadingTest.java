@@ -10,6 +10,5 @@ class PreloadingTest {
   void whatIsNamedIsThere() {
     assertThat(Preloading.BESIDE).allSatisfy(name -> Class.forName(name));
     assertThat(Preloading.AFTER).allSatisfy(name -> Class.forName(name));
-    assertThat(Preloading.LATER).allSatisfy(name -> Class.forName(name));
   }
 }

@@ -8,15 +8,11 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
 import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,7 +83,9 @@ public final class EmbeddedServers implements AutoCloseable {
   private void startFirst() {
     RedisProcess.stopLeftOver(folder);
     folder.createFolder(RedisConfiguration.DATA);
-    keepLastLog(folder);
+    // That of the last run stays for one more, if it can.
+    boolean unused =
+        folder.file(RedisConfiguration.LOG).toFile().renameTo(folder.file("redis.log.1").toFile());
     for (int attempt = 1; attempt <= STARTS_TRIED; attempt++) {
       configuration.write(folder);
       if (comesUp()) {
@@ -110,12 +108,9 @@ public final class EmbeddedServers implements AutoCloseable {
    * @throws GleanerException configuration, if the folder's record cannot be read
    */
   public static Optional<Endpoints> find(StateFolder folder) {
-    return Endpoints.embedded(folder).filter(found -> answers(found.ledger()));
-  }
-
-  /** Only the server that was recorded takes its random password. */
-  private static boolean answers(URI uri) {
-    return RedisAnswer.of(uri.getPort(), uri.getUserInfo().substring(1)) == RedisAnswer.READY;
+    // Only the server that was recorded takes its random password.
+    return Endpoints.embedded(folder)
+        .filter(found -> RedisAnswer.of(found.ledger()) == RedisAnswer.READY);
   }
 
   /**
@@ -212,7 +207,7 @@ public final class EmbeddedServers implements AutoCloseable {
     process = RedisProcess.start(folder, program, env);
     StopSignal patience = new StopSignal(SILENCE_ALLOWED);
     do {
-      RedisAnswer answer = RedisAnswer.of(configuration.port(), configuration.password());
+      RedisAnswer answer = RedisAnswer.of(configuration.uri());
       if (answer == RedisAnswer.READY) {
         return true;
       }
@@ -227,17 +222,6 @@ public final class EmbeddedServers implements AutoCloseable {
     return false;
   }
 
-  private static void keepLastLog(StateFolder folder) {
-    Path log = folder.file(RedisConfiguration.LOG);
-    try {
-      if (Files.exists(log)) {
-        Files.move(log, folder.file("redis.log.1"), StandardCopyOption.REPLACE_EXISTING);
-      }
-    } catch (IOException e) {
-      LOG.debug("The old log {} stays", log, e);
-    }
-  }
-
   private static String log(StateFolder folder) {
     return folder.note(RedisConfiguration.LOG).orElse("");
   }
@@ -245,12 +229,9 @@ public final class EmbeddedServers implements AutoCloseable {
   private static GleanerException notStarted(StateFolder folder) {
     List<String> lines = log(folder).lines().filter(line -> !line.isBlank()).toList();
     String last =
-        lines.stream()
-            .skip(Math.max(0, lines.size() - LINES_SHOWN))
-            .map(line -> "\n  " + line)
-            .collect(Collectors.joining());
+        String.join("\n  ", lines.subList(Math.max(0, lines.size() - LINES_SHOWN), lines.size()));
     return GleanerException.configuration(
-        "The embedded Redis of Job %s did not start; the end of its log %s:%s"
+        "The embedded Redis of Job %s did not start; the end of its log %s:\n  %s"
             .formatted(folder.job(), folder.file(RedisConfiguration.LOG), last));
   }
 

@@ -6,6 +6,7 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
@@ -26,11 +27,11 @@ enum RedisAnswer {
   }
 
   /** Asks. Without the ledger's driver, whose start would take longer than the server's. */
-  static RedisAnswer of(int port, String password) {
+  static RedisAnswer of(URI server) {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(loopback(), port), TIMEOUT_MS);
+      socket.connect(new InetSocketAddress(loopback(), server.getPort()), TIMEOUT_MS);
       socket.setSoTimeout(TIMEOUT_MS);
-      String greeting = "AUTH " + password + "\r\nPING\r\n";
+      String greeting = "AUTH " + server.getUserInfo().substring(1) + "\r\nPING\r\n";
       socket.getOutputStream().write(greeting.getBytes(StandardCharsets.US_ASCII));
       BufferedReader replies =
           new BufferedReader(

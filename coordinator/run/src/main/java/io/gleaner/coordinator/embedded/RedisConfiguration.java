@@ -42,7 +42,7 @@ record RedisConfiguration(int port, String password) {
     return URI.create("redis://:%s@127.0.0.1:%d".formatted(password, port));
   }
 
-  /** A fresh password of letters, digits, '-' and '_': it needs no encoding in a URI or a file. */
+  /** Of letters, digits, '-' and '_': it needs no encoding in a URI or a file. */
   static String newPassword() {
     byte[] random = new byte[PASSWORD_BYTES];
     new SecureRandom().nextBytes(random);

@@ -2,9 +2,9 @@ package io.gleaner.coordinator.embedded;
 
 import io.gleaner.config.PackagedFile;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.process.Executables;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,9 +40,7 @@ record RedisProcess(Process guard, long pid) {
    * @throws GleanerException transient, if no process can be started
    */
   static RedisProcess start(StateFolder folder, Path program, Map<String, String> env) {
-    List<String> command = new ArrayList<>();
-    // Where there is none (macOS), the guard and the server still ignore the terminal's signals.
-    Executables.onPath("setsid", env).ifPresent(setsid -> command.add(setsid.toString()));
+    List<String> command = new ArrayList<>(WorkerProgram.ownSession(env));
     command.addAll(
         List.of(
             "/bin/sh",

@@ -86,7 +86,8 @@ class EmbeddedServersIT {
   void a_wrong_password_is_refused() throws Exception {
     try (EmbeddedServers servers = new Sandbox(home).start("primes")) {
       int port = servers.endpoints().ledger().getPort();
-      assertThat(RedisAnswer.of(port, "guess")).isEqualTo(RedisAnswer.NONE);
+      assertThat(RedisAnswer.of(new RedisConfiguration(port, "guess").uri()))
+          .isEqualTo(RedisAnswer.NONE);
       assertThat(Sandbox.lastReply(port, "PING")).startsWith("-NOAUTH");
     }
   }

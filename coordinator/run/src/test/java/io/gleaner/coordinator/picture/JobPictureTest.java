@@ -159,7 +159,7 @@ class JobPictureTest {
   }
 
   private static ItemInHand held(long index, long forMillis) {
-    return new ItemInHand(index, "w", 1, NOW - forMillis, false, false);
+    return new ItemInHand(index, "w", 1, NOW - forMillis, false);
   }
 
   private static FailedItem failed(long index, int exitCode, String errorTail) {

@@ -83,8 +83,7 @@ class JobScreenTest {
             .toList();
     List<ItemInHand> held =
         IntStream.range(0, running)
-            .mapToObj(
-                i -> new ItemInHand(i, "w" + i, 1, 57_000 + Math.min(i, 3) * 1_000, false, false))
+            .mapToObj(i -> new ItemInHand(i, "w" + i, 1, 57_000 + Math.min(i, 3) * 1_000, false))
             .toList();
     JobSummary job =
         new JobSummary(

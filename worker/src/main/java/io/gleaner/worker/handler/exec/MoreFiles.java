@@ -9,9 +9,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The files in which commands say what items they have found, one for each attempt. Most write
@@ -56,21 +55,11 @@ record MoreFiles(File folder) implements AutoCloseable {
 
   /** Lines; or, where there is a NUL byte, what these end, as {@code find -print0} has it. */
   static List<Bytes> items(byte[] content) {
-    byte end = '\n';
-    for (byte each : content) {
-      end = each == 0 ? 0 : end;
-    }
-    List<Bytes> items = new ArrayList<>();
-    int from = 0;
-    while (from < content.length && items.size() <= ThreadedHandler.MOST_FOUND) {
-      int to = from;
-      while (to < content.length && content[to] != end) {
-        to++;
-      }
-      items.add(Bytes.wrap(Arrays.copyOfRange(content, from, to)));
-      from = to + 1;
-    }
-    return items;
+    String text = Bytes.wrap(content).latin1();
+    String[] parts = text.split(text.indexOf(0) >= 0 ? "\0" : "\n", ThreadedHandler.MOST_FOUND + 2);
+    // Nothing comes after the last end.
+    int count = parts.length - (parts[parts.length - 1].isEmpty() ? 1 : 0);
+    return Stream.of(parts).limit(count).map(Bytes::latin1).toList();
   }
 
   @Override

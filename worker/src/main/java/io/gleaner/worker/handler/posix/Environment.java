@@ -46,8 +46,6 @@ public record Environment(List<Bytes> entries) {
   }
 
   private static String nameOf(Bytes entry) {
-    String text = entry.latin1();
-    int end = text.indexOf('=');
-    return end < 0 ? text : text.substring(0, end);
+    return entry.latin1().split("=", 2)[0];
   }
 }

@@ -23,13 +23,12 @@ import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicy;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
+import io.gleaner.coordinator.fill.ItemDigest;
 import io.gleaner.coordinator.job.manifest.GoJson;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.coordinator.launch.cluster.ClusterJob.WorkerPod;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -173,10 +172,10 @@ final class JobResources {
   private static String digest(Job job) {
     try {
       Map<?, ?> spec = Serialization.unmarshal(Serialization.asJson(job.getSpec()), Map.class);
-      byte[] sum = MessageDigest.getInstance("SHA-256").digest(SORTED.writeValueAsBytes(spec));
+      byte[] sum = ItemDigest.sha256().digest(SORTED.writeValueAsBytes(spec));
       return HexFormat.of().formatHex(sum, 0, 8);
-    } catch (JsonProcessingException | NoSuchAlgorithmException e) {
-      throw new IllegalStateException("what is JSON can be written, every Java has SHA-256", e);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("what is JSON can be written", e);
     }
   }
 

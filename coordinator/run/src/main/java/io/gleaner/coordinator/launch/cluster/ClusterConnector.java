@@ -30,11 +30,9 @@ public interface ClusterConnector {
   // The loader is for the rest of the program: what it loaded is still to load more.
   @SuppressWarnings("resource")
   static ClusterConnector find(Map<String, String> env) {
-    List<URL> jars =
-        jars(Path.of(env.getOrDefault(WorkerProgram.HOME_VARIABLE, ""), "lib/kubernetes"));
+    Path folder = Path.of(env.getOrDefault(WorkerProgram.HOME_VARIABLE, ""), "lib/kubernetes");
     ClassLoader loader =
-        new URLClassLoader(
-            "kubernetes", jars.toArray(URL[]::new), ClusterConnector.class.getClassLoader());
+        new URLClassLoader("kubernetes", jars(folder), ClusterConnector.class.getClassLoader());
     // The client looks for its own parts by the thread's loader.
     Thread.currentThread().setContextClassLoader(loader);
     return ServiceLoader.load(ClusterConnector.class, loader)
@@ -46,7 +44,7 @@ public interface ClusterConnector {
                         + " lib/kubernetes is missing. Install it again."));
   }
 
-  private static List<URL> jars(Path folder) {
+  private static URL[] jars(Path folder) {
     List<URL> urls = new ArrayList<>();
     if (Files.isDirectory(folder)) {
       try (DirectoryStream<Path> jars = Files.newDirectoryStream(folder, "*.jar")) {
@@ -58,6 +56,6 @@ public interface ClusterConnector {
             "The folder %s cannot be read: %s".formatted(folder, e.getMessage()), e);
       }
     }
-    return urls;
+    return urls.toArray(URL[]::new);
   }
 }

@@ -4,9 +4,9 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.Executables;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -117,13 +117,12 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
 
   private static Path jar(Path home) {
     // The jar's manifest names the rest of the class path.
-    try (DirectoryStream<Path> jars =
-        Files.newDirectoryStream(home.resolve("lib"), "gleaner-worker-[0-9]*.jar")) {
-      for (Path jar : jars) {
-        return jar;
-      }
-    } catch (IOException e) {
-      // There is no such folder: the same as no such file.
+    File[] jars =
+        home.resolve("lib")
+            .toFile()
+            .listFiles((lib, name) -> name.matches("gleaner-worker-[0-9].*\\.jar"));
+    if (jars != null && jars.length > 0) {
+      return jars[0].toPath();
     }
     throw GleanerException.configuration(
         "'%s' is not a whole distribution: lib/gleaner-worker-*.jar is missing. Install it again."
