@@ -25,7 +25,7 @@ record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long ba
   /** Of chunks: what is granted ahead is granted again one by one, if its worker is lost. */
   private static final int MOST_CHUNKS = 8;
 
-  private static final int SINGLES_A_SLOT = 32;
+  private static final long SINGLES_A_SLOT = 32;
   private static final int MOST_BEHIND = 8_192;
   private static final int BARRIERS_AVERAGED = 4;
   private static final int FIRST_STEP = 8;

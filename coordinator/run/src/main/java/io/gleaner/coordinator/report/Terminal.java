@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.report;
 
+import io.gleaner.process.ProcessStat;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,14 +72,9 @@ public final class Terminal {
 
   /** Whether the terminal is this program's now, and not the shell's; false where nothing tells. */
   public static boolean isInForeground() {
-    try {
-      // Behind the name: state, parent, group, session, terminal, the terminal's group.
-      String stat = Files.readString(Path.of("/proc/self/stat"));
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-      return fields[2].equals(fields[5]);
-    } catch (IOException e) {
-      return false;
-    }
+    return ProcessStat.of(ProcessHandle.current().pid())
+        .filter(self -> self.group() == self.foreground())
+        .isPresent();
   }
 
   /** The width to draw for: COLUMNS, else the terminal's, asked again as windows change; or 80. */

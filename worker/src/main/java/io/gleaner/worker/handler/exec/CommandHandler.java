@@ -105,8 +105,10 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
         PipedProgram.start(spawner, guard, pipes.get(), file, words, variables, stdin)) {
       program.letGoInput();
       AttemptOutcome outcome = new Run(program, assignment).toEnd(attempt, watch);
-      List<Bytes> items = MoreFiles.take(found, outcome.kind() == Kind.DONE);
-      return items.isEmpty() ? outcome : outcome.finding(items);
+      if (outcome != null) {
+        List<Bytes> items = MoreFiles.take(found, outcome.kind() == Kind.DONE);
+        return items.isEmpty() ? outcome : outcome.finding(items);
+      }
     } catch (IOException e) {
       return watch.failed("what it has found cannot be read: " + e.getMessage());
     } catch (SpawnException e) {
@@ -118,6 +120,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
               : "the command " + words.get(0).text() + " could not be started: " + e.getMessage();
       return watch.failed(kind, e.exitCode(), error, "");
     }
+    return run(attempt, assignment, output, watch);
   }
 
   /** One run of a command, which is ended when its time or its output exceeds the limit. */
@@ -136,14 +139,20 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       this.input = (command.itemOnStdin() ? assignment.item() : Bytes.EMPTY).array();
     }
 
-    /** Carries it out, until nothing of the command is left, and says what has come of it. */
-    AttemptOutcome toEnd(ProcessAttempt attempt, Stopwatch watch) {
+    /**
+     * Carries it out, until nothing of the command is left, and says what has come of it; null if
+     * it never ran.
+     */
+    @Nullable AttemptOutcome toEnd(ProcessAttempt attempt, Stopwatch watch) {
       ExitStatus status;
       try {
         attempt.attach(program.process);
         awaitEnd();
       } finally {
         status = program.finish();
+      }
+      if (program.process.diedUnborn(status)) {
+        return null;
       }
       program.pipes.close(PipedProgram.STDIN);
       program.readRest(this::take, errors);

@@ -146,6 +146,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     if (line != null || status == null) {
       return answered(answer, errors.tail(), watch);
     }
+    if (child.program.process.diedUnborn(status)) {
+      return run(run, assignment, watch, start);
+    }
     if (child.saidTooMuch()) {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, settings.tooLarge(), errors.tail());
     }

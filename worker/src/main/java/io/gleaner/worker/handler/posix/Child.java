@@ -2,14 +2,10 @@ package io.gleaner.worker.handler.posix;
 
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.gleaner.process.ProcessStat;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /**
  * A process of ours that leads a process group of its own. Signals and reaping exclude each other:
@@ -27,11 +23,16 @@ public final class Child {
   private static final int SIGINFO_SIZE = 256;
   private static final int PIDFD_OPEN = 434;
   private static final int LONGEST_PAUSE_MILLIS = 16;
-  private static final Path PROC = Path.of("/proc");
+  private static final int SI_CODE = 8;
+  private static final int CLD_EXITED = 1;
+
+  /** What terminals and supervisors send to a whole group: HUP, INT, QUIT and TERM. */
+  private static final Set<Integer> TO_GROUPS = Set.of(1, 2, 3, TERM);
 
   private final int pid;
   private final int pidfd;
   private volatile boolean reaped;
+  private boolean unexecuted;
 
   Child(int pid, boolean withDescriptor) {
     this.pid = pid;
@@ -84,6 +85,14 @@ public final class Child {
     return status;
   }
 
+  /**
+   * Whether it died of a signal to our own group, as of Ctrl-C, which it was in for a moment. Then
+   * its program never ran.
+   */
+  public boolean diedUnborn(ExitStatus status) {
+    return unexecuted && TO_GROUPS.contains(status.signal());
+  }
+
   private synchronized ExitStatus reap() {
     try (Memory status = new Memory(Integer.BYTES)) {
       status.setInt(0, 0);
@@ -108,7 +117,12 @@ public final class Child {
         return Native.getLastError() != Libc.EINTR;
       }
       // Otherwise there is nothing to report yet.
-      return info.getInt(0) != 0;
+      boolean ended = info.getInt(0) != 0;
+      unexecuted =
+          ended
+              && info.getInt(SI_CODE) != CLD_EXITED
+              && ProcessStat.of(pid).filter(stat -> !stat.executed()).isPresent();
+      return ended;
     }
   }
 
@@ -140,24 +154,9 @@ public final class Child {
   }
 
   private boolean onlyZombies() {
-    try (Stream<Path> processes = Files.list(PROC)) {
-      return Files.isReadable(PROC.resolve("self/stat")) && processes.noneMatch(this::isRunning);
-    } catch (IOException | UncheckedIOException unreadable) {
-      return false;
-    }
-  }
-
-  /** Whether a folder of /proc is of a process of the group that is not dead. */
-  private boolean isRunning(Path process) {
-    String stat;
-    try {
-      stat = new String(Files.readAllBytes(process.resolve("stat")), StandardCharsets.ISO_8859_1);
-    } catch (IOException gone) {
-      return false;
-    }
-    // pid (name) state parent group …; the name may hold anything, parentheses too
-    String[] fields = stat.substring(stat.lastIndexOf(')') + 1).trim().split(" ", 4);
-    boolean dead = fields[0].equals("Z") || fields[0].equals("X");
-    return !dead && fields[2].equals(Integer.toString(pid));
+    return ProcessStat.of(ProcessHandle.current().pid()).isPresent()
+        && ProcessHandle.allProcesses()
+            .flatMap(process -> ProcessStat.of(process.pid()).stream())
+            .noneMatch(stat -> stat.group() == pid && !stat.ended());
   }
 }

@@ -11,6 +11,7 @@ import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.LeftoverProcesses;
+import io.gleaner.process.ProcessStat;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -181,15 +182,9 @@ public final class ProcessRunner implements ProgramRunner {
     if (run.startToken().equals(NO_TOKEN)) {
       return ProcessHandle.of(run.pid()).map(ProcessHandle::isAlive).orElse(false);
     }
-    try {
-      String stat = Files.readString(Path.of("/proc", String.valueOf(run.pid()), "stat"));
-      // Behind the name, which may hold anything, parentheses and blanks too: state, ..., start
-      // time.
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-      return fields[19].equals(run.startToken()) && !fields[0].equals("Z");
-    } catch (IOException e) {
-      return false;
-    }
+    return ProcessStat.of(run.pid())
+        .filter(it -> !it.ended() && it.startTime().equals(run.startToken()))
+        .isPresent();
   }
 
   /** A worker's folder: what watch.sh writes of each start of its program, and its log. */
