@@ -1,7 +1,9 @@
 package io.gleaner.ledger;
 
+import io.gleaner.item.KubernetesWord;
+
 /** Where a Job stands. */
-public enum Phase {
+public enum Phase implements KubernetesWord {
   /** Items may be filled, claimed and committed. */
   ACTIVE,
   /** Every item is terminal within the failure allowance (Kubernetes' condition Complete). */

@@ -80,7 +80,7 @@ public record FailureRule(boolean within, List<Range> codes, FailureAction actio
     return (within ? "" : "!")
         + String.join(",", codes.stream().map(Range::toString).toList())
         + "="
-        + action.word()
+        + action.text()
         + (action == FailureAction.WAIT ? ":" + text(pause) : "");
   }
 

@@ -57,23 +57,6 @@ public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements
     keeper.subscribe(listener);
   }
 
-  /** Calls back, from any thread, when somebody publishes {@code changed} on the channel. */
-  public void whenChanged(Runnable changed) {
-    keeper.subscribe(
-        new Ledger.Hints() {
-          // A loss may have cost a hint, so it counts as one.
-          @Override
-          public void disconnected(String why) {
-            changed();
-          }
-
-          @Override
-          public void changed() {
-            changed.run();
-          }
-        });
-  }
-
   /** Closes the connection. */
   @Override
   public void close() {

@@ -10,9 +10,12 @@ import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.coordinator.runtime.StopSignal;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "  gleaner delete job/pi cronjob/hello",
       "  gleaner delete -f pi.yaml --cascade=orphan"
     })
-final class DeleteCommand extends CommonOptions implements Runnable {
+final class DeleteCommand extends CommonOptions implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", arity = "0..*", description = "What to delete.")
   private final List<String> words = new ArrayList<>();
 
@@ -47,15 +50,23 @@ final class DeleteCommand extends CommonOptions implements Runnable {
   private boolean force;
 
   @Override
-  public void run() {
-    if (nameRuns()) {
-      for (JobName name : words.stream().map(JobName::new).toList()) {
+  public Integer call() {
+    if (!nameRuns()) {
+      deleteApplied();
+      return ExitCode.COMPLETE.code();
+    }
+    ExitCode code = ExitCode.COMPLETE;
+    for (JobName name : words.stream().map(JobName::new).toList()) {
+      try {
         JobServers.use(name, this, this::deleteRun);
         EmbeddedServers.forget(folder(name));
+      } catch (GleanerException e) {
+        // As rm does, it goes on with the others.
+        context.say(String.valueOf(e.getMessage()));
+        code = ExitCode.of(e.kind());
       }
-      return;
     }
-    deleteApplied();
+    return code.code();
   }
 
   /** One word without a slash has always been a run's job, whatever the word. */

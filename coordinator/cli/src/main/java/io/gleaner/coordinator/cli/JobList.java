@@ -92,12 +92,9 @@ record JobList(Map<String, String> env, Optional<Endpoints> configured) {
     private static final String FILE = "last-seen";
 
     static LastSeen of(StateFolder folder, JobSummary job) {
-      boolean deserted = job.leader().isEmpty() && job.workers().isEmpty();
-      String said = Texts.status(job);
-      String status = deserted && said.equals("Running") ? "Interrupted" : said;
       int before = new JobFiles(folder, job.uid()).doneBefore();
       String total = job.total() < 0 ? "?" : Long.toString(before + job.total());
-      return new LastSeen(status, (before + job.done()) + "/" + total, job.openedAt());
+      return new LastSeen(Texts.status(job), (before + job.done()) + "/" + total, job.openedAt());
     }
 
     static Optional<LastSeen> read(StateFolder folder) {

@@ -91,10 +91,9 @@ final class LogsCommand extends CommonOptions implements Runnable {
       return worker -> worker.name().equals(target.name());
     }
     Owner owner = open.object(target).asOwner();
-    if (owner.key().kind() == Kind.CRON_JOB) {
-      throw GleanerException.configuration(
-          "A cronjob writes nothing itself: give one of its jobs (gleaner tree " + target + ").");
-    }
+    GleanerException.refuseIf(
+        owner.key().kind() == Kind.CRON_JOB,
+        "A cronjob writes nothing itself: give one of its jobs (gleaner tree " + target + ").");
     return worker -> worker.owner().equals(owner);
   }
 

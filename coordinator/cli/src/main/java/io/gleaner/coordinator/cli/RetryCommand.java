@@ -99,6 +99,7 @@ final class RetryCommand extends CommonOptions implements Runnable {
       String outcome = new Republisher(session, queue, session.calls().retry()).retry(indexes);
       if (servers.own()) {
         JobList.LastSeen.write(folder(job), session);
+        return outcome + " Give its gleaner run again, with --job " + job + ".";
       }
       return outcome;
     }

@@ -9,7 +9,6 @@ import io.gleaner.coordinator.cli.ClusterOptions.AppliedCluster;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterJobState;
-import io.gleaner.coordinator.report.Texts;
 import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.failure.GleanerException;
@@ -77,7 +76,7 @@ final class StatusCommand extends CommonOptions implements Runnable {
   private static ObjectNode figures(JobSummary job) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("job", job.job()).put("uid", job.uid());
-    json.put("phase", Texts.phase(job)).put("reason", job.view().reason());
+    json.put("phase", job.view().phase().text()).put("reason", job.view().reason());
     json.put("total", job.total() < 0 ? null : job.total()).put("filled", job.filled());
     json.put("done", job.done()).put("failed", job.failed()).put("running", job.running());
     json.put("waiting", job.waiting()).put("retries", job.retries());
@@ -139,7 +138,12 @@ final class StatusCommand extends CommonOptions implements Runnable {
     rows.add(List.of("job", job.path("job").asText()));
     String phase = job.path("phase").asText();
     boolean suspended = phase.equals("Active") && job.path("suspended").asBoolean();
-    String reason = suspended ? "suspended" : job.path("reason").asText();
+    boolean deserted =
+        phase.equals("Active")
+            && job.path("leader").asText().isEmpty()
+            && job.path("workers").isEmpty();
+    String reason =
+        suspended ? "suspended" : deserted ? "nobody runs it" : job.path("reason").asText();
     rows.add(List.of("phase", phase + (reason.isEmpty() ? "" : " (" + reason + ")")));
     String filled = job.path("filled") + " so far, not sealed";
     rows.add(List.of("items", job.path("total").isNull() ? filled : job.path("total").asText()));

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.cron;
 
-import io.gleaner.coordinator.job.KubernetesWord;
+import io.gleaner.item.KubernetesWord;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;

@@ -3,8 +3,8 @@ package io.gleaner.coordinator.cron;
 import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gleaner.coordinator.job.KubernetesWord;
 import io.gleaner.coordinator.job.manifest.GoJson;
+import io.gleaner.item.KubernetesWord;
 import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.gleaner.coordinator.cron;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gleaner.coordinator.cron.CronJobSpec.ConcurrencyPolicy;
-import io.gleaner.coordinator.job.KubernetesWord;
 import io.gleaner.coordinator.job.manifest.ErrorList;
 import io.gleaner.coordinator.job.manifest.ValidationError;
+import io.gleaner.item.KubernetesWord;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.job;
 
+import io.gleaner.item.KubernetesWord;
 import java.time.Instant;
 
 /**

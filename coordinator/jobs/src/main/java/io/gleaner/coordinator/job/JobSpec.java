@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.job;
 
+import io.gleaner.item.KubernetesWord;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -4,6 +4,7 @@ import io.gleaner.coordinator.job.ObservedWorker.PodCondition;
 import io.gleaner.coordinator.job.ObservedWorker.WorkerPhase.ContainerExit;
 import io.gleaner.coordinator.job.ObservedWorker.WorkerPhase.Failed;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.item.KubernetesWord;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -9,7 +9,8 @@ import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
+import java.util.PrimitiveIterator;
+import java.util.stream.LongStream;
 
 /** All combinations of some sources' rows, made when asked for. The last source changes fastest. */
 public final class Combinations implements ItemSource {
@@ -45,14 +46,8 @@ public final class Combinations implements ItemSource {
 
   @Override
   public ItemCursor items() {
-    return new ItemCursor() {
-      private long next;
-
-      @Override
-      public @Nullable WorkItem next() {
-        return next == total ? null : item(next++);
-      }
-    };
+    PrimitiveIterator.OfLong indexes = LongStream.range(0, total).iterator();
+    return () -> indexes.hasNext() ? item(indexes.nextLong()) : null;
   }
 
   /** Whether items are {@link Columns}. */

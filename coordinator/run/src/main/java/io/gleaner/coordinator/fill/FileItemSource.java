@@ -33,10 +33,9 @@ public final class FileItemSource implements ItemSource {
     if (cut.canBeWrong()) {
       source.count();
       // A program may well write no table at all where there are no rows; nobody keeps that.
-      if (cut.format() == ItemFormat.CSV && file.toFile().length() == 0) {
-        throw GleanerException.configuration(
-            file + " is empty: the first line of a table must name its columns.");
-      }
+      GleanerException.refuseIf(
+          cut.format() == ItemFormat.CSV && file.toFile().length() == 0,
+          file + " is empty: the first line of a table must name its columns.");
     } else {
       source.items().close();
     }
@@ -84,10 +83,9 @@ public final class FileItemSource implements ItemSource {
 
   /** The content of a file, also of a named pipe; a configuration error if it cannot be read. */
   public static InputStream stream(Path file) {
-    if (Files.isDirectory(file)) {
-      throw GleanerException.configuration(
-          "Cannot read items from " + file + ": it is a folder. Name a file of items.");
-    }
+    GleanerException.refuseIf(
+        Files.isDirectory(file),
+        "Cannot read items from " + file + ": it is a folder. Name a file of items.");
     try {
       return Files.newInputStream(file);
     } catch (IOException e) {

@@ -20,8 +20,7 @@ public final class ItemReader implements ItemCursor {
   // How far past the limit an item is measured, for a message that says which limit would do.
   private static final long MEASURED_PAST_LIMIT = 64L << 20;
 
-  // The item's own size limit is the only one on strings and numbers; nesting stays limited, at
-  // 1000.
+  // The item's own size limit is the only one on strings and numbers; nesting stays limited.
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(

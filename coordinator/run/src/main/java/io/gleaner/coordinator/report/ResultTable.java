@@ -91,10 +91,9 @@ public final class ResultTable {
     } else if (there && !isOurs()) {
       why = "it exists, and is no table of results";
     }
-    if (!why.isEmpty()) {
-      throw GleanerException.configuration(
-          "Cannot write a table to %s: %s. Name another file with --results.".formatted(file, why));
-    }
+    GleanerException.refuseIf(
+        !why.isEmpty(),
+        "Cannot write a table to %s: %s. Name another file with --results.".formatted(file, why));
   }
 
   private boolean isOurs() {

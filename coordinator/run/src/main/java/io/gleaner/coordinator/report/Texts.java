@@ -26,19 +26,11 @@ public final class Texts {
     return OneLine.of(last.isEmpty() ? error : error + ": " + last, LONGEST_REASON);
   }
 
-  /** "Active", "Complete" or "Failed". */
-  public static String phase(JobSummary job) {
-    return switch (job.view().phase()) {
-      case ACTIVE -> "Active";
-      case COMPLETE -> "Complete";
-      case FAILED -> "Failed";
-    };
-  }
-
-  /** The same with "Running" or "Suspended" for one that is active. */
+  /** How it has ended; else "Running", "Suspended" or, if nobody is at it, "Interrupted". */
   public static String status(JobSummary job) {
-    String active = job.view().suspended() ? "Suspended" : "Running";
-    return job.view().phase().terminal() ? phase(job) : active;
+    boolean deserted = job.leader().isEmpty() && job.workers().isEmpty();
+    String active = job.view().suspended() ? "Suspended" : deserted ? "Interrupted" : "Running";
+    return job.view().phase().terminal() ? job.view().phase().text() : active;
   }
 
   /** Rounded down: 100 % is said only when all are done. */

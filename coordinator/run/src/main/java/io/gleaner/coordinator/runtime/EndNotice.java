@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.Authority;
-import io.gleaner.coordinator.report.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.DeadLetter;
@@ -71,7 +70,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
   private static byte[] event(JobSummary end, List<NumberedDeadLetter> failures) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("job", end.job()).put("uid", end.uid()).put("generation", end.generation());
-    json.put("phase", Texts.phase(end));
+    json.put("phase", end.view().phase().text());
     json.put("reason", end.view().reason());
     json.put("openedAt", Instant.ofEpochMilli(end.openedAt()).toString());
     json.put("total", end.total() < 0 ? null : end.total());

@@ -287,5 +287,5 @@ new ResizeObserver(() => {
 const embedded = $('data');
 if (embedded) {
   show(JSON.parse(embedded.textContent));
-  $('home').replaceWith('HtmlReport of ' + new Date(shown.now).toLocaleString('en-GB', {dateStyle: 'long', timeStyle: 'short'}));
+  $('home').replaceWith('Report of ' + new Date(shown.now).toLocaleString('en-GB', {dateStyle: 'long', timeStyle: 'short'}));
 }

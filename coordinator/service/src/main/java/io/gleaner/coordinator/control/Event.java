@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.coordinator.job.KubernetesWord;
+import io.gleaner.item.KubernetesWord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.coordinator.job.KubernetesWord;
+import io.gleaner.item.KubernetesWord;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

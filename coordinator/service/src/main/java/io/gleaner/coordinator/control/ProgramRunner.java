@@ -69,10 +69,9 @@ public interface ProgramRunner {
               .map(word -> expand(word.asText(), env))
               .toList();
       String name = container.path("name").asText();
-      if (command.isEmpty() && job.key().kind() != Kind.WORK_QUEUE_JOB) {
-        throw GleanerException.configuration(
-            "The container " + name + " has no command, and there is no image to ask for one.");
-      }
+      GleanerException.refuseIf(
+          command.isEmpty() && job.key().kind() != Kind.WORK_QUEUE_JOB,
+          "The container " + name + " has no command, and there is no image to ask for one.");
       JsonNode grace = job.spec().at("/template/spec/terminationGracePeriodSeconds");
       String folder = container.path("workingDir").textValue();
       return new Program(name, command, env, folder, grace.asLong(DEFAULT_GRACE_SECONDS), false);

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.control;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.job.JobCondition.ConditionType;
-import io.gleaner.coordinator.job.KubernetesWord;
+import io.gleaner.item.KubernetesWord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.job.KubernetesWord;
+import io.gleaner.item.KubernetesWord;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 

@@ -111,6 +111,24 @@ class RepeatedRunE2E {
     assertThat(lines("told")).hasSize(told);
   }
 
+  /** SIGQUIT stands for Ctrl-C: the run outlives any number of them. */
+  @Test
+  void aSignalToTheRunsGroupFailsNoCommandThatIsJustBeingStarted() {
+    String run =
+        "ulimit -c 0; seq 300 | setsid -w gleaner run -p 8 --max-attempts 1 -- sh -c 'kill -QUIT -$PPID; echo $1' sh {} >out 2>said";
+    assertThat(exit(shell(run)))
+        .as("%s", lines("said").stream().filter(line -> line.startsWith("gleaner")).toList())
+        .isZero();
+    assertThat(lines("out")).hasSize(300);
+  }
+
+  @Test
+  void deleteGoesOnBehindANameThatIsNotKnown() {
+    assertThat(exit(shell("gleaner run --job last -- true ::: 1 2>said"))).isZero();
+    assertThat(exit(shell("gleaner delete nope last 2>said"))).isEqualTo(2);
+    assertThat(lines("said")).last().isEqualTo("gleaner: job last is deleted.");
+  }
+
   @Test
   void anItemThatFailsAgainAfterARetryHasItsNewFailureInTheResults() {
     String run =
@@ -122,7 +140,9 @@ class RepeatedRunE2E {
     assertThat(exit(shell("gleaner retry again 2 3 2>said"))).isEqualTo(2);
     assertThat(lines("said")).singleElement().asString().contains("Item 3 is not among those that");
     assertThat(exit(shell("gleaner retry again 2 2>said"))).isZero();
-    assertThat(lines("said")).singleElement().asString().contains("1 item put back");
+    assertThat(lines("said")).singleElement().asString().contains("1 item put back", "--job again");
+    assertThat(exit(shell("gleaner status again >shown 2>said"))).isZero();
+    assertThat(lines("shown")).anyMatch(line -> line.matches("phase +Active .nobody runs it."));
     assertThat(exit(shell(run))).isEqualTo(3);
     assertThat(lines("out.jsonl")).hasSize(5);
     assertThat(lines("out.jsonl"))

@@ -8,7 +8,7 @@ import io.gleaner.coordinator.job.IndexRanges;
 import io.gleaner.coordinator.job.JobCondition;
 import io.gleaner.coordinator.job.JobCondition.ConditionType;
 import io.gleaner.coordinator.job.JobStatus;
-import io.gleaner.coordinator.job.KubernetesWord;
+import io.gleaner.item.KubernetesWord;
 import java.time.Instant;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.job.JobSpec.CompletionMode;
 import io.gleaner.coordinator.job.JobSpec.PodReplacementPolicy;
-import io.gleaner.coordinator.job.KubernetesWord;
+import io.gleaner.item.KubernetesWord;
 import java.util.Comparator;
 import java.util.List;
 

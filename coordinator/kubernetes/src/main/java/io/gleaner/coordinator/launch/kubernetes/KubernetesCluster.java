@@ -84,12 +84,11 @@ record KubernetesCluster(KubernetesClient client, ApiRequests api, ClusterAddres
 
   private Job requireOurs(Job there) {
     String maker = there.getMetadata().getLabels().get(Labels.MANAGED_BY);
-    if (!Objects.equals(maker, Labels.GLEANER)) {
-      throw GleanerException.configuration(
-          ("There is a Kubernetes Job %s in namespace %s that Gleaner has not made: delete it, or"
-                  + " choose another name (--job).")
-              .formatted(there.getMetadata().getName(), client.getNamespace()));
-    }
+    GleanerException.refuseIf(
+        !Objects.equals(maker, Labels.GLEANER),
+        ("There is a Kubernetes Job %s in namespace %s that Gleaner has not made: delete it, or"
+                + " choose another name (--job).")
+            .formatted(there.getMetadata().getName(), client.getNamespace()));
     return there;
   }
 

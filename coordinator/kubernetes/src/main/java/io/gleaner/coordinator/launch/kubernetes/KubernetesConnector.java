@@ -43,32 +43,27 @@ public final class KubernetesConnector implements ClusterConnector {
     Path given = address.kubeconfig();
     String files =
         given == null ? String.join(", ", Config.getKubeconfigFilenames()) : given.toString();
-    if (given != null && !Files.isReadable(given)) {
-      throw GleanerException.configuration(
-          "The kubeconfig %s is not there, or cannot be read.".formatted(given));
-    }
+    GleanerException.refuseIf(
+        given != null && !Files.isReadable(given),
+        "The kubeconfig %s is not there, or cannot be read.".formatted(given));
     Config config = load(address, files);
     List<String> known = config.getContexts().stream().map(NamedContext::getName).toList();
     boolean inPod = Files.isReadable(Path.of(Config.KUBERNETES_SERVICE_ACCOUNT_TOKEN_PATH));
     String wanted = address.context();
-    if (given == null && known.isEmpty() && !(inPod && wanted == null)) {
-      throw GleanerException.configuration(
-          "There is no kubeconfig (%s): give --kubeconfig FILE, or set KUBECONFIG."
-              .formatted(files));
-    }
-    if (wanted != null && !known.contains(wanted)) {
-      throw GleanerException.configuration(
-          "There is no context %s in %s. There %s: %s."
-              .formatted(
-                  wanted,
-                  files,
-                  known.size() == 1 ? "is" : "are",
-                  known.isEmpty() ? "none" : String.join(", ", known)));
-    }
-    if (config.getCurrentContext() == null && !known.isEmpty()) {
-      throw GleanerException.configuration(
-          "The kubeconfig %s has no current context: give --context.".formatted(files));
-    }
+    GleanerException.refuseIf(
+        given == null && known.isEmpty() && !(inPod && wanted == null),
+        "There is no kubeconfig (%s): give --kubeconfig FILE, or set KUBECONFIG.".formatted(files));
+    GleanerException.refuseIf(
+        wanted != null && !known.contains(wanted),
+        "There is no context %s in %s. There %s: %s."
+            .formatted(
+                wanted,
+                files,
+                known.size() == 1 ? "is" : "are",
+                known.isEmpty() ? "none" : String.join(", ", known)));
+    GleanerException.refuseIf(
+        config.getCurrentContext() == null && !known.isEmpty(),
+        "The kubeconfig %s has no current context: give --context.".formatted(files));
     // That of the context, or of the pod.
     String usual = Objects.requireNonNullElse(config.getNamespace(), "");
     config.setNamespace(

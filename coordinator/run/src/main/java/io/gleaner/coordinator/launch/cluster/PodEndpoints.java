@@ -34,21 +34,19 @@ public final class PodEndpoints {
     int login = authority.lastIndexOf('@') + 1;
     if (address.isEmpty()) {
       String hosts = authority.substring(login);
-      if (Stream.of(hosts.split(",")).anyMatch(host -> LOOPBACK.matcher(host).matches())) {
-        throw GleanerException.configuration(
-            ("The %s is at %s, which in a pod is the pod itself: say where the cluster finds it,"
-                    + " as in --cluster-%s %s.default.svc.")
-                .formatted(server, hosts, server, server));
-      }
+      GleanerException.refuseIf(
+          Stream.of(hosts.split(",")).anyMatch(host -> LOOPBACK.matcher(host).matches()),
+          ("The %s is at %s, which in a pod is the pod itself: say where the cluster finds it,"
+                  + " as in --cluster-%s %s.default.svc.")
+              .formatted(server, hosts, server, server));
       return outside.toString();
     }
     Matcher parts = ADDRESS.matcher(address.get());
-    if (!parts.matches()) {
-      throw GleanerException.configuration(
-          ("--cluster-%s takes an address, HOST[:PORT] or %s://HOST[:PORT]; user, password and the"
-                  + " rest are those of --%s.")
-              .formatted(server, outside.getScheme(), server));
-    }
+    GleanerException.refuseIf(
+        !parts.matches(),
+        ("--cluster-%s takes an address, HOST[:PORT] or %s://HOST[:PORT]; user, password and the"
+                + " rest are those of --%s.")
+            .formatted(server, outside.getScheme(), server));
     String scheme = Optional.ofNullable(parts.group("scheme")).orElse(outside.getScheme());
     int behind = outside.getScheme().length() + "://".length() + authority.length();
     String seen = scheme + "://" + authority.substring(0, login) + parts.group("hosts");

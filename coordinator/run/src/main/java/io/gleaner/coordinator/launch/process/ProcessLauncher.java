@@ -212,21 +212,14 @@ public final class ProcessLauncher implements AutoCloseable {
       }
     }
 
-    private void read() {
-      try (log) {
-        copy(process.output());
-      } catch (IOException e) {
-        tell("(the log of this worker is not whole: " + e.getMessage() + ")");
-      }
-    }
-
     /**
      * Reads standard error to its end: its bytes go to the log, its lines to the listener. A line
      * longer than {@value #LONGEST_LINE} bytes is told in pieces.
      */
-    private void copy(InputStream stderr) {
+    private void read() {
+      InputStream stderr = process.output();
       byte[] buffer = new byte[8 * 1024];
-      try {
+      try (log) {
         for (int count = stderr.read(buffer); count >= 0; count = stderr.read(buffer)) {
           log(buffer, count);
           for (int i = 0; i < count; i++) {

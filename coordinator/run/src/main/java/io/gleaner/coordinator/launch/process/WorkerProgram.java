@@ -32,11 +32,10 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
    */
   public static WorkerProgram ofDistribution(Map<String, String> env) {
     String home = env.getOrDefault(HOME_VARIABLE, "");
-    if (home.isEmpty()) {
-      throw GleanerException.configuration(
-          "Gleaner cannot find its worker program, because %s is not set: start it by bin/gleaner."
-              .formatted(HOME_VARIABLE));
-    }
+    GleanerException.refuseIf(
+        home.isEmpty(),
+        "Gleaner cannot find its worker program, because %s is not set: start it by bin/gleaner."
+            .formatted(HOME_VARIABLE));
     List<String> command = java(env, "worker");
     command.addAll(List.of("-cp", jar(Path.of(home)).toString(), MAIN));
     return new WorkerProgram(command);

@@ -57,12 +57,11 @@ public record KeptItems(Path folder) {
       return ItemSource.of(spec.items().list());
     }
     Path kept = new JobFiles(folderOf(job, uid), uid).items();
-    if (!Files.exists(kept)) {
-      throw GleanerException.configuration(
-          ("The items of %s are not in this coordinator's state folder (%s): it was applied on"
-                  + " another machine, or with another XDG_STATE_HOME. Delete it, then apply it here.")
-              .formatted(job, kept));
-    }
+    GleanerException.refuseIf(
+        !Files.exists(kept),
+        ("The items of %s are not in this coordinator's state folder (%s): it was applied on"
+                + " another machine, or with another XDG_STATE_HOME. Delete it, then apply it here.")
+            .formatted(job, kept));
     Spool items = Spool.open(kept);
     if (!items.complete()) {
       items.close();

@@ -24,10 +24,9 @@ public record ObjectEditor(ObjectStore store) {
 
   /** Sets how many workers a Job may have; a CronJob, or a Job that has ended, is refused. */
   public void scale(ObjectKey key, int parallelism) {
-    if (key.kind() == Kind.CRON_JOB) {
-      throw GleanerException.configuration(
-          key + " has no workers of its own: scale its Jobs, or change its jobTemplate.");
-    }
+    GleanerException.refuseIf(
+        key.kind() == Kind.CRON_JOB,
+        key + " has no workers of its own: scale its Jobs, or change its jobTemplate.");
     editSpec(
         key,
         "scale",

@@ -27,30 +27,25 @@ public final class ObjectNames {
 
   /** Reads arguments: {@code job/pi cronjob/hello}, or {@code job pi e}. */
   public static List<ObjectKey> keys(List<String> words) {
-    if (words.isEmpty()) {
-      throw GleanerException.configuration("Name what is meant, as in job/pi.");
-    }
+    GleanerException.refuseIf(words.isEmpty(), "Name what is meant, as in job/pi.");
     String first = words.get(0);
     if (first.contains("/")) {
       return words.stream().map(ObjectNames::key).toList();
     }
-    if (first.contains(",") || first.equals("all")) {
-      throw GleanerException.configuration("Name one type, not '%s'.".formatted(first));
-    }
+    GleanerException.refuseIf(
+        first.contains(",") || first.equals("all"), "Name one type, not '%s'.".formatted(first));
     Kind kind = kind(first);
-    if (words.size() == 1) {
-      throw GleanerException.configuration(
-          "Which of the %s? Give a name too, as in %s pi.".formatted(first, first));
-    }
+    GleanerException.refuseIf(
+        words.size() == 1,
+        "Which of the %s? Give a name too, as in %s pi.".formatted(first, first));
     return words.stream().skip(1).map(name -> new ObjectKey(kind, name)).toList();
   }
 
   private static ObjectKey key(String word) {
     String[] parts = word.split("/", -1);
-    if (parts.length != 2 || parts[1].isEmpty()) {
-      throw GleanerException.configuration(
-          "'%s' names nothing: write a type and a name, as in job/pi.".formatted(word));
-    }
+    GleanerException.refuseIf(
+        parts.length != 2 || parts[1].isEmpty(),
+        "'%s' names nothing: write a type and a name, as in job/pi.".formatted(word));
     return new ObjectKey(kind(parts[0]), parts[1]);
   }
 
@@ -58,10 +53,9 @@ public final class ObjectNames {
   public static List<ObjectKey> applied(List<String> words) {
     List<ObjectKey> keys = keys(words);
     for (ObjectKey key : keys) {
-      if (key.kind() == Kind.WORKER) {
-        throw GleanerException.configuration(
-            "A worker cannot be changed: change its Job (%s).".formatted(key));
-      }
+      GleanerException.refuseIf(
+          key.kind() == Kind.WORKER,
+          "A worker cannot be changed: change its Job (%s).".formatted(key));
     }
     return keys;
   }

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerRecord;
 import io.gleaner.coordinator.control.WorkerStore;
 import io.gleaner.coordinator.control.WorkerStore.LeadReply;
+import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.redis.RedisKeyspace;
 import java.net.URI;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Objects, their events and workers' records in Redis, under {@code gleaner:{control:NAME}:}. */
-public final class RedisStore implements ObjectStore, WorkerStore, AutoCloseable {
+public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints, AutoCloseable {
   /** The one store of a Redis that is used by people. */
   public static final String DEFAULT = "default";
 
@@ -54,8 +55,19 @@ public final class RedisStore implements ObjectStore, WorkerStore, AutoCloseable
   /** Connects; the error is transient if there is no answer, configuration if it is refused. */
   public static RedisStore connect(URI ledger, String name, String clientName) {
     RedisStore store = new RedisStore(RedisKeyspace.connect(ledger, "control:" + name, clientName));
-    store.space.whenChanged(store.hints::arrive);
+    store.space.subscribe(store);
     return store;
+  }
+
+  @Override
+  public void changed() {
+    hints.arrive();
+  }
+
+  /** A loss may have cost a hint, so it counts as one. */
+  @Override
+  public void disconnected(String why) {
+    changed();
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.gleaner.coordinator.job;
+package io.gleaner.item;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Arrays;
