@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "retry",
     description = "Put items that failed for good back into the queue.",
-    footer = {"  gleaner retry thumbs", "  gleaner retry thumbs 17 42"})
+    footer = {"  gleaner retry thumbs", "  gleaner retry frames 17 42"})
 final class RetryCommand extends CommonOptions implements Runnable {
   private static final Duration LOOK = Duration.ofSeconds(5);
   private static final Duration UNHEARD = Duration.ofSeconds(10);
