@@ -67,6 +67,7 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
 
   /** Whether nothing is said that Java's own settings do not say. */
   public boolean isEmpty() {
+    // Not equals(NONE): the first equals of a record is linked at run time, which slows the start.
     return authorities == null && certificate == null;
   }
 

@@ -172,7 +172,6 @@ public final class RedisLedger implements Ledger, LedgerReading {
     String[] lease = value.split(" ", 5);
     // A token is the time of its grant, in microseconds.
     long since = Long.parseLong(lease[0]) / 1_000;
-
     return new ItemInHand(index, lease[4], Integer.parseInt(lease[1]), since, backup);
   }
 

@@ -204,5 +204,5 @@ end
 if ARGV[1] ~= 'create' and ARGV[1] ~= 'delete' and redis.call('EXISTS', unpack(STREAMS)) < #STREAMS then
   return {}
 end
--- A list may be longer than a function takes: who has one reads it from ARGV.
+-- No function takes more than six arguments. A list may be longer: who has one reads it from ARGV.
 return commands[ARGV[1]](unpack(ARGV, 2, math.min(#ARGV, 7)))

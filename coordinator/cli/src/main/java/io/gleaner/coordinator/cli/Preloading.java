@@ -26,7 +26,6 @@ final class Preloading {
     T result = work.get();
     load(AFTER);
     Background.join(other, Duration.ZERO);
-
     return result;
   }
 
