@@ -79,9 +79,4 @@ public record CronJobSpec(
   boolean namesZone() {
     return schedule.contains("TZ");
   }
-
-  /** The spec without fields that are null, all others of their types. */
-  static JsonNode typed(JsonNode sent) {
-    return GoJson.write(GoJson.read("spec", sent, SentCronJobSpec.class));
-  }
 }

@@ -21,12 +21,14 @@ public final class CronJobValidation {
   private static final String SCHEDULE = "spec.schedule";
   private static final String TIME_ZONE = "spec.timeZone";
 
-  private final JsonNode spec;
+  private final JsonNode sent;
+  private final CronJobSpec spec;
   private final @Nullable CronJobSpec before;
   private final ErrorList errors = new ErrorList();
 
   private CronJobValidation(JsonNode sent, @Nullable CronJobSpec before) {
-    this.spec = CronJobSpec.typed(sent);
+    this.sent = sent;
+    this.spec = CronJobSpec.read(sent);
     this.before = before;
   }
 
@@ -52,13 +54,13 @@ public final class CronJobValidation {
   }
 
   private void spec() {
-    schedule(spec.path("schedule").asText());
+    schedule(spec.schedule());
     notNegative("startingDeadlineSeconds");
-    String zone = spec.path("timeZone").textValue();
+    String zone = spec.timeZone();
     if (zone != null && (before == null || !zone.equals(before.timeZone()))) {
       timeZone(zone);
     }
-    String policy = spec.path("concurrencyPolicy").asText();
+    String policy = sent.path("concurrencyPolicy").asText("");
 
     // The API server takes an empty one for none.
     if (!policy.isEmpty()) {
@@ -70,7 +72,7 @@ public final class CronJobValidation {
   }
 
   private void notNegative(String field) {
-    errors.notNegative("spec." + field, spec.get(field));
+    errors.notNegative("spec." + field, sent.get(field));
   }
 
   private void schedule(String schedule) {
@@ -83,13 +85,13 @@ public final class CronJobValidation {
     } catch (IllegalArgumentException e) {
       errors.invalid(SCHEDULE, schedule, String.valueOf(e.getMessage()));
     }
-    if (schedule.contains("TZ")) {
+    if (spec.namesZone()) {
       boolean known = before != null && before.namesZone();
       String detail =
           known
               ? "cannot use both timeZone field and TZ or CRON_TZ in schedule"
               : "cannot use TZ or CRON_TZ in schedule, use timeZone field instead";
-      errors.must(known && !spec.has("timeZone"), SCHEDULE, schedule, detail);
+      errors.must(known && spec.timeZone() == null, SCHEDULE, schedule, detail);
     }
   }
 
