@@ -139,9 +139,8 @@ record WallClockSchedule(
      */
     private void moveTo(LocalDateTime shown) {
       long asUtc = shown.toEpochSecond(ZoneOffset.UTC);
-      long offset = offsetAt(asUtc);
-      long time = offset == 0 ? asUtc : asUtc - offsetAt(asUtc - offset);
-      at = Instant.ofEpochSecond(time).atZone(zone);
+      long offset = offsetAt(asUtc - offsetAt(asUtc));
+      at = Instant.ofEpochSecond(asUtc - offset).atZone(zone);
     }
 
     private long offsetAt(long seconds) {
