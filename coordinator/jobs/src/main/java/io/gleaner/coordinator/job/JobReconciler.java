@@ -40,16 +40,17 @@ public final class JobReconciler {
       round.startTime = now;
     }
     WorkerCounts.take(round);
-    round.ending = JobEnding.early(round).orElse(null);
-    if (round.ending != null) {
+    // Why the Job ends; null as long as it does not.
+    JobEnding ending = JobEnding.early(round).orElse(null);
+    if (ending != null) {
       round.active.forEach(round::stop);
     } else {
       WorkerScaling.scale(round);
-      round.ending = JobEnding.byCompletions(round).orElse(null);
+      ending = JobEnding.byCompletions(round).orElse(null);
     }
-    WorkerCounts.settle(round);
-    if (round.ending != null) {
-      round.ending.note(round, open);
+    WorkerCounts.settle(round, ending);
+    if (ending != null) {
+      ending.note(round, open);
     } else {
       noteSuspension(round);
     }

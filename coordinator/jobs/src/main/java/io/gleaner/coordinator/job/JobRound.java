@@ -43,9 +43,6 @@ final class JobRound {
   /** Failed workers that are counted only when their replacement starts, by index. */
   final Map<Integer, ObservedWorker> awaitingReplacement = new HashMap<>();
 
-  /** Why the Job ends; null as long as it does not. */
-  @Nullable JobEnding ending;
-
   private int ready;
   private final List<JobCondition> conditions;
   private final Set<String> settled;

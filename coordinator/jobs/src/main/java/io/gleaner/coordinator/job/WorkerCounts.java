@@ -4,6 +4,7 @@ import io.gleaner.coordinator.job.ObservedWorker.WorkerPhase.Failed;
 import io.gleaner.coordinator.job.PodFailurePolicy.Action;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** How many workers, or which indexes, have succeeded and failed. */
 final class WorkerCounts {
@@ -102,12 +103,12 @@ final class WorkerCounts {
    * Takes workers into the counts of the status, each of them once. When the Job fails, all count
    * as failed that have not ended, at once; when it succeeds, none of them counts.
    */
-  static void settle(JobRound round) {
-    boolean fails = round.ending != null && round.ending.isFailure();
+  static void settle(JobRound round, @Nullable JobEnding ending) {
+    boolean fails = ending != null && ending.isFailure();
     for (ObservedWorker worker : round.workers) {
       boolean failed = hasFailed(round.spec, worker);
       boolean waits = worker.equals(round.awaitingReplacement.get(worker.index()));
-      boolean over = round.ending != null || worker.hasSucceeded() || (failed && !waits);
+      boolean over = ending != null || worker.hasSucceeded() || (failed && !waits);
       if (over && round.settle(worker)) {
         boolean counts = isOfJob(round.spec, worker) && countsFailure(round.spec, worker);
         round.failed += counts && !worker.hasSucceeded() && (failed || fails) ? 1 : 0;
