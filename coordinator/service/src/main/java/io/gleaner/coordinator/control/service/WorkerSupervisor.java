@@ -62,7 +62,7 @@ final class WorkerSupervisor {
       toldToStop.remove(seen.uid());
       killed.remove(seen.uid());
     } else if (seen.stopAskedAt() != null) {
-      return stop(seen, restarts, now);
+      return stop(seen, now);
     } else if (seen.phase() == PodPhase.PENDING && program != null) {
       start(seen, program, now);
     }
@@ -152,7 +152,7 @@ final class WorkerSupervisor {
     }
   }
 
-  private WorkerRecord stop(WorkerRecord worker, boolean restarts, Instant now) {
+  private WorkerRecord stop(WorkerRecord worker, Instant now) {
     Instant asked = Objects.requireNonNull(worker.stopAskedAt());
     long grace = Objects.requireNonNullElse(worker.graceSeconds(), Program.DEFAULT_GRACE_SECONDS);
     boolean told = toldToStop.contains(worker.uid());
@@ -164,7 +164,7 @@ final class WorkerSupervisor {
     } else {
       return worker;
     }
-    WorkerRecord seen = seen(worker, restarts, now);
+    WorkerRecord seen = seen(worker, false, now);
     return seen == null || seen.equals(worker) ? worker : leader.put(seen);
   }
 }
