@@ -85,15 +85,11 @@ public record WorkQueueSpec(
   /** The Job in it, as batch/v1 would have it: a work queue, of workers that never restart. */
   public static ObjectNode job(ObjectNode json) {
     ObjectNode job = json.deepCopy().retain(JOB_FIELDS);
-    if (!job.has("parallelism")) {
-      // Neither parallelism nor completions would be a Job of one completion.
-      job.put("parallelism", 1);
-    }
-    if (!job.has("podFailurePolicy")) {
-      job.set("podFailurePolicy", WORKER_POLICY);
-    }
-    if (job.path("template").path("spec") instanceof ObjectNode pod && !pod.has("restartPolicy")) {
-      pod.put("restartPolicy", "Never");
+    // Neither parallelism nor completions would be a Job of one completion.
+    job.putIfAbsent("parallelism", job.numberNode(1));
+    job.putIfAbsent("podFailurePolicy", WORKER_POLICY);
+    if (job.path("template").path("spec") instanceof ObjectNode pod) {
+      pod.putIfAbsent("restartPolicy", pod.textNode("Never"));
     }
     return job;
   }
