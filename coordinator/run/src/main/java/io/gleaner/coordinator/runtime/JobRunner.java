@@ -17,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,7 @@ public final class JobRunner implements WorkerListener {
   private final LinkedBlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
   private StopToken pacing = this::awaitEvent;
   private @Nullable WorkerPool pool;
-  private @Nullable Filler filler;
+  private Supplier<OptionalLong> inputTotal = OptionalLong::empty;
   private @Nullable Thread filling;
   private volatile boolean filled;
   private volatile List<JobSummary> seen = List.of();
@@ -79,7 +80,7 @@ public final class JobRunner implements WorkerListener {
   public End run(Filler items, Results results, WorkerPool workers) {
     StopSignal over = new StopSignal();
     Collector collector = new Collector(session, results, this::failed);
-    filler = items;
+    inputTotal = items::total;
     items.whenDeclared(this::ready);
     filling = Background.run("filler", () -> fill(items, over), this::failed);
     collector.start();
@@ -177,10 +178,7 @@ public final class JobRunner implements WorkerListener {
       session.checkDeadline();
     }
     seen = List.of(job);
-    OptionalLong total =
-        job.total() >= 0
-            ? OptionalLong.of(job.total())
-            : filler == null ? OptionalLong.empty() : filler.total();
+    OptionalLong total = job.total() >= 0 ? OptionalLong.of(job.total()) : inputTotal.get();
     progress.accept(job, total);
     return job;
   }

@@ -70,13 +70,11 @@ public final class JobWatch {
       throw GleanerException.unreachable("The page is being closed.", e);
     }
     try {
-      JobPicture there = last;
-      if (there == null || anew || System.nanoTime() - lookedAt >= FRESH_NANOS) {
-        there = look();
-        last = there;
+      if (last == null || anew || System.nanoTime() - lookedAt >= FRESH_NANOS) {
+        last = look();
         lookedAt = System.nanoTime();
       }
-      return there;
+      return last;
     } finally {
       looking.unlock();
     }
