@@ -84,8 +84,7 @@ final class GleanerCommand {
     try (JobServers servers = JobServers.find(job, common);
         JobSession session = servers.attach("seal")) {
       long wanted = total == null ? session.summary().mark() : total;
-      LedgerReply reply =
-          session.durably(() -> session.asLeader(token -> new LedgerRequest.Seal(token, wanted)));
+      LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Seal(token, wanted));
       if (reply instanceof LedgerReply.SealRefused refused) {
         throw GleanerException.configuration(
             refused.total() >= 0

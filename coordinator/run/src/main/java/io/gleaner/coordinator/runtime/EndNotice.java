@@ -53,7 +53,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
     for (int tries = 1; tries <= TRIES && stopToken.pause(pause); tries++) {
       Optional<String> refused = listener.tell(event, stopToken);
       if (refused.isEmpty()) {
-        session.durably(() -> session.asLeader(LedgerRequest.Told::new));
+        session.asLeaderDurably(LedgerRequest.Told::new);
         return true;
       }
       if (tries == 1) {

@@ -295,8 +295,7 @@ public final class Filler {
 
   private void seal(long total) {
     while (true) {
-      LedgerReply reply =
-          session.durably(() -> session.asLeader(token -> new LedgerRequest.Seal(token, total)));
+      LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Seal(token, total));
       if (!(reply instanceof LedgerReply.SealRefused refused)) {
         return;
       }

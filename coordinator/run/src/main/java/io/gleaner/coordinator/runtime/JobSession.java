@@ -62,7 +62,7 @@ public record JobSession(
     }
     JobSession session = new JobSession(calls, job, spec, opened, holder);
     if (amended) {
-      session.durably(() -> session.asLeader(token -> new LedgerRequest.Amend(token, spec)));
+      session.asLeaderDurably(token -> new LedgerRequest.Amend(token, spec));
     }
     return session;
   }
@@ -132,6 +132,11 @@ public record JobSession(
   /** Sends a request, maybe more than once, once this process leads; throws if the Job is gone. */
   public LedgerReply asLeader(LongFunction<LedgerRequest> request) {
     return present(leadership.send(request));
+  }
+
+  /** The same, with a reply that no crash of Redis takes back. */
+  public LedgerReply asLeaderDurably(LongFunction<LedgerRequest> request) {
+    return durably(() -> asLeader(request));
   }
 
   /** Suspends the Job or resumes it, durably. A person's wish, for which nobody need lead. */

@@ -25,8 +25,7 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
    */
   public String retry(List<Long> indexes) {
     long before = session.summary().generation();
-    LedgerReply reply =
-        session.durably(() -> session.asLeader(token -> new LedgerRequest.Retry(token, indexes)));
+    LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Retry(token, indexes));
     if (reply instanceof LedgerReply.Busy busy) {
       String workers = busy.workers() == 1 ? "1 worker is" : busy.workers() + " workers are";
       throw GleanerException.configuration(
