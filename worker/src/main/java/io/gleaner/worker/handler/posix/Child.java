@@ -3,9 +3,11 @@ package io.gleaner.worker.handler.posix;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import io.gleaner.process.ProcessStat;
+import java.io.File;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * A process of ours that leads a process group of its own. Signals and reaping exclude each other:
@@ -154,9 +156,13 @@ public final class Child {
   }
 
   private boolean onlyZombies() {
-    return ProcessStat.of(ProcessHandle.current().pid()).isPresent()
-        && ProcessHandle.allProcesses()
-            .flatMap(process -> ProcessStat.of(process.pid()).stream())
+    // Not ProcessHandle.allProcesses(): it reads the stat of each process too, and keeps no group.
+    String[] names = new File("/proc").list();
+    return names != null
+        && ProcessStat.of(ProcessHandle.current().pid()).isPresent()
+        && Stream.of(names)
+            .filter(name -> Character.isDigit(name.charAt(0)))
+            .flatMap(name -> ProcessStat.of(Long.parseLong(name)).stream())
             .noneMatch(stat -> stat.group() == pid && !stat.ended());
   }
 }
