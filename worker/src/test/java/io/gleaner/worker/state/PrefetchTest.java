@@ -10,9 +10,7 @@ import org.junit.jupiter.api.Test;
 class PrefetchTest {
   private static final long BATCH_MILLIS = 100;
   private static final int MOST = 64;
-  private static final WorkerSettings SETTINGS =
-      new WorkerSettings(
-          "worker", "", 1, "", 1, 0, 0, WorkerSettings.UNLIMITED, 0, MOST, BATCH_MILLIS);
+  private static final WorkerSettings SETTINGS = allowing(MOST);
 
   private Prefetch prefetch = Prefetch.UNKNOWN;
   private long bytes = 64;
@@ -34,6 +32,15 @@ class PrefetchTest {
     run(10_000, i -> 20);
     assertThat(prefetch.ahead()).isEqualTo(MOST);
     assertThat(changes).isPositive();
+  }
+
+  @Test
+  void noMoreIsTakenAheadThanTheSettingsAllowThoughMoreWouldFit() {
+    Prefetch quick = Prefetch.UNKNOWN.ended(1, 20, 64, 0);
+    assertThat(quick.fitted(false, allowing(1_000)).ahead()).isEqualTo(64);
+    assertThat(quick.fitted(false, allowing(24)).ahead()).isEqualTo(24);
+    assertThat(quick.fitted(true, allowing(1_000)).ahead()).isEqualTo(8);
+    assertThat(quick.fitted(true, allowing(3)).ahead()).isEqualTo(3);
   }
 
   @Test
@@ -124,6 +131,11 @@ class PrefetchTest {
       assertThat(prefetch.lingerMillis(0, SETTINGS)).isZero();
     }
     assertThat(prefetch.lingerMillis(8, SETTINGS)).isPositive();
+  }
+
+  private static WorkerSettings allowing(int maxAhead) {
+    return new WorkerSettings(
+        "worker", "", 1, "", 1, 0, 0, WorkerSettings.UNLIMITED, 0, maxAhead, BATCH_MILLIS);
   }
 
   private void run(int items, LongUnaryOperator micros) {
