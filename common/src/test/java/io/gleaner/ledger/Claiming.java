@@ -1,0 +1,122 @@
+package io.gleaner.ledger;
+
+import static io.gleaner.ledger.LedgerRule.SETTLING_GRANTS_NOTHING;
+import static io.gleaner.ledger.LedgerRule.SUSPECTS_ARE_GRANTED_ALONE;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Chunk;
+import io.gleaner.item.OutputFile;
+
+/** What a claim is answered with, and the lease that it is granted. */
+final class Claiming {
+  private Claiming() {}
+
+  static ClaimOutcome claim(LedgerDraft draft, String worker, Claim claim) {
+    long index = claim.index();
+    if (draft.state.phase.terminal()) {
+      return new ClaimOutcome.Ended();
+    }
+    if (Chunk.is(index)) {
+      return Chunks.claim(draft, worker, index);
+    }
+    if (index >= LedgerSpec.MAX_ITEMS) {
+      return new ClaimOutcome.NotAnItem();
+    }
+    if (draft.terminal(index)) {
+      return FoundItems.claim(draft, index);
+    }
+    if (draft.state.total >= 0 && index >= draft.state.total) {
+      return new ClaimOutcome.NotAnItem();
+    }
+    Lease lease = draft.state.leases.get(index);
+    if (lease != null && draft.now >= lease.expiresAt() && draft.backup(index) != null) {
+      Speculating.lose(draft, index, lease, lease.expiresAt());
+      lease = draft.state.leases.get(index);
+    }
+    if (lease != null && draft.now < lease.expiresAt()) {
+      return held(draft, worker, claim, lease);
+    }
+    if (draft.state.suspended) {
+      return new ClaimOutcome.Suspended();
+    }
+    if (draft.settling() && draft.has(SETTLING_GRANTS_NOTHING)) {
+      return new ClaimOutcome.NotYet(draft.state.settlingUntil - draft.now);
+    }
+    if (lease != null) {
+      Exchanging.lose(draft, index, lease, lease.expiresAt(), claim.jitter());
+    }
+    long held = Chunks.leave(draft, index);
+    if (held > 0) {
+      return new ClaimOutcome.HeldByAnother(held);
+    }
+    ItemHistory history = draft.history(index);
+    if (history.attempts() >= draft.state.spec.retry().maxAttempts()) {
+      return outOfAttempts(draft, worker, claim, history);
+    }
+    if (draft.now < history.notBefore()) {
+      return new ClaimOutcome.NotYet(history.notBefore() - draft.now);
+    }
+    long limit = draft.state.spec.maxWaitingResultBytes();
+    if (limit >= 0 && draft.state.resultBytes >= limit) {
+      return new ClaimOutcome.ResultsFull(draft.state.resultBytes);
+    }
+    if (claim.batch() && history.suspect() && draft.has(SUSPECTS_ARE_GRANTED_ALONE)) {
+      return new ClaimOutcome.Suspect();
+    }
+    ClaimOutcome tooSoon = Pace.start(draft);
+    if (tooSoon != null) {
+      return tooSoon;
+    }
+    return grant(
+        draft,
+        index,
+        new Lease(
+            worker,
+            draft.newToken(),
+            history.attempts() + 1,
+            claim.batch(),
+            draft.now + draft.state.spec.leaseMillis()));
+  }
+
+  private static ClaimOutcome held(LedgerDraft draft, String worker, Claim claim, Lease lease) {
+    if (lease.worker().equals(worker)) {
+      long until = draft.now + draft.state.spec.leaseMillis();
+      return grant(draft, claim.index(), lease.in(claim.batch()).until(until));
+    }
+    ClaimOutcome backup = Speculating.claim(draft, worker, claim, lease);
+    return backup == null ? new ClaimOutcome.HeldByAnother(lease.expiresAt() - draft.now) : backup;
+  }
+
+  private static ClaimOutcome grant(LedgerDraft draft, long index, Lease lease) {
+    draft.state.leases = draft.state.leases.plus(index, lease);
+    draft.state.grants = draft.state.grants.plus(new Grant(index, lease.token()), lease.worker());
+    return new ClaimOutcome.Granted(lease.token(), lease.attempt());
+  }
+
+  private static ClaimOutcome outOfAttempts(
+      LedgerDraft draft, String worker, Claim claim, ItemHistory history) {
+    if (claim.body() == null) {
+      return new ClaimOutcome.BodyWanted();
+    }
+    String error = history.error();
+    Exchanging.bury(
+        draft,
+        claim.index(),
+        new DeadLetter(claim.body(), history.attempts(), -1, error, "", history.failures()),
+        new ItemResult(
+            Collecting.next(draft),
+            claim.index(),
+            claim.body(),
+            history.attempts(),
+            worker,
+            false,
+            -1,
+            draft.now,
+            0,
+            Bytes.EMPTY,
+            error,
+            OutputFile.NONE,
+            history.failures()));
+    return new ClaimOutcome.OutOfAttempts();
+  }
+}
