@@ -31,4 +31,9 @@ public record Stopwatch(long startedAt, long startedNanos) {
   public AttemptOutcome failed(String error) {
     return failed(Kind.FAILED, 1, error, "");
   }
+
+  /** The ending of an attempt that ran, and fails for what came of it; its outputs are kept. */
+  public AttemptOutcome rejected(AttemptOutcome ran, Kind kind, String error) {
+    return outcome(kind, 1, ran.output(), error, ran.errorTail());
+  }
 }

@@ -124,8 +124,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
           "it has found more than %,d items, or more than %,d bytes of them: one item cannot add as"
               + " many at once";
       error = String.format(Locale.ROOT, error, MOST_FOUND, MOST_FOUND_BYTES);
-      Kind kind = Kind.FAILED_FOR_GOOD;
-      return watch.outcome(kind, 1, outcome.output(), error, outcome.errorTail());
+      return watch.rejected(outcome, Kind.FAILED_FOR_GOOD, error);
     } catch (RuntimeException | Error e) {
       LOG.error("{} could not be run", assignment.workItem(), e);
       return watch.failed("could not be run: " + e.getMessage());

@@ -113,7 +113,7 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
       return settings.sent() ? outcome : outcome.with(OutputFile.at(RawPath.name(written)));
     }
     if (!Files.isRegularFile(written)) {
-      return failed(outcome, Kind.FAILED, missing(written), watch);
+      return watch.rejected(outcome, Kind.FAILED, missing(written));
     }
     try (FileChannel file = FileChannel.open(written, StandardOpenOption.READ)) {
       if (!settings.sent()) {
@@ -124,16 +124,11 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
       if (size > maxResult) {
         String error = "its output and its file have %,d bytes, more than --max-result, %,d";
         error = String.format(Locale.ROOT, error, size, maxResult);
-        return failed(outcome, Kind.FAILED_FOR_GOOD, error, watch);
+        return watch.rejected(outcome, Kind.FAILED_FOR_GOOD, error);
       }
       Bytes content = Bytes.wrap(Channels.newInputStream(file).readAllBytes());
       return outcome.with(new OutputFile(name, content));
     }
-  }
-
-  private static AttemptOutcome failed(
-      AttemptOutcome outcome, Kind kind, String error, Stopwatch watch) {
-    return watch.outcome(kind, 1, outcome.output(), error, outcome.errorTail());
   }
 
   /** Some programs choose a name of their own, as for each page of a document. */
