@@ -1,7 +1,6 @@
 package io.gleaner.queue.amqp;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
-import com.rabbitmq.client.BlockedListener;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
@@ -16,7 +15,7 @@ import java.util.function.Consumer;
  * RabbitMQ reads nothing more from a connection that has published, and no acknowledgement may wait
  * behind that. Nobody's patience runs out meanwhile.
  */
-final class PublishingChannel implements AutoCloseable, BlockedListener {
+final class PublishingChannel implements AutoCloseable {
   private final String broker;
   private final Consumer<String> notices;
   private final Channel channel;
@@ -33,7 +32,9 @@ final class PublishingChannel implements AutoCloseable, BlockedListener {
     Connection connection = connections.open(role);
     try {
       channel = connection.createChannel();
-      connection.addBlockedListener(this);
+      connection.addBlockedListener(
+          reason -> changed(true, " blocks publishers: " + reason + ". Publishing waits for it."),
+          () -> changed(false, " takes items again."));
       channel.addReturnListener(message -> returned = true);
       channel.confirmSelect();
     } catch (IOException | ShutdownSignalException e) {
@@ -75,16 +76,6 @@ final class PublishingChannel implements AutoCloseable, BlockedListener {
   @Override
   public void close() {
     channel.getConnection().abort(blocked ? 1 : AmqpConnections.REPLY_MILLIS);
-  }
-
-  @Override
-  public void handleBlocked(String reason) {
-    changed(true, " blocks publishers: " + reason + ". Publishing waits for it.");
-  }
-
-  @Override
-  public void handleUnblocked() {
-    changed(false, " takes items again.");
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
