@@ -13,6 +13,7 @@ import io.gleaner.retry.RetryPolicy;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -140,9 +141,7 @@ final class LedgerBlobs {
   }
 
   static byte[] written(ByteBuffer out) {
-    byte[] blob = new byte[out.flip().remaining()];
-    out.get(blob);
-    return blob;
+    return Arrays.copyOf(out.array(), out.position());
   }
 
   /** Bytes behind their length. */

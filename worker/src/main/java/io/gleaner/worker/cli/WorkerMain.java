@@ -21,11 +21,7 @@ public final class WorkerMain {
             : args;
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     UncaughtErrors.onUncaughtErrors(sentence -> err.println("gleaner worker: " + sentence));
-    System.exit(execute(System.getenv(), err, own));
-  }
-
-  static int execute(Map<String, String> env, PrintWriter err, String... args) {
-    return commandLine(env, err).execute(args);
+    System.exit(commandLine(System.getenv(), err).execute(own));
   }
 
   /** The program, ready to be executed or described. */

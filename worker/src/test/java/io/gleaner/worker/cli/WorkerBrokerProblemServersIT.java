@@ -133,7 +133,7 @@ class WorkerBrokerProblemServersIT {
       "--",
       "true"
     };
-    return WorkerMain.execute(Map.of(), new PrintWriter(err, true), words);
+    return WorkerMain.commandLine(Map.of(), new PrintWriter(err, true)).execute(words);
   }
 
   private static String user(String user, String configure, String write, String read) {

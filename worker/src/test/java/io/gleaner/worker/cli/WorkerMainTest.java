@@ -127,6 +127,6 @@ class WorkerMainTest {
             home.toString(),
             "GLEANER_TERMINATION_LOG",
             lastWord().toString());
-    return WorkerMain.execute(env, new PrintWriter(err, true), args);
+    return WorkerMain.commandLine(env, new PrintWriter(err, true)).execute(args);
   }
 }

@@ -2,7 +2,6 @@ package io.gleaner.worker.handler.posix;
 
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
-import java.util.Arrays;
 
 /**
  * Pipes to other processes, each at a place of its own: waits until one is ready, then reads and
@@ -30,7 +29,6 @@ public final class Pipes {
   /** So many places, all empty. */
   public Pipes(int places) {
     fds = new int[places];
-    Arrays.fill(fds, NONE);
     entries = new Memory((long) places * ENTRY);
     for (int place = 0; place < places; place++) {
       toRead(place, NONE);
