@@ -29,7 +29,9 @@ public enum ExitCode {
   }
 
   /** The exit code for an error that reached the top of a program. */
-  public static ExitCode of(ErrorKind kind) {
-    return kind == ErrorKind.CONFIGURATION ? USAGE : ERROR;
+  public static ExitCode of(Exception error) {
+    return error instanceof GleanerException known && known.kind() == ErrorKind.CONFIGURATION
+        ? USAGE
+        : ERROR;
   }
 }

@@ -1,4 +1,4 @@
-/** Work items: the bytes that a user wants processed, and the index that identifies each. */
+/** Work items, each some bytes and an index, and the replacement strings that stand for them. */
 @NullMarked
 package io.gleaner.item;
 

@@ -53,6 +53,11 @@ public record JobSummary(
     return Math.min(leased, slots);
   }
 
+  /** Whether it is complete or has failed; workers may still be finishing. */
+  public boolean ended() {
+    return view.phase().terminal();
+  }
+
   /** How many items there are by now, from the input and found. */
   public long filled() {
     return Math.max(mark, total);
@@ -65,4 +70,7 @@ public record JobSummary(
   public long waiting() {
     return Math.max(0, filled() - done - failed - running());
   }
+
+  /** A worker, since when, and when it was last heard of: on Redis' clock, in milliseconds. */
+  public record RegisteredWorker(WorkerInfo info, long registeredAt, long seenAt) {}
 }

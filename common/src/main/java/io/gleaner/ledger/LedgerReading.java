@@ -41,4 +41,13 @@ public interface LedgerReading {
 
   /** A dead letter and its item's index. */
   record NumberedDeadLetter(long index, DeadLetter letter) {}
+
+  /**
+   * What a worker holds, for reports.
+   *
+   * @param index the item's, or that of a {@link io.gleaner.item.Chunk}
+   * @param grantedAt since when, on the ledger's clock in milliseconds
+   * @param backup whether it is a second attempt, beside one that still runs
+   */
+  record ItemInHand(long index, String worker, int attempt, long grantedAt, boolean backup) {}
 }

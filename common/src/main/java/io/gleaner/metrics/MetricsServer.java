@@ -14,15 +14,9 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /** Answers whoever asks for {@code /metrics}; one who is slow holds up nobody. */
-public final class MetricsServer implements AutoCloseable {
+public record MetricsServer(HttpServer server) implements AutoCloseable {
   /** In how many seconds a request must have come; without it, one who stalls keeps a thread. */
   private static final String PATIENCE = "sun.net.httpserver.maxReqTime";
-
-  private final HttpServer server;
-
-  private MetricsServer(HttpServer server) {
-    this.server = server;
-  }
 
   /** Answers with a text that must not wait, at port 0 for any; or a configuration error. */
   public static MetricsServer start(Authority.Host place, Supplier<String> text) {
@@ -52,11 +46,6 @@ public final class MetricsServer implements AutoCloseable {
       exchange.sendResponseHeaders(200, body.length);
       exchange.getResponseBody().write(body);
     }
-  }
-
-  /** Where it listens. */
-  public int port() {
-    return server.getAddress().getPort();
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.gleaner.options;
 
-import io.gleaner.command.CommandWords;
 import io.gleaner.config.SizeLimits;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.CommandWords;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

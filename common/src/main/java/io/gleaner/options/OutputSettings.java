@@ -2,9 +2,9 @@ package io.gleaner.options;
 
 import static io.gleaner.failure.GleanerException.refuseIf;
 
-import io.gleaner.command.CommandWords;
-import io.gleaner.command.CommandWords.ReplacementValues;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.CommandWords;
+import io.gleaner.item.CommandWords.ReplacementValues;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -6,6 +6,13 @@ import java.util.concurrent.ThreadFactory;
 public final class DaemonThreads {
   private DaemonThreads() {}
 
+  /** Starts one. */
+  public static Thread start(String name, Runnable task) {
+    Thread thread = named(name).newThread(task);
+    thread.start();
+    return thread;
+  }
+
   /** Makes them for an executor, all with this name. */
   public static ThreadFactory named(String name) {
     return task -> {

@@ -33,7 +33,6 @@ public final class ArchitectureRules {
   public static final List<String> PURE_IN_COMMON =
       List.of(
           "io.gleaner.item",
-          "io.gleaner.lease",
           "io.gleaner.ledger",
           // The port and its values; what talks to a broker is in io.gleaner.queue.amqp.
           "io.gleaner.queue",

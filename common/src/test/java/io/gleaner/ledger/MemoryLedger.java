@@ -2,6 +2,7 @@ package io.gleaner.ledger;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.LedgerReading.ItemInHand;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

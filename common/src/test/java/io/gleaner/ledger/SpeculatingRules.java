@@ -12,6 +12,7 @@ import io.gleaner.ledger.ClaimOutcome.HeldByAnother;
 import io.gleaner.ledger.CommitOutcome.Committed;
 import io.gleaner.ledger.CommitOutcome.Refused;
 import io.gleaner.ledger.CommitOutcome.RetryAfter;
+import io.gleaner.ledger.LedgerReading.ItemInHand;
 import io.gleaner.ledger.LedgerReply.Sought;
 import io.gleaner.retry.RetryPolicy;
 import java.util.List;

@@ -20,6 +20,7 @@ import io.gleaner.ledger.ClaimOutcome.Terminal;
 import io.gleaner.ledger.CommitOutcome.Committed;
 import io.gleaner.ledger.CommitOutcome.Refused;
 import io.gleaner.ledger.CommitOutcome.RetryAfter;
+import io.gleaner.ledger.LedgerReading.ItemInHand;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import io.gleaner.ledger.LedgerReply.Exchanged;
 import io.gleaner.ledger.LedgerReply.Released;

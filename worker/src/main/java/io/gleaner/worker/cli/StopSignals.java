@@ -33,7 +33,7 @@ record StopSignals(
   void listen(boolean launched) {
     Runtime.getRuntime().addShutdownHook(new Thread(this::terminated, "stop-on-signal"));
     if (launched) {
-      DaemonThreads.named("await-launcher").newThread(this::awaitLauncher).start();
+      DaemonThreads.start("await-launcher", this::awaitLauncher);
     }
   }
 

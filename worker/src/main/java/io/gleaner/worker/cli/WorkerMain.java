@@ -42,7 +42,7 @@ public final class WorkerMain {
               if (command.verbose) {
                 error.printStackTrace(line.getErr());
               }
-              return WorkerRun.exitCode(error).code();
+              return ExitCode.of(error).code();
             })
         .setParameterExceptionHandler(
             (error, parsed) -> {

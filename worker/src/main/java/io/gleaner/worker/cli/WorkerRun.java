@@ -102,11 +102,6 @@ public record WorkerRun(
         : "an error of its own: " + error + " (--verbose shows where)";
   }
 
-  /** What it exits with after an error. */
-  public static ExitCode exitCode(Exception error) {
-    return error instanceof GleanerException known ? ExitCode.of(known.kind()) : ExitCode.ERROR;
-  }
-
   private WorkerSettings settings() {
     return new WorkerSettings(
         id,

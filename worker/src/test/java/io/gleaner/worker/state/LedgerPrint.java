@@ -3,9 +3,9 @@ package io.gleaner.worker.state;
 import io.gleaner.ledger.Backup;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.ItemHistory;
+import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.Lease;
 import io.gleaner.ledger.LedgerState;
-import io.gleaner.ledger.RegisteredWorker;
 import java.util.Map;
 import java.util.Set;
 

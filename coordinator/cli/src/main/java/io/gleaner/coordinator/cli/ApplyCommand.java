@@ -112,7 +112,7 @@ final class ApplyCommand extends CommonOptions implements Runnable {
         QueueAccess queue = servers.queue("apply");
         JobSession session =
             servers.open("apply", wanted.spec().ledger(), false, new StopSignal(), queue)) {
-      if (Verdict.ended(session.summary())) {
+      if (session.summary().ended()) {
         return "unchanged: " + Verdict.sentence(session.summary());
       }
       session.lead();

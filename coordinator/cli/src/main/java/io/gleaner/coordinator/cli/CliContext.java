@@ -3,7 +3,10 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.report.Terminal;
+import io.gleaner.coordinator.runtime.StoppedException;
 import io.gleaner.disk.WaitingOutput;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.process.ThisHost;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -116,6 +119,18 @@ public record CliContext(
     } else {
       line.tell(sentence);
     }
+  }
+
+  /** Tells of an error, with its stack trace if that is wanted; returns what to exit with. */
+  ExitCode tell(Exception error, boolean verbose) {
+    if (verbose) {
+      error.printStackTrace(err);
+    }
+    say(
+        error instanceof GleanerException
+            ? String.valueOf(error.getMessage())
+            : "internal error: " + error + ". Run it with --verbose, and report what it shows.");
+    return error instanceof StoppedException ? ExitCode.STOPPED : ExitCode.of(error);
   }
 
   /** A name of this process that no other has: {@code pid 4711 on myhost (1f2e3d4c)}. */

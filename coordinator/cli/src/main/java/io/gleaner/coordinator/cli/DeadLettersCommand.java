@@ -31,15 +31,23 @@ final class DeadLettersCommand extends CommonOptions implements Runnable {
       description = "table or json (JSON Lines). Default: table.")
   private Format format = Format.TABLE;
 
+  /** The index to go on from, also with other servers. */
+  private long from;
+
   @Override
   public void run() {
-    try (JobServers servers = JobServers.find(job, this);
-        JobSession session = servers.attach("dead-letters")) {
-      List<NumberedDeadLetter> page = List.of();
+    JobServers.use(job, this, this::list);
+  }
+
+  private void list(JobServers servers) {
+    try (JobSession session = servers.attach("dead-letters")) {
+      List<NumberedDeadLetter> page;
       do {
-        long from = page.isEmpty() ? 0 : page.get(page.size() - 1).index() + 1;
         page = session.read(ledger -> ledger.deadLetters(from, 1_000));
-        page.forEach(letter -> context.println(format == Format.JSON ? json(letter) : row(letter)));
+        for (NumberedDeadLetter letter : page) {
+          context.println(format == Format.JSON ? json(letter) : row(letter));
+          from = letter.index() + 1;
+        }
       } while (!page.isEmpty());
     }
   }

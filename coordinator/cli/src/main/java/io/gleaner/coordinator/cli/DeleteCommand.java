@@ -62,8 +62,7 @@ final class DeleteCommand extends CommonOptions implements Callable<Integer> {
         EmbeddedServers.forget(folder(name));
       } catch (GleanerException e) {
         // As rm does, it goes on with the others.
-        context.say(String.valueOf(e.getMessage()));
-        code = ExitCode.of(e.kind());
+        code = context.tell(e, verbose);
       }
     }
     return code.code();

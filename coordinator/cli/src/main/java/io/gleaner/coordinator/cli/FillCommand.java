@@ -112,7 +112,7 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
         if (!follow) {
           return fill(run.filler(input), run);
         }
-        if (Verdict.ended(session.summary()) && !options.items.typed()) {
+        if (session.summary().ended() && !options.items.typed()) {
           run.filler(input).requireSameInput();
         }
         return run.tellEnd(follow(run, input, servers), () -> "the same command.");

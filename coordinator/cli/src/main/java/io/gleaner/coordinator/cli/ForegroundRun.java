@@ -25,7 +25,6 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
-import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.metrics.MetricsServer;
 import java.time.Duration;
@@ -79,7 +78,7 @@ final class ForegroundRun {
     try (Results collected = options.results.openForRun(shown)) {
       FailureTally failures = failures(collected);
       ExitCode code;
-      if (Verdict.ended(before)) {
+      if (before.ended()) {
         if (!options.items.typed()) {
           // Whoever gives another input under this name must not be told that it is done.
           try (ItemSource input = open()) {
@@ -113,10 +112,7 @@ final class ForegroundRun {
   }
 
   FailureTally failures(Results collected) {
-    FailureTally failures =
-        new FailureTally(
-            progress::tell,
-            index -> session.deadLetter(index).map(DeadLetter::errorTail).orElse(""));
+    FailureTally failures = new FailureTally(progress::tell, session::errorTail);
     collected.tell(failures);
     return failures;
   }
@@ -130,7 +126,8 @@ final class ForegroundRun {
     JobMetrics text = new JobMetrics();
     try (RunPage page =
             options.page.wanted()
-                ? new RunPage(session, results, filler, stop).serve(options.page, servers.context())
+                ? new RunPage(
+                    this, results, filler, it -> options.page.serve(it, servers.context()))
                 : null;
         ProgressDetails details = ProgressDetails.show(progress, session, results);
         MetricsServer answering = options.metrics.serve(() -> text.text(runner.seen()));
@@ -157,9 +154,7 @@ final class ForegroundRun {
   private ExitCode unlessUnread(ExitCode verdict, boolean whole) {
     boolean missed =
         whole
-            ? interruption.stop.requested()
-                && options.results.toStandardOutput()
-                && Terminal.isStandardOutputPiped()
+            ? interruption.stop.requested() && options.results.toPipe()
             : !ended || interruption.signalled();
     return missed ? interruption.code : verdict;
   }
@@ -234,7 +229,7 @@ final class ForegroundRun {
     if (end.total() != 0 || !files.haveEarlier()) {
       say(RunSummary.of(end, before.done() + before.failed(), millis));
     }
-    ended = Verdict.ended(end);
+    ended = end.ended();
     boolean stopped = !ended && interruption.stop.requested();
     return stopped ? interruption.code : Verdict.exitCode(end);
   }

@@ -240,18 +240,21 @@ final class GleanerCommand {
       String first = words.get(0);
       // What is called like a type is taken for one, as everywhere.
       if (words.size() == 1 && !first.contains("/") && Kind.named(first).isEmpty()) {
-        String effect = suspended ? ": its workers stop, and what they hold is given back" : "";
-        try (JobServers servers = JobServers.find(new JobName(first), this)) {
-          if (servers.haveApplied()) {
-            servers.suspendApplied(suspended);
-          } else {
-            job(servers, suspended, word);
-            if (servers.own() && !suspended) {
-              effect = ", but nothing runs it: give its gleaner run again, with --job " + first;
-            }
-          }
-        }
-        context.say("job %s is %s%s.".formatted(first, word, effect));
+        JobServers.use(
+            new JobName(first),
+            this,
+            servers -> {
+              if (servers.haveApplied()) {
+                servers.suspendApplied(suspended);
+              } else {
+                job(servers, suspended, word);
+              }
+              String effect =
+                  suspended
+                      ? ": its workers stop, and what they hold is given back."
+                      : "." + servers.toGoOn();
+              context.say("job %s is %s%s".formatted(first, word, effect));
+            });
         return;
       }
       try (ControlPlane open = ControlPlane.open(this)) {
@@ -292,7 +295,7 @@ final class GleanerCommand {
     }
 
     private static void requireActive(JobSummary job, String verb) {
-      if (Verdict.ended(job)) {
+      if (job.ended()) {
         throw GleanerException.permanent(
             "%s There is nothing to %s.".formatted(Verdict.sentence(job), verb));
       }

@@ -3,9 +3,7 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.fill.KeyColumn;
-import io.gleaner.coordinator.runtime.StoppedException;
 import io.gleaner.failure.ExitCode;
-import io.gleaner.failure.GleanerException;
 import io.gleaner.options.Converters;
 import io.gleaner.process.UncaughtErrors;
 import java.io.PrintWriter;
@@ -99,7 +97,9 @@ public final class GleanerMain {
         .setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8))
         .setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8))
         .setParameterExceptionHandler((e, args) -> refuse(e, context))
-        .setExecutionExceptionHandler((e, command, parsed) -> tell(e, command, context));
+        .setExecutionExceptionHandler(
+            (e, command, parsed) ->
+                context.tell(e, command.getParseResult().hasMatchedOption("--verbose")).code());
   }
 
   private static Object subcommand(String name) {
@@ -148,18 +148,5 @@ public final class GleanerMain {
     }
     String message = String.valueOf(e.getMessage());
     return message.endsWith(".") ? message : message + ".";
-  }
-
-  private static int tell(Exception e, CommandLine command, CliContext context) {
-    if (command.getParseResult().hasMatchedOption("--verbose")) {
-      e.printStackTrace(context.err());
-    }
-    if (e instanceof GleanerException known) {
-      context.say(String.valueOf(known.getMessage()));
-      boolean stopped = known instanceof StoppedException;
-      return (stopped ? ExitCode.STOPPED : ExitCode.of(known.kind())).code();
-    }
-    context.say("internal error: " + e + ". Run it with --verbose, and report what it shows.");
-    return ExitCode.ERROR.code();
   }
 }

@@ -2,10 +2,12 @@ package io.gleaner.coordinator.cli;
 
 import io.gleaner.config.ServerWait;
 import io.gleaner.coordinator.launch.process.StartedWorker;
+import io.gleaner.coordinator.runtime.Background;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.process.DaemonThreads;
 import io.gleaner.worker.cli.WorkerRun;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.runtime.Worker;
@@ -34,17 +36,18 @@ final class InProcessWorker implements StartedWorker {
   private final WorkerRun run;
   private final Pipe said = Pipe.open();
   private final CompletableFuture<Integer> ended = new CompletableFuture<>();
-  private final Thread thread = new Thread(this::work, "worker");
+  private final Thread thread = DaemonThreads.named("worker").newThread(this::work);
   private @Nullable Worker worker;
   private long stopMillis = Long.MAX_VALUE;
 
   private InProcessWorker(WorkerRun run) throws IOException {
     this.run = run;
-    thread.setDaemon(true);
   }
 
   static Starter program(HandlerSettings handling, List<Bytes> command) {
+    Thread preloading = Preloading.load(Preloading.NEXT);
     return (id, order, log) -> {
+      Background.join(preloading, Duration.ZERO);
       InProcessWorker started =
           new InProcessWorker(
               WorkerRun.launched(
@@ -100,7 +103,7 @@ final class InProcessWorker implements StartedWorker {
         code = KILLED;
       } catch (RuntimeException e) {
         err.println("gleaner worker: " + WorkerRun.sentence(e));
-        code = WorkerRun.exitCode(e).code();
+        code = ExitCode.of(e).code();
       }
     } finally {
       ended.complete(code);

@@ -109,7 +109,7 @@ record JobList(Map<String, String> env, Optional<Endpoints> configured) {
       try {
         JobSummary job = session.summary();
         LastSeen seen = of(folder, job);
-        String status = Verdict.ended(job) ? seen.status : "Interrupted";
+        String status = job.ended() ? seen.status : "Interrupted";
         folder.write(FILE, status + " " + seen.done + " " + seen.openedAt + "\n");
       } catch (GleanerException e) {
         // Only the list misses it: the run has its result.

@@ -108,9 +108,9 @@ record JobServers(
                 Optional.of(folder).filter(JobServers::wereStarted).map(own -> start(job, options)))
         .orElseThrow(
             CommonOptions.refusal(
-                ("Job %s is not known on this machine (gleaner status lists those that are), and no"
-                        + " servers are configured: give --broker and --ledger, or set"
-                        + " GLEANER_BROKER and GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
+                ("Job %s is not known on this machine: gleaner status lists those that are. If it is on"
+                        + " servers, give --broker and --ledger, or set GLEANER_BROKER and GLEANER_LEDGER."
+                        + " If it was applied, start gleaner coordinator.")
                     .formatted(job)));
   }
 
@@ -172,11 +172,15 @@ record JobServers(
     return started != null;
   }
 
+  /** A sentence to add, on how the Job goes on; none where a run may be there. */
+  String toGoOn() {
+    return own() ? " To go on, give its gleaner run again, with --job " + job + "." : "";
+  }
+
   /** Refuses to wait for a Job that nobody works on, and that nobody can resume meanwhile. */
   void requireRun(JobSummary summary) {
-    if (own() && !Verdict.ended(summary)) {
-      throw GleanerException.permanent(
-          "Job %s is not running now: resume it with gleaner run --job %s.".formatted(job, job));
+    if (own() && !summary.ended()) {
+      throw GleanerException.permanent("Job " + job + " is not running now." + toGoOn());
     }
   }
 

@@ -70,15 +70,13 @@ record ListUpdate(
       }
       session.lead(servers.files(session.uid()));
       JobFiles files = servers.files(session.uid()).prepare();
-      if (options.items.typed()
-          && Spool.hasEnd(files.items())
-          && !Verdict.ended(session.summary())) {
+      if (options.items.typed() && Spool.hasEnd(files.items()) && !session.summary().ended()) {
         // Its list was piped in, and is kept: the command that was printed goes on with it.
         return;
       }
       requireNoneFound(session);
       EndListener listener = options.endListener();
-      if (listener != null && Verdict.ended(session.summary())) {
+      if (listener != null && session.summary().ended()) {
         // A run that was killed may not have told of its end.
         var unused =
             new EndNotice(listener, interruption.stop, servers.context()::say).tell(session);
@@ -115,7 +113,7 @@ record ListUpdate(
       return;
     }
     JobSummary seen = session.summary();
-    if (!Verdict.ended(seen)) {
+    if (!seen.ended()) {
       require(
           !others || seen.workers().stream().noneMatch(seen::isLive),
           "Workers are at work on job %s: gleaner wait %s tells when it has ended."

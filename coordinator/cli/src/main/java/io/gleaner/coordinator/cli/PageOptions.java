@@ -36,8 +36,11 @@ final class PageOptions {
     InetSocketAddress unused = address();
   }
 
+  /** Serves it until it is closed, and says where. */
   PageServer serve(Watched watched, CliContext context) {
-    return PageServer.start(address(), key(context.env()), watched);
+    PageServer server = PageServer.start(address(), key(context.env()), watched);
+    context.say("watch it at " + server.link());
+    return server;
   }
 
   private InetSocketAddress address() {

@@ -15,27 +15,30 @@ final class Preloading {
           "io.netty.channel.DefaultChannelId",
           "io.netty.channel.nio.NioIoHandler");
 
-  /** Instead of waiting for those. Two threads that initialize one library may deadlock. */
-  static final List<String> AFTER = List.of("io.gleaner.worker.handler.posix.Libc");
+  /** Needed a little later, by the ledger's first connection and by a worker in this process. */
+  static final List<String> NEXT =
+      List.of("io.gleaner.ledger.redis.LuaScript", "io.gleaner.worker.handler.posix.Libc");
 
   private Preloading() {}
 
   /** What comes of work that uses none of these libraries, once they are up. */
   static <T> T beside(Supplier<T> work) {
-    Thread other = Background.run("preloading", () -> load(BESIDE), error -> {});
+    Thread other = load(BESIDE);
     T result = work.get();
-    load(AFTER);
     Background.join(other, Duration.ZERO);
     return result;
   }
 
-  private static void load(List<String> classes) {
-    for (String name : classes) {
-      try {
-        Class.forName(name);
-      } catch (ClassNotFoundException | LinkageError e) {
-        // Whoever needs it meets the same.
-      }
+  /** Begins to load them; who uses their libraries must wait for the thread, or may deadlock. */
+  static Thread load(List<String> classes) {
+    return Background.run("preloading", () -> classes.forEach(Preloading::load), error -> {});
+  }
+
+  private static void load(String name) {
+    try {
+      Class.forName(name);
+    } catch (ClassNotFoundException | LinkageError e) {
+      // Whoever needs it meets the same.
     }
   }
 }

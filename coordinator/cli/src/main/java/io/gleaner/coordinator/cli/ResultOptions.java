@@ -72,6 +72,10 @@ final class ResultOptions {
     return results == null;
   }
 
+  boolean toPipe() {
+    return toStandardOutput() && Terminal.isStandardOutputPiped();
+  }
+
   private boolean table() {
     return results != null && ResultTable.isMeantBy(results);
   }

@@ -49,18 +49,24 @@ final class ResultsCommand extends CommonOptions implements Callable<Integer> {
   public Integer call() {
     options.check();
     if (!follow) {
-      return show(new StopSignal()).code();
+      // Nothing is printed before the ledger is needed for the last time: this can be done again.
+      JobServers.use(job, this, servers -> show(servers, new StopSignal()));
+      return ExitCode.COMPLETE.code();
     }
     // Whoever comes next would have to wait until the lead of a killed one expires.
     Interruption interruption =
         Interruption.listen(context, LONGEST_STOP, () -> "interrupted; what is collected is kept.");
-    return interruption.over(() -> show(interruption.stop)).code();
+    return interruption.over(() -> follow(interruption.stop)).code();
   }
 
-  private ExitCode show(StopSignal stop) {
+  private ExitCode follow(StopSignal stop) {
     try (JobServers servers = JobServers.find(job, this)) {
-      return servers.haveApplied() ? showCollected(servers, stop) : collect(servers, stop);
+      return show(servers, stop);
     }
+  }
+
+  private ExitCode show(JobServers servers, StopSignal stop) {
+    return servers.haveApplied() ? showCollected(servers, stop) : collect(servers, stop);
   }
 
   /** Its coordinator collects them into a file; they are shown from there, as often as asked. */
@@ -110,7 +116,7 @@ final class ResultsCommand extends CommonOptions implements Callable<Integer> {
       JobSummary summary =
           follow && !servers.own() ? awaitEnd(servers, session, stop, results) : session.summary();
       lead(session, results);
-      if (Verdict.ended(summary) && summary.view().quiescent()) {
+      if (summary.ended() && summary.view().quiescent()) {
         Collector.showAll(session, results);
       } else {
         Collector.showNow(session, results);

@@ -10,7 +10,9 @@ import io.gleaner.ledger.LedgerReading;
 import io.gleaner.queue.amqp.QueueType;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,6 +22,7 @@ import picocli.CommandLine.Parameters;
     description = "Put items that failed for good back into the queue.",
     footer = {"  gleaner retry thumbs", "  gleaner retry frames 17 42"})
 final class RetryCommand extends CommonOptions implements Runnable {
+  private static final int PAGE = 1_000;
   private static final Duration LOOK = Duration.ofSeconds(5);
   private static final Duration UNHEARD = Duration.ofSeconds(10);
 
@@ -76,10 +79,13 @@ final class RetryCommand extends CommonOptions implements Runnable {
   /** Of a retry that was interrupted they are on their way back. */
   private void requireFailed(JobServers servers, List<Long> indexes) {
     try (JobSession session = servers.attach("retry")) {
-      List<Long> begun = session.read(LedgerReading::indexesToRepublish);
-      for (long index : indexes) {
+      Set<Long> failed = new HashSet<>(session.read(LedgerReading::indexesToRepublish));
+      for (long index : indexes.stream().sorted().toList()) {
+        if (!failed.contains(index)) {
+          session.read(it -> it.deadLetters(index, PAGE)).forEach(dead -> failed.add(dead.index()));
+        }
         require(
-            begun.contains(index) || session.deadLetter(index).isPresent(),
+            failed.contains(index),
             "Item %d is not among those that failed: gleaner dead-letters %s lists them."
                 .formatted(index + 1, job));
       }
@@ -99,9 +105,8 @@ final class RetryCommand extends CommonOptions implements Runnable {
       String outcome = new Republisher(session, queue, session.calls().retry()).retry(indexes);
       if (servers.own()) {
         JobList.LastSeen.write(folder(job), session);
-        return outcome + " Give its gleaner run again, with --job " + job + ".";
       }
-      return outcome;
+      return outcome + servers.toGoOn();
     }
   }
 }

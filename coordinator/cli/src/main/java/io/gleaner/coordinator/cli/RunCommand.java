@@ -273,6 +273,9 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
                   + resume(folder.job()));
     }
     return "interrupted; what is done is kept. "
+        + (options.results.toPipe()
+            ? "Repeat the pipe behind it, which gets all results anew. "
+            : "")
         + options.items.toGoOn(folder)
         + resume(folder.job());
   }

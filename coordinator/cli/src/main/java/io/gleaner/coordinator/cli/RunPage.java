@@ -12,32 +12,26 @@ import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.failure.GleanerException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /** What the page of a run shows, and what its buttons do. */
 final class RunPage implements Watched, AutoCloseable {
   private final JobSession session;
   private final JobWatch watch;
   private final StopSignal stop;
-  private @Nullable PageServer server;
+  private final PageServer server;
   private volatile boolean over;
 
-  /** Serves nothing yet; the run, which its button can stop, has not begun to collect. */
-  RunPage(JobSession session, Results results, Filler filler, StopSignal stop) {
+  /** Serves it until it is closed; the run, which its button can stop, has not begun to collect. */
+  RunPage(ForegroundRun run, Results results, Filler filler, Function<Watched, PageServer> serve) {
     JobHistory history = new JobHistory();
     // Those of earlier runs; from here on it hears of each as it is collected.
     results.recall(history);
     results.tell(history);
-    this.session = session;
-    this.watch = new JobWatch(session, filler::total, () -> history);
-    this.stop = stop;
-  }
-
-  /** Serves it until it is closed, and says where. */
-  RunPage serve(PageOptions options, CliContext context) {
-    server = options.serve(this, context);
-    context.say("watch it at " + server.link());
-    return this;
+    session = run.session;
+    watch = new JobWatch(session, filler::total, () -> history);
+    stop = run.interruption.stop;
+    server = serve.apply(this);
   }
 
   @Override
@@ -49,7 +43,7 @@ final class RunPage implements Watched, AutoCloseable {
 
   private static List<String> actions(JobPicture picture) {
     List<String> actions = new ArrayList<>();
-    if (!picture.job().view().phase().terminal()) {
+    if (!picture.job().ended()) {
       if (picture.job().failed() > 0) {
         actions.add("retry");
       }
@@ -78,11 +72,9 @@ final class RunPage implements Watched, AutoCloseable {
   @Override
   public void close() {
     over = true;
-    if (server != null) {
-      if (!stop.requested()) {
-        server.awaitLastLook();
-      }
-      server.close();
+    if (!stop.requested()) {
+      server.awaitLastLook();
     }
+    server.close();
   }
 }

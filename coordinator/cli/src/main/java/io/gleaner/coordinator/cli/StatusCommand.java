@@ -9,16 +9,19 @@ import io.gleaner.coordinator.cli.ClusterOptions.AppliedCluster;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterJobState;
+import io.gleaner.coordinator.report.Texts;
 import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.RegisteredWorker;
+import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.queue.QueueAdmin;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,7 +73,8 @@ final class StatusCommand extends CommonOptions implements Runnable {
     addQueue(figures, servers);
     addWorkers(figures, summary.get());
     boolean json = format == Format.JSON;
-    context.print(json ? figures.toPrettyString() + "\n" : table(figures));
+    context.print(
+        json ? figures.toPrettyString() + "\n" : table(figures, Texts.status(summary.get())));
   }
 
   private static ObjectNode figures(JobSummary job) {
@@ -133,17 +137,12 @@ final class StatusCommand extends CommonOptions implements Runnable {
         + (cluster.suspended() ? ", suspended" : "");
   }
 
-  private static String table(ObjectNode job) {
+  private static String table(ObjectNode job, String status) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("job", job.path("job").asText()));
     String phase = job.path("phase").asText();
-    boolean suspended = phase.equals("Active") && job.path("suspended").asBoolean();
-    boolean deserted =
-        phase.equals("Active")
-            && job.path("leader").asText().isEmpty()
-            && job.path("workers").isEmpty();
-    String reason =
-        suspended ? "suspended" : deserted ? "nobody runs it" : job.path("reason").asText();
+    boolean stands = Set.of("Suspended", "Interrupted").contains(status);
+    String reason = stands ? status.toLowerCase(Locale.ROOT) : job.path("reason").asText();
     rows.add(List.of("phase", phase + (reason.isEmpty() ? "" : " (" + reason + ")")));
     String filled = job.path("filled") + " so far, not sealed";
     rows.add(List.of("items", job.path("total").isNull() ? filled : job.path("total").asText()));

@@ -87,7 +87,7 @@ final class TopCommand extends CommonOptions implements Runnable {
       String said = "";
       while (true) {
         JobPicture picture = watch.look();
-        if (Verdict.ended(picture.job())) {
+        if (picture.job().ended()) {
           return picture;
         }
         StopSignal next = new StopSignal(EVERY);
@@ -115,7 +115,7 @@ final class TopCommand extends CommonOptions implements Runnable {
       JobPicture picture = watch.look();
       JobSummary job = picture.job();
       progress.update(job, picture.total());
-      if (Verdict.ended(job) || out.checkError() || !never.pause(EVERY)) {
+      if (job.ended() || out.checkError() || !never.pause(EVERY)) {
         return picture;
       }
     }

@@ -26,8 +26,4 @@ final class Verdict {
       case FAILED -> ExitCode.JOB_FAILED;
     };
   }
-
-  static boolean ended(JobSummary job) {
-    return job.view().phase().terminal();
-  }
 }

@@ -1,15 +1,19 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.command.CommandWords;
-import io.gleaner.command.CommandWords.ReplacementValues;
+import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.fill.ItemCursor;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.CommandWords;
+import io.gleaner.item.CommandWords.ReplacementValues;
 import io.gleaner.item.WorkItem;
 import io.gleaner.options.HandlerOptions;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.OutputSettings;
 import io.gleaner.process.Executables;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -25,6 +29,7 @@ import picocli.CommandLine.Option;
 /** Options that say what runs for each item; they go on to the workers. */
 final class WorkOptions extends HandlerOptions {
   private static final Pattern OF_A_SHELL = Pattern.compile("[|&;<>()$`\"'*?~\\\\\\n]");
+
   private static final Pattern SHELL = Pattern.compile("(.*/)?(ba|da|k|z)?sh");
   private static final Pattern ARGUMENT = Pattern.compile("\\$(1|\\{1|[@*])");
   private static final Pattern COLUMN = Pattern.compile("(?<!\\$)\\{[\\w./#%-]*}");
@@ -88,10 +93,15 @@ final class WorkOptions extends HandlerOptions {
   void print(ItemOptions items, CliContext context) {
     try (ItemCursor cursor = items.read(context, bytes -> {})) {
       Function<WorkItem, Bytes> lines = lines();
-      WorkItem item = cursor.next();
-      while (item != null
-          && context.print(Bytes.latin1(lines.apply(item).latin1() + "\n").array())) {
-        item = cursor.next();
+      OutputStream out = new BufferedOutputStream(context.out());
+      for (WorkItem item = cursor.next(); item != null; item = cursor.next()) {
+        out.write(lines.apply(item).array());
+        out.write('\n');
+      }
+      out.flush();
+    } catch (IOException e) {
+      if (!FileErrors.isBrokenPipe(e)) {
+        throw FileErrors.writing("standard output", e);
       }
     }
   }

@@ -9,6 +9,6 @@ class PreloadingTest {
   @Test
   void whatIsNamedIsThere() {
     assertThat(Preloading.BESIDE).allSatisfy(name -> Class.forName(name));
-    assertThat(Preloading.AFTER).allSatisfy(name -> Class.forName(name));
+    assertThat(Preloading.NEXT).allSatisfy(name -> Class.forName(name));
   }
 }

@@ -2,9 +2,9 @@ package io.gleaner.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.command.CommandWords;
-import io.gleaner.command.CommandWords.ReplacementValues;
 import io.gleaner.coordinator.fill.ItemCursor;
+import io.gleaner.item.CommandWords;
+import io.gleaner.item.CommandWords.ReplacementValues;
 import io.gleaner.item.WorkItem;
 import java.io.InputStream;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.durable;
 
 import io.gleaner.disk.DiskSpace;
-import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -60,9 +59,8 @@ public final class AppendChannel implements Closeable {
       // Held by this very process: as wrong as by another.
     }
     // Of a second coordinator that takes over while the first has not ended yet, too.
-    throw new GleanerException(
-        ErrorKind.TRANSIENT,
-        path + " is in use by another run. Wait for it to end, or name another file.");
+    throw GleanerException.unreachable(
+        path + " is in use by another run. Wait for it to end, or name another file.", null);
   }
 
   /** The file. */

@@ -8,7 +8,9 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -83,9 +85,7 @@ public final class EmbeddedServers implements AutoCloseable {
   private void startFirst() {
     RedisProcess.stopLeftOver(folder);
     folder.createFolder(RedisConfiguration.DATA);
-    // That of the last run stays for one more, if it can.
-    boolean unused =
-        folder.file(RedisConfiguration.LOG).toFile().renameTo(folder.file("redis.log.1").toFile());
+    keepLastLog();
     for (int attempt = 1; attempt <= STARTS_TRIED; attempt++) {
       configuration.write(folder);
       if (comesUp()) {
@@ -220,6 +220,15 @@ public final class EmbeddedServers implements AutoCloseable {
       throw GleanerException.unreachable("Interrupted while the embedded Redis started.", null);
     }
     return false;
+  }
+
+  private void keepLastLog() {
+    Path log = folder.file(RedisConfiguration.LOG);
+    try {
+      Files.move(log, folder.file("redis.log.1"), StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      LOG.debug("There is no old log {}, or it stays", log, e);
+    }
   }
 
   private static String log(StateFolder folder) {

@@ -45,7 +45,7 @@ public final class FileItemSource implements ItemSource {
   /** Counts the items on a thread of its own: {@link #total} is known before the last is taken. */
   public FileItemSource countingAhead() {
     if (total.isEmpty()) {
-      DaemonThreads.named("item-counter").newThread(this::tryToCount).start();
+      DaemonThreads.start("item-counter", this::tryToCount);
     }
     return this;
   }

@@ -72,7 +72,7 @@ public final class HtmlReport {
   private static void figures(JobPicture picture, ObjectNode json) {
     JobSummary job = picture.job();
     json.put("job", job.job()).put("status", Texts.status(job));
-    json.put("reason", job.view().reason()).put("over", job.view().phase().terminal());
+    json.put("reason", job.view().reason()).put("over", job.ended());
     json.put("now", job.now()).put("total", orNull(picture.total())).put("filled", job.filled());
     json.put("done", job.done()).put("failed", job.failed()).put("running", job.running());
     json.put("waiting", job.waiting()).put("retries", job.retries());

@@ -4,8 +4,8 @@ import io.gleaner.coordinator.picture.Durations.Spread;
 import io.gleaner.coordinator.picture.JobHistory.Course;
 import io.gleaner.coordinator.picture.Timeline.Lane;
 import io.gleaner.coordinator.picture.WorkerAtWork.Running;
-import io.gleaner.ledger.ItemInHand;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading.ItemInHand;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -51,7 +51,7 @@ public record JobPicture(
       JobHistory history) {
     Spread durations = history.spread();
     Course course = history.course();
-    boolean over = job.view().phase().terminal();
+    boolean over = job.ended();
     OptionalLong all = job.total() < 0 ? total : OptionalLong.of(job.total());
     List<WorkerAtWork> workers = WorkerAtWork.all(job, inHand, durations);
     long slow = workers.stream().flatMap(it -> it.items().stream()).filter(Running::slow).count();

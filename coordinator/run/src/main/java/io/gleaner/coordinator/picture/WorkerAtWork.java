@@ -2,8 +2,8 @@ package io.gleaner.coordinator.picture;
 
 import io.gleaner.coordinator.picture.Durations.Spread;
 import io.gleaner.item.Chunk;
-import io.gleaner.ledger.ItemInHand;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading.ItemInHand;
 import io.gleaner.ledger.WorkerInfo;
 import java.util.Comparator;
 import java.util.List;

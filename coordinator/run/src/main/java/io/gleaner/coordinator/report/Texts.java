@@ -28,9 +28,10 @@ public final class Texts {
 
   /** How it has ended; else "Running", "Suspended" or, if nobody is at it, "Interrupted". */
   public static String status(JobSummary job) {
+
     boolean deserted = job.leader().isEmpty() && job.workers().isEmpty();
     String active = job.view().suspended() ? "Suspended" : deserted ? "Interrupted" : "Running";
-    return job.view().phase().terminal() ? job.view().phase().text() : active;
+    return job.ended() ? job.view().phase().text() : active;
   }
 
   /** Rounded down: 100 % is said only when all are done. */

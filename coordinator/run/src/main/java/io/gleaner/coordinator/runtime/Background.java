@@ -14,32 +14,28 @@ public final class Background {
   /** Begins a task; {@code failed} hears on its thread what it ends with, but for a stop. */
   public static Thread run(String name, Runnable task, Consumer<RuntimeException> failed) {
     // An input that waits for its next item cannot be interrupted: the program ends without it.
-    Thread thread =
-        DaemonThreads.named(name)
-            .newThread(
-                () -> {
-                  try {
-                    task.run();
-                  } catch (StoppedException e) {
-                    // As asked.
-                  } catch (RuntimeException e) {
-                    failed.accept(e);
-                  }
-                });
-    thread.start();
-    return thread;
+    return DaemonThreads.start(
+        name,
+        () -> {
+          try {
+            task.run();
+          } catch (StoppedException e) {
+            // As asked.
+          } catch (RuntimeException e) {
+            failed.accept(e);
+          }
+        });
   }
 
   /** Does something again and again with a pause before each time, until it is to stop. */
   public static void repeat(String name, Duration pause, StopSignal until, Runnable task) {
-    DaemonThreads.named(name)
-        .newThread(
-            () -> {
-              while (until.pause(pause)) {
-                task.run();
-              }
-            })
-        .start();
+    DaemonThreads.start(
+        name,
+        () -> {
+          while (until.pause(pause)) {
+            task.run();
+          }
+        });
   }
 
   /** What a task has come to; throws what it failed with, or a {@link StoppedException}. */

@@ -99,7 +99,7 @@ public final class Collector {
     while (collectOnce()) {
       // There may be more.
     }
-    if (results.hasFailures() && !session.summary().view().phase().terminal()) {
+    if (results.hasFailures() && !session.summary().ended()) {
       BitSet ended = session.read(LedgerReading::settled);
       session
           .read(LedgerReading::indexesToRepublish)

@@ -58,7 +58,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
       }
       if (tries == 1) {
         notices.accept(
-            "the end of job %s was not taken (%s): trying again, for about ten minutes."
+            "telling of the end of job %s has failed (%s): trying again, for about ten minutes."
                 .formatted(session.job(), refused.get()));
       }
       pause = Duration.ofSeconds(Math.min(1L << (tries - 1), LONGEST_PAUSE_SECONDS));
@@ -119,7 +119,9 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
             }
           }
           int code = process.exitValue();
-          return code == 0 ? Optional.empty() : Optional.of("the command exited with " + code);
+          return code == 0
+              ? Optional.empty()
+              : Optional.of("the on-end command exited with " + code);
         } catch (IOException e) {
           return Optional.of("the command cannot be started: " + e.getMessage());
         } catch (InterruptedException e) {

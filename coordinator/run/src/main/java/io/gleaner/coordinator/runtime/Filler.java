@@ -156,7 +156,7 @@ public final class Filler {
     // Before anything is published: where the broker waits for room, workers make it.
     declared.run();
     if (mark.items() > 0) {
-      if ((created || unsure) && !session.summary().view().phase().terminal()) {
+      if ((created || unsure) && !session.summary().ended()) {
         retry.insist(() -> publishMissing("The queue was new: %s"));
       }
       files.mayMissItems(false);
@@ -206,7 +206,7 @@ public final class Filler {
     Audit audit = new Audit(queue.admin());
     while (until.pause(AUDIT_EVERY)) {
       JobSummary job = session.summary();
-      if (job.view().phase().terminal()) {
+      if (job.ended()) {
         continue;
       }
       if (insisting.insist(new Republisher(session, queue, insisting)::resume) > 0) {

@@ -138,7 +138,7 @@ public final class JobRunner implements WorkerListener {
         workers.tick(job, ready, time.instant());
       }
       WorkerPool.Status status = workers.status();
-      if (status.failure().isPresent() && !job.view().phase().terminal()) {
+      if (status.failure().isPresent() && !job.ended()) {
         String reason = status.failure().get();
         session.asLeader(token -> new LedgerRequest.Fail(token, reason));
       }
@@ -171,9 +171,7 @@ public final class JobRunner implements WorkerListener {
   private JobSummary look() {
     JobSummary job = session.summary();
     long deadline = job.spec().activeDeadlineMillis();
-    if (deadline != LedgerSpec.UNSET
-        && !job.view().phase().terminal()
-        && job.now() >= job.openedAt() + deadline) {
+    if (deadline != LedgerSpec.UNSET && !job.ended() && job.now() >= job.openedAt() + deadline) {
       // Perhaps nobody has asked the ledger for anything since, and so it has not noticed.
       session.checkDeadline();
     }

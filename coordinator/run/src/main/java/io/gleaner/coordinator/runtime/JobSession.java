@@ -3,7 +3,6 @@ package io.gleaner.coordinator.runtime;
 import io.gleaner.config.JobName;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
@@ -11,7 +10,6 @@ import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -159,12 +157,10 @@ public record JobSession(
     return calls.durably(question);
   }
 
-  /** What is kept of an item that has failed for good, unless it was put back. */
-  public Optional<DeadLetter> deadLetter(long index) {
-    return read(ledger -> ledger.deadLetters(index, 1)).stream()
-        .filter(failed -> failed.index() == index)
-        .map(NumberedDeadLetter::letter)
-        .findFirst();
+  /** The end of the standard error of an item that has failed for good; none if it was put back. */
+  public String errorTail(long index) {
+    List<NumberedDeadLetter> next = read(ledger -> ledger.deadLetters(index, 1));
+    return next.isEmpty() || next.get(0).index() != index ? "" : next.get(0).letter().errorTail();
   }
 
   /** Reads the ledger until there is an answer. */

@@ -175,7 +175,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
     /** Items are left, and no live worker holds one; leases of dead ones end within that time. */
     private static boolean idle(JobSummary job) {
       return job.total() > job.done() + job.failed()
-          && !job.view().phase().terminal()
+          && !job.ended()
           && !job.view().suspended()
           && job.workers().stream()
               .filter(job::isLive)

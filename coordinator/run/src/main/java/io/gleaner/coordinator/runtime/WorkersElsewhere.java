@@ -39,7 +39,7 @@ public final class WorkersElsewhere implements WorkerPool {
 
   @Override
   public void tick(JobSummary job, boolean ready, Instant now) {
-    boolean ended = job.view().phase().terminal();
+    boolean ended = job.ended();
     status = new Status(0, job.view().isOver(), ended ? Optional.empty() : givenUp.apply(job));
     boolean served =
         job.waiting() == 0

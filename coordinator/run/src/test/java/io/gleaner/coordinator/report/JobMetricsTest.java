@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.config.Authority;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
-import io.gleaner.ledger.RegisteredWorker;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.metrics.MetricsServer;
@@ -79,7 +79,9 @@ class JobMetricsTest {
     try (MetricsServer server =
             MetricsServer.start(new Authority.Host("127.0.0.1", 0), () -> "figures");
         InputStream answer =
-            URI.create("http://127.0.0.1:" + server.port() + "/metrics").toURL().openStream()) {
+            URI.create("http://127.0.0.1:" + server.server().getAddress().getPort() + "/metrics")
+                .toURL()
+                .openStream()) {
       assertThat(new String(answer.readAllBytes(), StandardCharsets.UTF_8)).isEqualTo("figures");
     }
   }
@@ -88,11 +90,14 @@ class JobMetricsTest {
   void whoStallsHoldsUpNobodyElse() throws IOException {
     try (MetricsServer server =
             MetricsServer.start(new Authority.Host("127.0.0.1", 0), () -> "figures");
-        Socket stalled = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+        Socket stalled =
+            new Socket(InetAddress.getLoopbackAddress(), server.server().getAddress().getPort())) {
       stalled.getOutputStream().write("GET /met".getBytes(StandardCharsets.UTF_8));
       for (int i = 0; i < 3; i++) {
         URLConnection other =
-            URI.create("http://127.0.0.1:" + server.port() + "/metrics").toURL().openConnection();
+            URI.create("http://127.0.0.1:" + server.server().getAddress().getPort() + "/metrics")
+                .toURL()
+                .openConnection();
         other.setReadTimeout(5_000);
         try (InputStream answer = other.getInputStream()) {
           assertThat(answer.readAllBytes()).hasSize("figures".length());

@@ -69,7 +69,7 @@ class EndNoticeTest {
     assertThat(EndListener.command("cat >event", folder.toFile()).tell(event, GO_ON)).isEmpty();
     assertThat(file).hasBinaryContent(event);
     assertThat(EndListener.command("exit 7", null).tell(event, GO_ON))
-        .contains("the command exited with 7");
+        .contains("the on-end command exited with 7");
     assertThat(EndListener.command("exec sleep 600", null).tell(event, pause -> false))
         .contains("the command was stopped");
     Files.delete(file);

@@ -122,6 +122,30 @@ class RepeatedRunE2E {
     assertThat(lines("out")).hasSize(300);
   }
 
+  /** Of a Job that has ended each starts servers, or finds those of another that is soon gone. */
+  @Test
+  void commandsThatLookAtOneJobAtOnceAllGetTheirAnswer() {
+    String run =
+        "seq 40 | gleaner run --job seen --max-attempts 1 -- sh -c 'echo $1; test $1 != 7' sh {}";
+    assertThat(exit(shell(run + " >out 2>said"))).isEqualTo(3);
+    for (int round = 0; round < 6; round++) {
+      Process status = shell("gleaner status seen >shown 2>said");
+      Process results = shell("gleaner results seen -k >out 2>>said");
+      Process letters = shell("gleaner dead-letters seen >dead 2>>said");
+      assertThat(List.of(exit(status), exit(results), exit(letters)))
+          .as("%s", lines("said"))
+          .containsOnly(0);
+      assertThat(lines("out")).isEqualTo(numbers());
+      assertThat(lines("dead")).singleElement().asString().startsWith("7\t");
+    }
+  }
+
+  @Test
+  void aRunThatIsStoppedInAPipeSaysToRepeatThePipe() {
+    assertThat(exit(shell("seq 100000 | gleaner run -p 1 -- echo 2>said | head -1 >few"))).isZero();
+    assertThat(lines("said")).last().asString().contains("Repeat the pipe behind it");
+  }
+
   @Test
   void deleteGoesOnBehindANameThatIsNotKnown() {
     assertThat(exit(shell("gleaner run --job last -- true ::: 1 2>said"))).isZero();
@@ -142,7 +166,7 @@ class RepeatedRunE2E {
     assertThat(exit(shell("gleaner retry again 2 2>said"))).isZero();
     assertThat(lines("said")).singleElement().asString().contains("1 item put back", "--job again");
     assertThat(exit(shell("gleaner status again >shown 2>said"))).isZero();
-    assertThat(lines("shown")).anyMatch(line -> line.matches("phase +Active .nobody runs it."));
+    assertThat(lines("shown")).anyMatch(line -> line.matches("phase +Active .interrupted."));
     assertThat(exit(shell(run))).isEqualTo(3);
     assertThat(lines("out.jsonl")).hasSize(5);
     assertThat(lines("out.jsonl"))

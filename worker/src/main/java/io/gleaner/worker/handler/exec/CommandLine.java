@@ -1,9 +1,9 @@
 package io.gleaner.worker.handler.exec;
 
-import io.gleaner.command.CommandWords;
-import io.gleaner.command.CommandWords.ReplacementValues;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.CommandWords;
+import io.gleaner.item.CommandWords.ReplacementValues;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.handler.posix.ProgramSearch;

@@ -1,11 +1,11 @@
 package io.gleaner.worker.handler.exec;
 
-import io.gleaner.command.CommandWords.ReplacementValues;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.PrivateFile;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.CommandWords.ReplacementValues;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;

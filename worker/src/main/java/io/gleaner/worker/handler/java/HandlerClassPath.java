@@ -2,7 +2,6 @@ package io.gleaner.worker.handler.java;
 
 import static io.gleaner.failure.GleanerException.refuseIf;
 
-import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.worker.handler.WorkHandler;
 import java.io.IOException;
@@ -63,7 +62,7 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
     try {
       loader.close();
     } catch (IOException e) {
-      throw new GleanerException(ErrorKind.TRANSIENT, "cannot close " + text, e);
+      throw GleanerException.unreachable("cannot close " + text, e);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.gleaner.worker.handler.posix;
 
 import io.gleaner.config.PackagedFile;
-import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -54,8 +53,7 @@ final class GuardProcess {
     } catch (SpawnException e) {
       pipes.close(TIMERS);
       pipes.close(GROUPS);
-      throw new GleanerException(
-          ErrorKind.TRANSIENT,
+      throw GleanerException.unreachable(
           "the guard, which ends handlers when their worker dies, could not be started by /bin/sh: "
               + e.getMessage(),
           e);

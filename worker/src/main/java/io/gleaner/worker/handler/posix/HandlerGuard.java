@@ -47,7 +47,7 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
     HandlerGuard guard = new HandlerGuard(workerId, GuardProcess.start(workerId));
     guard.watching =
         CompletableFuture.runAsync(
-            guard::watch, task -> DaemonThreads.named("handler-guard").newThread(task).start());
+            guard::watch, task -> DaemonThreads.start("handler-guard", task));
     return guard;
   }
 

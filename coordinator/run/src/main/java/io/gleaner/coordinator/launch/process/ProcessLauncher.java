@@ -156,9 +156,8 @@ public final class ProcessLauncher implements AutoCloseable {
     }
 
     void watch() {
-      Thread reader = DaemonThreads.named("stderr of " + id).newThread(this::read);
-      reader.start();
-      DaemonThreads.named("end of " + id).newThread(() -> awaitEnd(reader)).start();
+      Thread reader = DaemonThreads.start("stderr of " + id, this::read);
+      DaemonThreads.start("end of " + id, () -> awaitEnd(reader));
     }
 
     private void awaitEnd(Thread reader) {
@@ -212,14 +211,21 @@ public final class ProcessLauncher implements AutoCloseable {
       }
     }
 
+    private void read() {
+      try (log) {
+        copy(process.output());
+      } catch (IOException e) {
+        tell("(the log of this worker is not whole: " + e.getMessage() + ")");
+      }
+    }
+
     /**
      * Reads standard error to its end: its bytes go to the log, its lines to the listener. A line
      * longer than {@value #LONGEST_LINE} bytes is told in pieces.
      */
-    private void read() {
-      InputStream stderr = process.output();
+    private void copy(InputStream stderr) {
       byte[] buffer = new byte[8 * 1024];
-      try (log) {
+      try {
         for (int count = stderr.read(buffer); count >= 0; count = stderr.read(buffer)) {
           log(buffer, count);
           for (int i = 0; i < count; i++) {

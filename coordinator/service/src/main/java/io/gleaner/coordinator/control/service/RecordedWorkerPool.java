@@ -153,7 +153,7 @@ final class RecordedWorkerPool implements WorkerPool {
       // What a worker's end means is for the ledger to say: it is judged by what that shows later.
       return new Status(workers.atWork(), false, status.failure());
     }
-    boolean active = seen != null && !seen.view().phase().terminal();
+    boolean active = seen != null && !seen.ended();
     if (active) {
       answer(job, object.status());
     }

@@ -170,7 +170,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
       WorkQueueJob job, JobSession opened, QueueAccess queue, JobFiles files, Results results) {
     JobRunner running = new JobRunner(opened, stop, (seen, total) -> {}, line -> {});
     runner = running;
-    if (opened.summary().view().phase().terminal()) {
+    if (opened.summary().ended()) {
       JobSummary end = running.watch(pool);
       Collector.showNow(opened, results);
       return end;

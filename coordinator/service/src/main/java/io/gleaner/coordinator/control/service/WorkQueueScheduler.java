@@ -58,7 +58,7 @@ final class WorkQueueScheduler {
   private void start(Leader leader, StoredObject object) {
     WorkQueueRun run = new WorkQueueRun(leader, object, context, clock);
     runs.put(object.uid(), run);
-    DaemonThreads.named("workqueuejob " + object.name()).newThread(run).start();
+    DaemonThreads.start("workqueuejob " + object.name(), run);
   }
 
   /** Those that run, as they were seen last. From any thread. */

@@ -222,7 +222,7 @@ class WorkQueueSchedulerTest {
   @Test
   void aJobWhoseEndNobodyTakesCanBeDeleted() {
     end("exit 7");
-    until(() -> String.join("", town.said).contains("the command exited with 7"));
+    until(() -> String.join("", town.said).contains("the on-end command exited with 7"));
     assertThat(is(ConditionType.FAILED)).isFalse();
     delete(Deletion.Policy.BACKGROUND);
     until(() -> town.store.get(QUEUE).isEmpty());

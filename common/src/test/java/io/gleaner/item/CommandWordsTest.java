@@ -1,11 +1,10 @@
-package io.gleaner.command;
+package io.gleaner.item;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.command.CommandWords.ReplacementValues;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.item.Bytes;
+import io.gleaner.item.CommandWords.ReplacementValues;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,7 @@
-package io.gleaner.command;
+package io.gleaner.item;
 
-import io.gleaner.command.CommandWords.ReplacementValues;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.item.Bytes;
-import io.gleaner.item.Columns;
-import io.gleaner.item.OneLine;
+import io.gleaner.item.CommandWords.ReplacementValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;

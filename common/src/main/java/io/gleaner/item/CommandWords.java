@@ -1,9 +1,8 @@
-package io.gleaner.command;
+package io.gleaner.item;
 
 import static io.gleaner.failure.GleanerException.refuseIf;
 
 import io.gleaner.failure.GleanerException;
-import io.gleaner.item.Bytes;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
