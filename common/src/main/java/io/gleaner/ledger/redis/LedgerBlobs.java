@@ -13,7 +13,6 @@ import io.gleaner.retry.RetryPolicy;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -141,7 +140,9 @@ final class LedgerBlobs {
   }
 
   static byte[] written(ByteBuffer out) {
-    return Arrays.copyOf(out.array(), out.position());
+    byte[] blob = new byte[out.flip().remaining()];
+    out.get(blob);
+    return blob;
   }
 
   /** Bytes behind their length. */
