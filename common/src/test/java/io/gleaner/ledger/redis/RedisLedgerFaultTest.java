@@ -153,8 +153,11 @@ class RedisLedgerFaultTest extends OwnRedis {
     assertThat(heard.heard()).doesNotContain("connected");
   }
 
+  /** On a new connection: the usual one may be just failing to reach a server that was killed. */
   private long barriers() {
-    return Long.parseLong(redis.hget("gleaner:{" + JOB + "}:job", "barriers"));
+    try (var fresh = client.connect()) {
+      return Long.parseLong(fresh.sync().hget("gleaner:{" + JOB + "}:job", "barriers"));
+    }
   }
 
   @Test
