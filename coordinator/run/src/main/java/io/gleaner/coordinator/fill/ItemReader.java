@@ -11,6 +11,8 @@ import io.gleaner.item.WorkItem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Cuts a stream into items as they arrive: waits for no more than the next, and holds only it. */
@@ -59,9 +61,9 @@ public final class ItemReader implements ItemCursor {
   @Override
   public @Nullable WorkItem next() {
     try {
-      for (Bytes piece = nextPiece(); piece != null; piece = nextPiece()) {
+      for (byte[] piece = nextPiece(); piece != null; piece = nextPiece()) {
         pieces++;
-        Bytes body = format == ItemFormat.JSONL ? json(piece) : piece;
+        Bytes body = format == ItemFormat.JSONL ? json(piece) : Bytes.wrap(piece);
         if (body != null) {
           return new WorkItem(index++, body);
         }
@@ -72,7 +74,7 @@ public final class ItemReader implements ItemCursor {
     }
   }
 
-  private @Nullable Bytes nextPiece() throws IOException {
+  private byte @Nullable [] nextPiece() throws IOException {
     boolean whole = false;
     while (!whole && !ended) {
       int end = endInBuffer();
@@ -85,9 +87,9 @@ public final class ItemReader implements ItemCursor {
       // Never read again once it has ended: a terminal would go on after its end of file.
       ended = !whole && !fill();
     }
-    Bytes piece = Bytes.wrap(begun.toByteArray());
+    byte[] piece = begun.toByteArray();
     begun.reset();
-    return whole || piece.size() > 0 ? piece : null;
+    return whole || piece.length > 0 ? piece : null;
   }
 
   /** Where the item ends in the buffer, or what there is of it. */
@@ -137,9 +139,9 @@ public final class ItemReader implements ItemCursor {
   }
 
   /** The JSON text in a line (RFC 8259) without the white space round it; null if it is blank. */
-  private @Nullable Bytes json(Bytes line) throws IOException {
-    String text = line.text();
-    if (!line.isUtf8()) {
+  private @Nullable Bytes json(byte[] line) throws IOException {
+    String text = new String(line, StandardCharsets.UTF_8);
+    if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), line)) {
       throw noJson(text, text.indexOf('\uFFFD'), "a byte that is not UTF-8");
     }
     // Editors on Windows begin a file with a byte order mark, which is no part of the JSON text.

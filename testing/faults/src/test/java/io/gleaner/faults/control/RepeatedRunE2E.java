@@ -2,11 +2,6 @@ package io.gleaner.faults.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -14,16 +9,11 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The same line given to a shell again and again, as people do: what is in its files then. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-class RepeatedRunE2E {
+class RepeatedRunE2E extends ShellLines {
   private static final int ITEMS = 40;
-
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  private Path folder;
 
   @Test
   void everyResultIsThereOnceAfterACtrlCAKillAndTheEnd() {
@@ -263,71 +253,5 @@ class RepeatedRunE2E {
 
   private static List<String> numbers(int first, int last) {
     return IntStream.rangeClosed(first, last).mapToObj(String::valueOf).toList();
-  }
-
-  private static String program(String line) {
-    Path program = Path.of(System.getProperty("gleaner.program", "gleaner")).toAbsolutePath();
-    return line.replace("gleaner ", program + " ");
-  }
-
-  private Process shell(String line) {
-    // What a script runs in its background ignores Ctrl-C, and so does all that it starts.
-    List<String> words = new ArrayList<>(List.of("env", "--default-signal=INT"));
-    words.addAll(List.of("sh", "-c", program(line)));
-    ProcessBuilder builder =
-        new ProcessBuilder(words)
-            .directory(folder.toFile())
-            .redirectInput(Path.of("/dev/null").toFile());
-    builder.environment().keySet().removeIf(name -> name.startsWith("GLEANER_"));
-    builder.environment().put("XDG_STATE_HOME", folder.resolve("state").toString());
-    try {
-      return builder.start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static void signal(String name, String pid) {
-    try {
-      assertThat(exit(new ProcessBuilder("kill", "-" + name, "--", pid).start())).isZero();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static int exit(Process process) {
-    try {
-      assertThat(process.waitFor(4, TimeUnit.MINUTES)).isTrue();
-      return process.exitValue();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
-  }
-
-  private static void await(Process process, long millis) {
-    try {
-      boolean unused = process.waitFor(millis, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
-  }
-
-  private void write(String name, String content) {
-    try {
-      Files.writeString(folder.resolve(name), content);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private List<String> lines(String name) {
-    try {
-      Path file = folder.resolve(name);
-      return Files.exists(file) ? Files.readAllLines(file) : List.of();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }
