@@ -86,10 +86,15 @@ public record CliContext(
       out.write(bytes);
       return true;
     } catch (IOException e) {
-      if (FileErrors.isBrokenPipe(e)) {
-        return false;
-      }
-      throw FileErrors.writing("standard output", e);
+      throwUnlessReaderLeft(e);
+      return false;
+    }
+  }
+
+  /** What a failed write to standard output means: nothing, if its reader has had enough. */
+  static void throwUnlessReaderLeft(IOException error) {
+    if (!FileErrors.isBrokenPipe(error)) {
+      throw FileErrors.writing("standard output", error);
     }
   }
 

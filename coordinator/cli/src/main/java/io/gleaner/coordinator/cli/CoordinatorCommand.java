@@ -68,7 +68,6 @@ final class CoordinatorCommand extends CommonOptions implements Runnable {
       CoordinatorService service =
           new CoordinatorService(
               open.objects(), open.workers(), runner, queues, clock, context::say);
-
       JobMetrics text = new JobMetrics();
       try (MetricsServer answering = metrics.serve(() -> text.text(service.seen()))) {
         context.say("the coordinator runs; Ctrl-C stops it, and leaves the workers running.");

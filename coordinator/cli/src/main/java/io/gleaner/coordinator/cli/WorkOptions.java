@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.fill.ItemCursor;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
@@ -29,7 +28,6 @@ import picocli.CommandLine.Option;
 /** Options that say what runs for each item; they go on to the workers. */
 final class WorkOptions extends HandlerOptions {
   private static final Pattern OF_A_SHELL = Pattern.compile("[|&;<>()$`\"'*?~\\\\\\n]");
-
   private static final Pattern SHELL = Pattern.compile("(.*/)?(ba|da|k|z)?sh");
   private static final Pattern ARGUMENT = Pattern.compile("\\$(1|\\{1|[@*])");
   private static final Pattern COLUMN = Pattern.compile("(?<!\\$)\\{[\\w./#%-]*}");
@@ -100,9 +98,7 @@ final class WorkOptions extends HandlerOptions {
       }
       out.flush();
     } catch (IOException e) {
-      if (!FileErrors.isBrokenPipe(e)) {
-        throw FileErrors.writing("standard output", e);
-      }
+      CliContext.throwUnlessReaderLeft(e);
     }
   }
 

@@ -28,7 +28,6 @@ public final class Texts {
 
   /** How it has ended; else "Running", "Suspended" or, if nobody is at it, "Interrupted". */
   public static String status(JobSummary job) {
-
     boolean deserted = job.leader().isEmpty() && job.workers().isEmpty();
     String active = job.view().suspended() ? "Suspended" : deserted ? "Interrupted" : "Running";
     return job.ended() ? job.view().phase().text() : active;
