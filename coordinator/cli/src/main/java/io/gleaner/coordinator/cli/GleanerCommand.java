@@ -81,8 +81,12 @@ final class GleanerCommand {
               paramLabel = "N",
               description = "How many items there must be. Default: as many as were filled.")
           @Nullable Long total) {
-    try (JobServers servers = JobServers.find(job, common);
-        JobSession session = servers.attach("seal")) {
+    JobServers.use(job, common, servers -> seal(servers, total));
+  }
+
+  private void seal(JobServers servers, @Nullable Long total) {
+    JobName job = servers.job();
+    try (JobSession session = servers.attach("seal")) {
       long wanted = total == null ? session.summary().mark() : total;
       LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Seal(token, wanted));
       if (reply instanceof LedgerReply.SealRefused refused) {

@@ -50,7 +50,8 @@ record JobServers(
   /** Works with the servers that {@link #find} finds; if they end meanwhile, again with our own. */
   static void use(JobName job, CommonOptions options, Consumer<JobServers> work) {
     while (true) {
-      try (JobServers servers = find(job, options)) {
+      // A run that starts or ends just now: soon its servers are there, or ours can be.
+      try (JobServers servers = patiently(MOST_LOOKS, () -> find(job, options))) {
         try {
           work.accept(servers);
           return;
@@ -69,16 +70,6 @@ record JobServers(
     }
   }
 
-  /**
-   * The servers that were configured; else those of the Job's run on this machine; else those of
-   * the coordinator that runs here, if the Job was applied to it; else, if the Job was run here
-   * before, they are started for as long as this is open. If nothing is known of it, it is refused.
-   */
-  static JobServers find(JobName job, CommonOptions options) {
-    // A run that starts or ends just now: soon its servers are there, or ours can be.
-    return patiently(MOST_LOOKS, () -> look(job, options));
-  }
-
   private static JobServers patiently(int mostLooks, Supplier<JobServers> way) {
     for (int looks = 1; ; looks++) {
       try {
@@ -92,7 +83,12 @@ record JobServers(
     }
   }
 
-  private static JobServers look(JobName job, CommonOptions options) {
+  /**
+   * The servers that were configured; else those of the Job's run on this machine; else those of
+   * the coordinator that runs here, if the Job was applied to it; else, if the Job was run here
+   * before, they are started for as long as this is open. If nothing is known of it, it is refused.
+   */
+  private static JobServers find(JobName job, CommonOptions options) {
     StateFolder folder = options.folder(job);
     StateFolder coordinator = ControlPlane.folder(options.context.env());
     return options

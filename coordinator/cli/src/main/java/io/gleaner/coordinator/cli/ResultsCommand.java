@@ -45,42 +45,52 @@ final class ResultsCommand extends CommonOptions implements Callable<Integer> {
   @Option(names = "--follow", description = "Go on until the job has ended.")
   private boolean follow;
 
+  /** Open for longer than another process's servers last: so nothing is printed twice. */
+  private @Nullable Results opened;
+
+  private String uid = "";
+  private ExitCode verdict = ExitCode.COMPLETE;
+
   @Override
   public Integer call() {
     options.check();
     if (!follow) {
-      // Nothing is printed before the ledger is needed for the last time: this can be done again.
-      JobServers.use(job, this, servers -> show(servers, new StopSignal()));
-      return ExitCode.COMPLETE.code();
+      return show(new StopSignal()).code();
     }
     // Whoever comes next would have to wait until the lead of a killed one expires.
     Interruption interruption =
         Interruption.listen(context, LONGEST_STOP, () -> "interrupted; what is collected is kept.");
-    return interruption.over(() -> follow(interruption.stop)).code();
+    return interruption.over(() -> show(interruption.stop)).code();
   }
 
-  private ExitCode follow(StopSignal stop) {
-    try (JobServers servers = JobServers.find(job, this)) {
-      return show(servers, stop);
+  private ExitCode show(StopSignal stop) {
+    try {
+      JobServers.use(
+          job, this, it -> verdict = it.haveApplied() ? read(it, stop) : collect(it, stop));
+      return verdict;
+    } finally {
+      if (opened != null) {
+        opened.close();
+      }
     }
   }
 
-  private ExitCode show(JobServers servers, StopSignal stop) {
-    return servers.haveApplied() ? showCollected(servers, stop) : collect(servers, stop);
-  }
-
   /** Its coordinator collects them into a file; they are shown from there, as often as asked. */
-  private ExitCode showCollected(JobServers servers, StopSignal stop) {
-    Results results = null;
+  private ExitCode read(JobServers servers, StopSignal stop) {
     try (ControlPlane control = servers.control()) {
       while (true) {
         // Read before the results: once the Job has ended, all are there.
         StoredObject object = control.object(ControlPlane.key(job));
         boolean over = object.end().isPresent();
-        results = results == null ? open(object) : results;
-        if (results != null) {
-          results.refresh();
-          results.print(over);
+        JobFiles files = ControlPlane.files(object);
+        if (files != null) {
+          require(
+              opened != null || Files.exists(files.results()),
+              "The results are not here (%s): ask on the coordinator's machine."
+                  .formatted(files.results()));
+          Results collected = open(files);
+          collected.refresh();
+          collected.print(over);
         }
         if (over || !follow) {
           boolean failed = follow && object.end().equals(Optional.of(ConditionType.FAILED));
@@ -88,31 +98,21 @@ final class ResultsCommand extends CommonOptions implements Callable<Integer> {
         }
         stop.goOnOrThrow(LOOK_AT_STORE);
       }
-    } finally {
-      if (results != null) {
-        results.close();
-      }
     }
   }
 
-  /** Null while nothing was collected. */
-  private @Nullable Results open(StoredObject object) {
-    JobFiles files = ControlPlane.files(object);
-    if (files == null) {
-      return null;
+  private Results open(JobFiles files) {
+    if (opened == null) {
+      opened = options.openAgain(ResultOptions.ShownJob.of(files, context));
+      uid = files.uid();
     }
-    require(
-        Files.exists(files.results()),
-        "The results are not here (%s): ask on the coordinator's machine."
-            .formatted(files.results()));
-    return options.openAgain(ResultOptions.ShownJob.of(files, context));
+    require(uid.equals(files.uid()), "Job " + job + " was replaced meanwhile: ask again.");
+    return opened;
   }
 
   private ExitCode collect(JobServers servers, StopSignal stop) {
-    try (JobSession session = servers.attach("results", stop);
-        Results results =
-            options.openAgain(
-                ResultOptions.ShownJob.of(servers.files(session.uid()).takeOver(), context))) {
+    try (JobSession session = servers.attach("results", stop)) {
+      Results results = open(servers.files(session.uid()).takeOver());
       JobSummary summary =
           follow && !servers.own() ? awaitEnd(servers, session, stop, results) : session.summary();
       lead(session, results);

@@ -11,6 +11,7 @@ import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.OutputSettings;
 import io.gleaner.process.Executables;
 import java.io.BufferedOutputStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -89,14 +90,15 @@ final class WorkOptions extends HandlerOptions {
   }
 
   void print(ItemOptions items, CliContext context) {
-    try (ItemCursor cursor = items.read(context, bytes -> {})) {
+    OutputStream out = new BufferedOutputStream(context.out());
+    // Also what came before a mistake in the input.
+    try (Closeable unused = out::flush;
+        ItemCursor cursor = items.read(context, bytes -> {})) {
       Function<WorkItem, Bytes> lines = lines();
-      OutputStream out = new BufferedOutputStream(context.out());
       for (WorkItem item = cursor.next(); item != null; item = cursor.next()) {
         out.write(lines.apply(item).array());
         out.write('\n');
       }
-      out.flush();
     } catch (IOException e) {
       CliContext.throwUnlessReaderLeft(e);
     }

@@ -127,6 +127,13 @@ class RunCommandTest {
   }
 
   @Test
+  void a_dry_run_shows_what_comes_before_a_mistake_in_its_input() {
+    assertThat(run("id\n7\n8,9\n", out, "run", "--dry-run", "--csv", "-", "--", "cat", "{id}"))
+        .isEqualTo(2);
+    assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("cat 7\n");
+  }
+
+  @Test
   void a_dry_run_shows_the_names_that_files_will_have() {
     assertThat(
             run(

@@ -247,6 +247,27 @@ class RepeatedRunE2E extends ShellLines {
     assertThat(lines("awaited")).last().asString().contains("is not running now");
   }
 
+  @Test
+  void whoeverFollowsTheResultsOfARunGetsAllOnceThoughItsServersEndFirst() {
+    write("items", "1\n2\n3\n");
+    Process run =
+        shell(
+            "exec gleaner run --job followed -a items -p 1 -- sh -c 'until test $1 = 1 -o -e go;"
+                + " do sleep 0.1; done; echo $1' sh {} >ran 2>said");
+    Awaitility.await().atMost(2, TimeUnit.MINUTES).until(() -> !lines("ran").isEmpty());
+    // Through a pipe, where nothing can be taken back.
+    write("follow", program("echo $$ >pid; exec gleaner results followed --follow 2>told"));
+    Process pipe = shell("{ sh follow; echo exit $?; } | cat >followed");
+    Awaitility.await().atMost(2, TimeUnit.MINUTES).until(() -> !lines("followed").isEmpty());
+    signal("STOP", lines("pid").get(0));
+    write("go", "");
+    int code = exit(run);
+    signal("CONT", lines("pid").get(0));
+    assertThat(code).as("%s", lines("said")).isZero();
+    assertThat(exit(pipe)).isZero();
+    assertThat(lines("followed")).as("%s", lines("told")).containsExactly("1", "2", "3", "exit 0");
+  }
+
   private static List<String> numbers() {
     return numbers(1, ITEMS);
   }
