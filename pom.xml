@@ -20,7 +20,7 @@
     <module>common</module>
     <module>worker</module>
     <module>coordinator</module>
-    <module>distribution</module>
+    <module>packaging/distribution</module>
     <module>testing/faults</module>
     <module>testing/benchmark</module>
   </modules>

@@ -6,7 +6,7 @@
 services:
   control:
     image: ${GLEANER_COORDINATOR_IMAGE:-gleaner-coordinator}
-    build: {context: .., dockerfile: images/Dockerfile, target: coordinator}
+    build: {context: .., dockerfile: packaging/images/Dockerfile, target: coordinator}
     command: [coordinator, --ui-address, "0.0.0.0:${CONTROL_PORT:-4578}"]
     pull_policy: never
     read_only: true

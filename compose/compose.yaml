@@ -30,7 +30,7 @@ services:
   coordinator:
     <<: *gleaner
     image: ${GLEANER_COORDINATOR_IMAGE:-gleaner-coordinator}
-    build: {context: .., dockerfile: images/Dockerfile, target: coordinator}
+    build: {context: .., dockerfile: packaging/images/Dockerfile, target: coordinator}
     command: [fill, --job, "${JOB:-sample}", --items, "${ITEMS:-sample.txt}", --follow, --await-servers, 1m, --ui-address, "0.0.0.0:${PAGE_PORT:-4577}"]
     working_dir: /work
     depends_on:
@@ -47,7 +47,7 @@ services:
   worker:
     <<: *gleaner
     image: ${GLEANER_WORKER_IMAGE:-gleaner-worker}
-    build: {context: .., dockerfile: images/Dockerfile, target: worker}
+    build: {context: .., dockerfile: packaging/images/Dockerfile, target: worker}
     user: ${RUN_AS:-65532:65532}
     command: --job ${JOB:-sample} --await-servers 1m -- ${COMMAND:-factor}
     working_dir: /work

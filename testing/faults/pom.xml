@@ -73,7 +73,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <gleaner.program>${project.basedir}/../../distribution/target/gleaner/bin/gleaner</gleaner.program>
+            <gleaner.program>${project.basedir}/../../packaging/distribution/target/gleaner/bin/gleaner</gleaner.program>
           </systemPropertyVariables>
         </configuration>
       </plugin>

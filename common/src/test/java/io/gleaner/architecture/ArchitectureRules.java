@@ -72,7 +72,7 @@ public final class ArchitectureRules {
                 .dependOnClassesThat()
                 .resideInAPackage("java.util.random..")
                 .allowEmptyShould(true)
-                .because("images/small-java leaves out Java 17's jdk.random"),
+                .because("packaging/images/small-java leaves out Java 17's jdk.random"),
             telling(),
             noCycles("io.gleaner.(**)"),
             noConstructorStartsAThread(),

@@ -104,9 +104,9 @@ record JobServers(
                 Optional.of(folder).filter(JobServers::wereStarted).map(own -> start(job, options)))
         .orElseThrow(
             CommonOptions.refusal(
-                ("Job %s is not known on this machine: gleaner status lists those that are. If it is on"
-                        + " servers, give --broker and --ledger, or set GLEANER_BROKER and GLEANER_LEDGER."
-                        + " If it was applied, start gleaner coordinator.")
+                ("Job %s is not known on this machine: gleaner status lists those that are; one without"
+                        + " --job goes once it is complete. If it is on servers, give --broker and --ledger, or set"
+                        + " GLEANER_BROKER and GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
                     .formatted(job)));
   }
 

@@ -22,7 +22,8 @@ class ScriptsTest {
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"compose/make-secrets", "k8s-manifests/new-secrets", "images/build"})
+  @ValueSource(
+      strings = {"compose/make-secrets", "k8s-manifests/new-secrets", "packaging/images/build"})
   void helpIsPrintedAndNothingIsMade(String script) throws Exception {
     for (String word : List.of("--help", "-h")) {
       Ended ended = run(script, word);
@@ -34,7 +35,8 @@ class ScriptsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"compose/make-secrets", "k8s-manifests/new-secrets", "images/build"})
+  @ValueSource(
+      strings = {"compose/make-secrets", "k8s-manifests/new-secrets", "packaging/images/build"})
   void anUnknownOptionIsToldInASentence(String script) throws Exception {
     Ended ended = run(script, "--no-such-option");
     assertThat(ended.code()).isEqualTo(2);
@@ -67,7 +69,7 @@ class ScriptsTest {
   /** With a Java that only says how it is called. */
   @Test
   void theProgramIsToldHowItWasCalled() throws Exception {
-    Path start = Path.of("../..", "distribution", "src", "main", "bin", "gleaner").toRealPath();
+    Path start = Path.of("../../packaging/distribution/src/main/bin/gleaner").toRealPath();
     Files.createDirectories(folder.resolve("lib"));
     Files.createFile(folder.resolve("lib/gleaner-coordinator-1.jar"));
     Path bin = Files.createDirectories(folder.resolve("bin"));
@@ -93,7 +95,8 @@ class ScriptsTest {
         StandardCopyOption.COPY_ATTRIBUTES);
     String line =
         """
-        mkdir .mvn bin module coordinator coordinator/module && touch LICENSE pom.xml module/pom.xml coordinator/module/pom.xml
+        mkdir .mvn bin && touch LICENSE pom.xml
+        for module in module coordinator/module packaging/module; do mkdir -p $module && touch $module/pom.xml; done
         cat >bin/mvn <<'END'
         #!/bin/sh
         echo '[INFO] Downloading from central: https://repo.example/a.jar'

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 final class RedisBinary {
   private static final List<String> PROGRAMS = List.of("redis-server", "valkey-server");
 
-  /** Where {@code distribution/release} puts one, below {@code GLEANER_HOME}. */
+  /** Where {@code packaging/distribution/release} puts one, below {@code GLEANER_HOME}. */
   private static final String RELEASED = "valkey/bin/valkey-server";
 
   /** Names the program that a Job's data are of, in its state folder. */

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 public final class Site {
   private static final int ITEM_BYTES = 64;
   private static final int QUICKER = 10;
-  private static final String PROGRAM = "distribution/target/gleaner/bin/gleaner";
+  private static final String PROGRAM = "packaging/distribution/target/gleaner/bin/gleaner";
 
   @Option(
       names = "--quick",

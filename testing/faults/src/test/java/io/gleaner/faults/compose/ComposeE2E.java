@@ -48,7 +48,7 @@ class ComposeE2E {
     }
     String given = System.getenv().getOrDefault("GLEANER_TEST_DISTRIBUTION", "");
     Path distribution =
-        given.isEmpty() ? ROOT.resolve("distribution/target/gleaner") : Path.of(given);
+        given.isEmpty() ? ROOT.resolve("packaging/distribution/target/gleaner") : Path.of(given);
     ComposeProject.buildImages(distribution, TAG, scratch);
   }
 

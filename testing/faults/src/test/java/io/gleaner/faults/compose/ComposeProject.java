@@ -135,7 +135,7 @@ final class ComposeProject implements AutoCloseable {
   static void buildImages(Path distribution, String tag, Path scratch) {
     output(
         List.of(
-            ROOT.resolve("images/build").toString(),
+            ROOT.resolve("packaging/images/build").toString(),
             "--distribution",
             distribution.toString(),
             "--tag",

@@ -24,10 +24,11 @@ record Example(String where, String line) {
   /** What this machine need not have. Other tests run these. */
   private static final Map<Pattern, String> ELSEWHERE =
       Map.of(
-          Pattern.compile("\\bdocker |^images/build|^compose/|^exit "), "containers: ComposeE2E",
+          Pattern.compile("\\bdocker |^packaging/images/build|^compose/|^exit "),
+              "containers: ComposeE2E",
           Pattern.compile("\\bkubectl |--on kubernetes"), "a cluster: KubernetesE2E, LauncherE2E",
           Pattern.compile("^mvn |^\\.ci/"), "the build itself",
-          Pattern.compile("^distribution/|^sh install "), "a release: ReleaseE2E",
+          Pattern.compile("^packaging/distribution/|^sh install "), "a release: ReleaseE2E",
           Pattern.compile("^rabbitmqctl "), "an administrator's");
 
   /** The lines of the shell blocks of a page, block by block. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A release, made, installed, used and removed by the lines of docs/install.md. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ReleaseE2E {
-  private static final Path RELEASE = ExampleFolder.ROOT.resolve("distribution/target");
+  private static final Path RELEASE = ExampleFolder.ROOT.resolve("packaging/distribution/target");
 
   /** The page's lines, and a look at what they did. */
   private static final String SESSION =

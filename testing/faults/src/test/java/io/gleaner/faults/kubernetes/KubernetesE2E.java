@@ -211,7 +211,7 @@ class KubernetesE2E {
     if (!given.isEmpty()) {
       return given;
     }
-    Path build = Path.of("../..", "images", "build");
+    Path build = Path.of("../../packaging/images/build");
     Path program = Path.of(System.getProperty("gleaner.program", "gleaner"));
     String distribution = program.normalize().resolve("../..").normalize().toString();
     String tag = "e2e";

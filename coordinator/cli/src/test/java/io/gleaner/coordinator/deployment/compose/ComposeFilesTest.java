@@ -102,7 +102,7 @@ class ComposeFilesTest {
 
   @Test
   void theImagesAreNotRootAndStartJavaItself() throws IOException {
-    List<String> lines = text("images/Dockerfile").lines().toList();
+    List<String> lines = text("packaging/images/Dockerfile").lines().toList();
     assertThat(lines).noneMatch(line -> line.matches("(?i)#\\s*syntax\\s*=.*"));
     assertThat(lines).noneMatch(line -> line.startsWith("HEALTHCHECK"));
     assertThat(lines).noneMatch(line -> line.contains("<<"));

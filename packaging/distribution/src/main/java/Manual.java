@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Writes man pages and completions into a folder {@code share}, from what the commands say of
- * themselves. No program needs it: distribution/release runs this file beside the jars.
+ * themselves. No program needs it: packaging/distribution/release runs this file beside the jars.
  */
 final class Manual {
   private static final String ZSH =

@@ -6,6 +6,7 @@
     <groupId>io.gleaner</groupId>
     <artifactId>gleaner</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>gleaner-distribution</artifactId>
@@ -86,7 +87,7 @@
 
   <profiles>
     <profile>
-      <!-- What distribution/release needs besides: a list of all parts, bom.json. -->
+      <!-- What packaging/distribution/release needs besides: a list of all parts, bom.json. -->
       <id>release</id>
       <activation>
         <property>

@@ -1,5 +1,5 @@
-# The images gleaner-worker and gleaner-coordinator, one target each, from the sources: `docker compose up` and images/build build them.
-# The context is the checkout. With DISTRIBUTION=given it is what images/build --distribution puts together.
+# The images gleaner-worker and gleaner-coordinator, one target each, from the sources: `docker compose up` and packaging/images/build build them.
+# The context is the checkout. With DISTRIBUTION=given it is what packaging/images/build --distribution puts together.
 #
 # The Maven image must have a JDK with jlink, strip and apt-get. The base image must have the JDK's C library and, for the guard that ends a
 # worker's commands, /bin/sh with sleep, grep and tr.
@@ -9,7 +9,7 @@ ARG DISTRIBUTION=built
 
 FROM ${MAVEN_IMAGE} AS built
 COPY . /source/
-RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -f /source -Dgleaner.launcher -pl distribution -am package \
+RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -f /source -Dgleaner.launcher -pl packaging/distribution -am package \
     && mv /source/.gleaner/build/gleaner-distribution/gleaner /distribution
 
 FROM scratch AS given
@@ -22,7 +22,7 @@ FROM ${MAVEN_IMAGE} AS java
 ARG MODULES
 ARG COORDINATOR_MODULES
 ARG COMPRESS=zip-9
-COPY images/small-java /
+COPY packaging/images/small-java /
 RUN mkdir /java && /small-java worker /java/worker && /small-java coordinator /java/coordinator
 
 FROM java AS assembled
@@ -30,8 +30,8 @@ FROM java AS assembled
 RUN apt-get -q update && apt-get -q -y --no-install-recommends install redis-server
 ARG SOURCE_DATE_EPOCH=1767225600
 COPY --from=distribution /distribution /distribution
-COPY images/java.flags /opt/gleaner/
-COPY images/assemble /
+COPY packaging/images/java.flags /opt/gleaner/
+COPY packaging/images/assemble /
 RUN /assemble
 
 FROM ${BASE_IMAGE} AS base

@@ -22,7 +22,7 @@
   </fileSets>
   <files>
     <file>
-      <source>../LICENSE</source>
+      <source>../../LICENSE</source>
       <fileMode>0644</fileMode>
     </file>
   </files>
