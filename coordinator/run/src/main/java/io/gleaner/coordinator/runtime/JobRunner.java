@@ -203,7 +203,7 @@ public final class JobRunner implements WorkerListener {
 
   @Override
   public void line(String workerId, String line) {
-    notices.accept(line.replaceFirst("^gleaner: ", ""));
+    notices.accept(line.startsWith("gleaner: ") ? line.substring("gleaner: ".length()) : line);
   }
 
   private void workerEnded(String id, int exitCode) {
