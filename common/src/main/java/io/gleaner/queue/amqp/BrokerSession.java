@@ -196,7 +196,7 @@ final class BrokerSession implements Lanes {
   /** A method that timed out leaves the channel in no known state: then the connection must go. */
   private boolean abandoned(Exception cause) {
     if (cause instanceof ChannelContinuationTimeoutException && connection.isOpen()) {
-      LOG.warn("The queue {} does not answer. If that lasts, delete it: a run refills it.", queue);
+      LOG.warn("The queue {} does not answer; reconnecting.", queue);
       connection.abort(1_000);
     }
     return !connection.isOpen();
