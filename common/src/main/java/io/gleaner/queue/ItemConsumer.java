@@ -10,12 +10,15 @@ import java.util.function.Consumer;
  * nothing. Calls take effect in their order.
  *
  * <p>Whoever hears {@link QueueEvent.Down} closes every lane that it has ever opened and not
- * closed: an {@link #open} that was under way would otherwise open its lane on the next connection,
- * where nobody knows of it.
+ * closed: an {@link Lanes#open} that was under way would otherwise open its lane on the next
+ * connection, where nobody knows of it.
  */
-public interface ItemConsumer extends Lanes, AutoCloseable {
+public interface ItemConsumer extends AutoCloseable {
   /** Connects, and reconnects by itself until closed; tells {@link QueueEvent.Up}. Called once. */
   void start(Consumer<QueueEvent> listener);
+
+  /** Has the call made on the lanes of the connection that stands; without one it is dropped. */
+  void withLanes(Consumer<Lanes> call);
 
   /**
    * Closes every lane and the connection, after the calls made before; waits until that is done,

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Consumes from a {@link MemoryQueue}. */
-final class MemoryConsumer implements ItemConsumer {
+final class MemoryConsumer implements ItemConsumer, Lanes {
   private final MemoryQueue queue;
   private final SortedMap<Integer, Lane> lanes = new TreeMap<>();
   private @Nullable Consumer<QueueEvent> listener;
@@ -35,6 +35,11 @@ final class MemoryConsumer implements ItemConsumer {
       }
       queue.settled();
     }
+  }
+
+  @Override
+  public void withLanes(Consumer<Lanes> call) {
+    call.accept(this);
   }
 
   void connect() {

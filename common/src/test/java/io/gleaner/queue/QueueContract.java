@@ -19,7 +19,7 @@ public abstract class QueueContract extends QueueWorkingContract {
     ItemPublisher publisher = closedAtEnd(backend.publisher("another-uid", 100));
     publisher.publish(new WorkItem(3, Bytes.utf8("body")));
     publisher.flush();
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 1);
     DeliveryId id = heard.awaitDeliveries(1).get(0).id();
     consumer.setAside(id, "it is of another Job");
@@ -41,7 +41,7 @@ public abstract class QueueContract extends QueueWorkingContract {
   void afterALostConnectionWhatWasUnacknowledgedComesBack() {
     admin.create();
     fill(3);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 1);
     consumer.open(2, 2);
     List<Delivery> held = List.copyOf(heard.awaitDeliveries(3));
@@ -70,7 +70,7 @@ public abstract class QueueContract extends QueueWorkingContract {
   @Test
   void aLaneOfADeletedQueueIsLostAndANewOneWorksOnceTheQueueIsBack() {
     admin.create();
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 1);
     fill(1);
     heard.awaitDeliveries(1);

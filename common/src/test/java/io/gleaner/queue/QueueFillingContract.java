@@ -38,7 +38,7 @@ public abstract class QueueFillingContract extends QueueTestCase {
     admin.create();
     fill(5);
     assertThat(admin.depth()).isEqualTo(new QueueAdmin.Depth(5, 0, 0));
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 2);
     List<Delivery> held = heard.awaitDeliveries(2);
     assertThat(admin.depth().items()).isEqualTo(depthCountsHeld() ? 5 : 3);

@@ -49,12 +49,13 @@ public abstract class QueueTestCase {
     backend.close();
   }
 
-  protected final ItemConsumer started() {
+  protected final TestConsumer started() {
     return started(heard);
   }
 
-  protected final ItemConsumer started(RecordingListener listener) {
-    ItemConsumer consumer = closedAtEnd(backend.consumer("worker-" + UUID.randomUUID()));
+  protected final TestConsumer started(RecordingListener listener) {
+    TestConsumer consumer =
+        new TestConsumer(closedAtEnd(backend.consumer("worker-" + UUID.randomUUID())));
     consumer.start(listener);
     listener.awaitUp(1);
     return consumer;

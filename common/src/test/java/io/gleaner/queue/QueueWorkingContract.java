@@ -13,7 +13,7 @@ public abstract class QueueWorkingContract extends QueueFillingContract {
   void aLaneHoldsNoMoreThanItsCredit() {
     admin.create();
     fill(10);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 3);
     heard.awaitDeliveries(3);
     consumer.open(2, 7);
@@ -27,7 +27,7 @@ public abstract class QueueWorkingContract extends QueueFillingContract {
   void anAcknowledgementMakesRoomForTheNext() {
     admin.create();
     fill(100);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 2);
     for (int i = 0; i < 100; i++) {
       consumer.acknowledge(heard.awaitDeliveries(i + 1).get(i).id());
@@ -38,7 +38,7 @@ public abstract class QueueWorkingContract extends QueueFillingContract {
   @Test
   void anItemComesToALaneThatWaits() {
     admin.create();
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 1);
     fill(1);
     assertThat(indexes(heard.awaitDeliveries(1))).containsExactly(0L);
@@ -48,7 +48,7 @@ public abstract class QueueWorkingContract extends QueueFillingContract {
   void aCancelledLaneKeepsItsDeliveriesWhichDoNotCountAndCanBeSettled() {
     admin.create();
     fill(6);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 2);
     List<Delivery> parked = List.copyOf(heard.awaitDeliveries(2));
     consumer.cancel(1);
@@ -73,7 +73,7 @@ public abstract class QueueWorkingContract extends QueueFillingContract {
   void whatIsGivenBackComesAgainHoweverOften() {
     admin.create();
     fill(1);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 1);
     int returns = 30;
     for (int i = 0; i < returns; i++) {
@@ -89,7 +89,7 @@ public abstract class QueueWorkingContract extends QueueFillingContract {
   void whatIsGivenBackComesBeforeWhatNobodyHasHad() {
     admin.create();
     fill(6);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 2);
     heard.awaitDeliveries(2);
     consumer.close();
@@ -102,12 +102,12 @@ public abstract class QueueWorkingContract extends QueueFillingContract {
   void whatIsAcknowledgedNeverComesAgain() {
     admin.create();
     fill(20);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 20);
     heard.awaitDeliveries(20).forEach(each -> consumer.acknowledge(each.id()));
     consumer.close();
     RecordingListener later = new RecordingListener();
-    ItemConsumer next = started(later);
+    TestConsumer next = started(later);
     next.open(1, 100);
     fillFrom(20, 1);
     assertThat(indexes(later.awaitDeliveries(1))).containsExactly(20L);
@@ -120,7 +120,7 @@ public abstract class QueueWorkingContract extends QueueFillingContract {
   void closingALaneReturnsItsDeliveries() {
     admin.create();
     fill(3);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 3);
     List<Delivery> first = List.copyOf(heard.awaitDeliveries(3));
     consumer.acknowledge(first.get(0).id());
@@ -140,7 +140,7 @@ public abstract class QueueWorkingContract extends QueueFillingContract {
   void closingAConsumerReturnsItsDeliveries() {
     admin.create();
     fill(3);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 3);
     heard.awaitDeliveries(3);
     consumer.close();
@@ -153,7 +153,7 @@ public abstract class QueueWorkingContract extends QueueFillingContract {
   void toSettleADeliveryTwiceDoesNothing() {
     admin.create();
     fill(3);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 1);
     DeliveryId first = heard.awaitDeliveries(1).get(0).id();
     consumer.acknowledge(first);

@@ -1,10 +1,8 @@
 package io.gleaner.queue.adapter;
 
 import io.gleaner.failure.GleanerException;
-import io.gleaner.item.WorkItem;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.process.UncaughtErrors;
-import io.gleaner.queue.DeliveryId;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.Lanes;
 import io.gleaner.queue.QueueEvent;
@@ -81,38 +79,8 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   }
 
   @Override
-  public final void open(int lane, int credit) {
-    inSession(current -> current.open(lane, credit));
-  }
-
-  @Override
-  public final void cancel(int lane) {
-    inSession(current -> current.cancel(lane));
-  }
-
-  @Override
-  public final void close(int lane) {
-    inSession(current -> current.close(lane));
-  }
-
-  @Override
-  public final void acknowledge(DeliveryId delivery) {
-    inSession(current -> current.acknowledge(delivery));
-  }
-
-  @Override
-  public final void giveBack(DeliveryId delivery) {
-    inSession(current -> current.giveBack(delivery));
-  }
-
-  @Override
-  public final void setAside(DeliveryId delivery, String why) {
-    inSession(current -> current.setAside(delivery, why));
-  }
-
-  @Override
-  public final void unpack(DeliveryId delivery, List<WorkItem> items) {
-    inSession(current -> current.unpack(delivery, items));
+  public final void withLanes(Consumer<Lanes> call) {
+    inSession(call::accept);
   }
 
   @Override
@@ -182,7 +150,6 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   /** The queue of these lanes is not there: slows down a caller that opens others at once. */
   public final void lost(List<Integer> lanes, String why) {
     S of = session;
-
     later(
         misses++,
         () -> {

@@ -246,7 +246,7 @@ final class BrokerSession implements Lanes {
         tellOf(
             this, new QueueEvent.Delivered(new Delivery(id, ItemMessages.uid(properties), item)));
       } else {
-        consumer.setAside(id, wrong);
+        consumer.withLanes(current -> current.setAside(id, wrong));
       }
     }
 

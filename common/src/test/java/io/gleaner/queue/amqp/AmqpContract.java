@@ -10,11 +10,11 @@ import com.rabbitmq.client.GetResponse;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
-import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.QueueAdmin;
 import io.gleaner.queue.QueueBackend;
 import io.gleaner.queue.QueueContract;
 import io.gleaner.queue.RecordingListener;
+import io.gleaner.queue.TestConsumer;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,7 +55,7 @@ abstract class AmqpContract extends QueueContract {
     raw.publishRaw(Map.of("gleaner-uid", UID, "gleaner-index", "seven"), body);
     raw.publishRaw(Map.of("gleaner-uid", "", "gleaner-index", 1L), body);
     raw.publishRaw(Map.of("gleaner-uid", UID, "gleaner-index", 7), body);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 1);
     assertThat(indexes(heard.awaitDeliveries(1))).containsExactly(7L);
     consumer.acknowledge(heard.deliveries().get(0).id());
@@ -158,7 +158,7 @@ abstract class AmqpContract extends QueueContract {
     String wrong = uri().replaceFirst("(//[^/]+)(/.*)?$", "$1/nowhere");
     CuttableSockets sockets = new CuttableSockets();
     AmqpConnections connections = AmqpBackend.connections(wrong, sockets);
-    ItemConsumer consumer = closedAtEnd(amqp().consumer(connections, "refused"));
+    TestConsumer consumer = new TestConsumer(closedAtEnd(amqp().consumer(connections, "refused")));
     consumer.start(heard);
     soon().until(() -> !heard.refusals().isEmpty());
     sockets.refuse(true);
@@ -172,7 +172,7 @@ abstract class AmqpContract extends QueueContract {
     admin.create();
     fill(1);
     amqp().sockets().refuse(true);
-    ItemConsumer consumer = closedAtEnd(backend.consumer("early"));
+    TestConsumer consumer = new TestConsumer(closedAtEnd(backend.consumer("early")));
     consumer.start(heard);
     soon().until(() -> !heard.downs().isEmpty());
     assertThat(heard.downs().get(0)).contains("does not answer");
@@ -191,7 +191,7 @@ abstract class AmqpContract extends QueueContract {
       assertThat(classicAdmin.create()).isTrue();
       classic.publishRaw(Map.of("gleaner-uid", UID, "gleaner-index", 4), new byte[] {1});
       RecordingListener listener = new RecordingListener();
-      ItemConsumer consumer = closedAtEnd(classic.consumer("classic-worker"));
+      TestConsumer consumer = new TestConsumer(closedAtEnd(classic.consumer("classic-worker")));
       consumer.start(listener);
       listener.awaitUp(1);
       consumer.open(1, 1);
@@ -253,7 +253,7 @@ abstract class AmqpContract extends QueueContract {
     String foreign = amqp().names().foreign();
     amqp().onChannel(channel -> channel.queueDelete(foreign));
     amqp().publishRaw(Map.of(), new byte[] {9});
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 1);
     // The consumer's connection, one to set aside, and another after that has failed.
     soon().until(() -> amqp().sockets().made() >= 3);

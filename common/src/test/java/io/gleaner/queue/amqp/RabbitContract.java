@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.queue.DeliveryId;
-import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.QueueAdmin;
+import io.gleaner.queue.TestConsumer;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -55,7 +55,7 @@ abstract class RabbitContract extends AmqpContract {
               return channel.queueDeclare(names.items(), true, false, false, arguments);
             });
     fill(1);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 1);
     heard.awaitDeliveries(1);
     consumer.close(1);
@@ -82,7 +82,7 @@ abstract class RabbitContract extends AmqpContract {
   void whatComesBackComesBeforeWhatWaitsHoweverItCameBack() {
     admin.create();
     fill(20);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 1);
     DeliveryId first = heard.awaitDeliveries(1).get(0).id();
     consumer.cancel(1);

@@ -14,6 +14,7 @@ import io.gleaner.queue.QueueAdmin;
 import io.gleaner.queue.QueueBackend;
 import io.gleaner.queue.QueueContract;
 import io.gleaner.queue.RecordingListener;
+import io.gleaner.queue.TestConsumer;
 import io.lettuce.core.KillArgs;
 import io.lettuce.core.Range;
 import io.lettuce.core.RedisClient;
@@ -67,7 +68,7 @@ class RedisQueueTest extends QueueContract {
       take(killed, "killed-1", 60_000, 1);
       assertThat(admin.depth().items()).isEqualTo(3);
     }
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 10);
     List<Delivery> all = List.copyOf(heard.awaitDeliveries(4));
     assertThat(indexes(all)).containsExactly(7L, 8L, 1L, 2L);
@@ -119,7 +120,7 @@ class RedisQueueTest extends QueueContract {
   void whatIsGivenBackWhileRedisTakesNoWritesComesAgain() {
     admin.create();
     fill(1);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 1);
     Delivery first = heard.awaitDeliveries(1).get(0);
     COMMANDS.configResetstat();
@@ -157,7 +158,7 @@ class RedisQueueTest extends QueueContract {
     }
     publisher.flush();
     assertThat(bytesInQueue()).isBetween(1_000_000L, 1_100_000L);
-    ItemConsumer consumer = started();
+    TestConsumer consumer = started();
     consumer.open(1, 510);
     List<Delivery> all = List.copyOf(heard.awaitDeliveries(510));
     consumer.giveBack(all.get(509).id());

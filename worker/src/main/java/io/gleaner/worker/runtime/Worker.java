@@ -5,6 +5,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.ItemConsumer;
+import io.gleaner.queue.Lanes;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.state.WorkerEffect;
 import io.gleaner.worker.state.WorkerEvent;
@@ -14,6 +15,7 @@ import io.gleaner.worker.state.WorkerState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -138,7 +140,6 @@ public final class Worker {
 
   private void carryOut(WorkerEffect effect) {
     LOG.trace("{}", effect);
-    ItemConsumer to = consumer;
     if (effect instanceof WorkerEffect.Send send) {
       calls.send(send.request());
     } else if (effect instanceof WorkerEffect.Barrier barrier) {
@@ -155,9 +156,13 @@ public final class Worker {
       LOG.warn("{}", say.sentence());
     } else if (effect instanceof WorkerEffect.Exit leave) {
       leave(leave);
-    } else if (to == null) {
-      throw new IllegalStateException("no queue yet for " + effect);
-    } else if (effect instanceof WorkerEffect.OpenLane open) {
+    } else {
+      Objects.requireNonNull(consumer, "no queue yet").withLanes(lanes -> carryOut(effect, lanes));
+    }
+  }
+
+  private static void carryOut(WorkerEffect effect, Lanes to) {
+    if (effect instanceof WorkerEffect.OpenLane open) {
       to.open(open.lane(), open.credit());
     } else if (effect instanceof WorkerEffect.CancelLane cancel) {
       to.cancel(cancel.lane());

@@ -27,7 +27,7 @@ abstract class TakeoverContract extends LongItemContract {
     ItemConsumer dead = job().consumer("dead");
     dead.start(heard);
     heard.awaitUp(1);
-    dead.open(1, 1);
+    dead.withLanes(lanes -> lanes.open(1, 1));
     heard.awaitDeliveries(1);
     WorkerInfo info =
         new WorkerInfo("dead", "host", 1, "working", 0, 1, 1, Collections.emptySortedMap());

@@ -1,69 +1,33 @@
 package io.gleaner.worker.runtime;
 
-import io.gleaner.item.WorkItem;
 import io.gleaner.queue.DeliveryId;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.QueueEvent;
 import io.gleaner.queue.RecordingListener;
+import io.gleaner.queue.TestConsumer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** Passes everything on, and remembers what came: for what cannot be seen from outside. */
-final class WatchedConsumer implements ItemConsumer {
-  private final ItemConsumer real;
+final class WatchedConsumer extends TestConsumer {
   private final Seen seen;
 
   WatchedConsumer(ItemConsumer real, Seen seen) {
-    this.real = real;
+    super(real);
     this.seen = seen;
   }
 
   @Override
   public void start(Consumer<QueueEvent> listener) {
     // What is remembered here is remembered first.
-    real.start(seen.heard.andThen(listener));
-  }
-
-  @Override
-  public void open(int lane, int credit) {
-    real.open(lane, credit);
-  }
-
-  @Override
-  public void cancel(int lane) {
-    real.cancel(lane);
-  }
-
-  @Override
-  public void close(int lane) {
-    real.close(lane);
-  }
-
-  @Override
-  public void acknowledge(DeliveryId delivery) {
-    real.acknowledge(delivery);
+    super.start(seen.heard.andThen(listener));
   }
 
   @Override
   public void giveBack(DeliveryId delivery) {
     seen.givenBack.add(delivery);
-    real.giveBack(delivery);
-  }
-
-  @Override
-  public void setAside(DeliveryId delivery, String why) {
-    real.setAside(delivery, why);
-  }
-
-  @Override
-  public void unpack(DeliveryId delivery, List<WorkItem> items) {
-    real.unpack(delivery, items);
-  }
-
-  @Override
-  public void close() {
-    real.close();
+    super.giveBack(delivery);
   }
 
   /** What the workers of a test saw. */
