@@ -12,7 +12,6 @@ import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -88,8 +87,7 @@ public final class DiskSpace {
 
   /** Opens a file to read and write it; makes it if need be, and waits for room for that. */
   public static FileChannel open(Path file) throws IOException {
-    Set<OpenOption> options = Set.of(CREATE, READ, WRITE);
-    return insist(file, () -> FileChannel.open(file, options));
+    return insist(file, () -> FileChannel.open(file, CREATE, READ, WRITE));
   }
 
   /** Whether something waits for room now: what else is in trouble is so for that reason. */

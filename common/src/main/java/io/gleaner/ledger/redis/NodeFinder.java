@@ -91,7 +91,6 @@ record NodeFinder(RedisClient client, RedisOptions options) {
   }
 
   private CompletableFuture<Connection> open(RedisURI uri) {
-
     return client
         .connectPubSubAsync(ByteArrayCodec.INSTANCE, uri)
         .toCompletableFuture()
@@ -120,12 +119,11 @@ record NodeFinder(RedisClient client, RedisOptions options) {
               if (number == MOST_TRIES || !lostRace(error)) {
                 return CompletableFuture.failedFuture(error);
               }
-              Duration pause = PAUSES.after(number, ThreadLocalRandom.current().nextDouble());
               // Not on the ledger's timer: shut down, it would leave the caller waiting for ever.
-              return CompletableFuture.runAsync(
-                      () -> {},
-                      CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS))
-                  .thenCompose(over -> winning(attempt, number + 1));
+              Duration pause = PAUSES.after(number, ThreadLocalRandom.current().nextDouble());
+              return new CompletableFuture<Boolean>()
+                  .completeOnTimeout(true, pause.toMillis(), TimeUnit.MILLISECONDS)
+                  .thenComposeAsync(over -> winning(attempt, number + 1));
             });
   }
 

@@ -20,7 +20,12 @@ public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements
    */
   public static RedisKeyspace connect(URI uri, String name, String clientName) {
     RedisLedgers owner = new RedisLedgers(RedisOptions.of(uri, clientName));
-    return new RedisKeyspace(owner, owner.only(new JobKeys(name)));
+    try {
+      return new RedisKeyspace(owner, owner.keeper(new JobKeys(name)));
+    } catch (RuntimeException e) {
+      owner.close();
+      throw e;
+    }
   }
 
   /** Runs a script on keys of the space. Returns its list as texts, with numbers in digits. */

@@ -52,9 +52,8 @@ public final class RedisLedgers implements AutoCloseable {
    *     kind configuration when it refuses the caller or cannot keep a ledger
    */
   public static RedisLedger connect(URI uri, String job, String clientName) {
-    JobKeys keys = new JobKeys(job);
-    RedisLedgers own = new RedisLedgers(RedisOptions.of(uri, clientName));
-    return new RedisLedger(job, own.only(keys), own::close);
+    RedisKeyspace keys = RedisKeyspace.connect(uri, job, clientName);
+    return new RedisLedger(job, keys.keeper(), keys::close);
   }
 
   /**
@@ -80,17 +79,7 @@ public final class RedisLedgers implements AutoCloseable {
     return new RedisLedger(job, keeper, keeper::close);
   }
 
-  /** A connection that is the only one here: where it cannot be made, nothing stays open. */
-  SessionKeeper only(JobKeys keys) {
-    try {
-      return keeper(keys);
-    } catch (RuntimeException e) {
-      close();
-      throw e;
-    }
-  }
-
-  private SessionKeeper keeper(JobKeys keys) {
+  SessionKeeper keeper(JobKeys keys) {
     SessionKeeper keeper = new SessionKeeper(nodes, keys, timers);
     open.add(keeper);
     keeper.await(keeper.start());

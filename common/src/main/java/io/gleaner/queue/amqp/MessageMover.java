@@ -99,7 +99,6 @@ final class MessageMover implements AutoCloseable {
   }
 
   private void publish(String queue, List<Copy> copies) {
-    String what = "Publishing to the queue " + queue;
     try {
       for (int from = 0; from < copies.size(); from += MOST_AT_ONCE) {
         List<Copy> some = copies.subList(from, Math.min(copies.size(), from + MOST_AT_ONCE));
@@ -107,16 +106,13 @@ final class MessageMover implements AutoCloseable {
       }
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       if (!AmqpErrors.forbids(e)) {
-        throw AmqpErrors.asking(connections.address(), what, e);
+        throw AmqpErrors.asking(connections.address(), "Publishing to the queue " + queue, e);
       }
       boolean foreign = queue.equals(connections.queues().foreign());
       String use =
           "%s in the queue %s by the exchange amq.default"
               .formatted(foreign ? "set a message aside" : "unpack a message", queue);
       throw AmqpErrors.forbidden(connections.address(), "write", use, e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw GleanerException.unreachable(what + " was interrupted.", e);
     }
   }
 

@@ -4,6 +4,7 @@ import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
 import java.io.IOException;
 import java.util.List;
@@ -49,7 +50,7 @@ final class PublishingChannel implements AutoCloseable {
 
   /** Publishes copies and waits for their confirms: not for longer than that without an alarm. */
   void publish(String queue, List<Copy> copies, int patienceMillis)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, TimeoutException {
     returned = false;
     for (Copy copy : copies) {
       channel.basicPublish("", queue, true, copy.properties(), copy.body());
@@ -59,7 +60,7 @@ final class PublishingChannel implements AutoCloseable {
     }
   }
 
-  private boolean confirmed(int patienceMillis) throws InterruptedException, TimeoutException {
+  private boolean confirmed(int patienceMillis) throws TimeoutException {
     while (true) {
       long before = changes;
       try {
@@ -68,6 +69,9 @@ final class PublishingChannel implements AutoCloseable {
         if (!blocked && changes == before) {
           throw e;
         }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw GleanerException.unreachable("Publishing was interrupted.", e);
       }
     }
   }

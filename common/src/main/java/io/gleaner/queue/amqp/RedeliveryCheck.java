@@ -45,14 +45,11 @@ record RedeliveryCheck(AmqpConnections connections, Map<String, Object> argument
       }
     } catch (IOException | ShutdownSignalException | TimeoutException e) {
       throw AmqpErrors.asking(connections.address(), "Trying out a scratch queue", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw GleanerException.unreachable("Trying out a scratch queue was interrupted.", e);
     }
   }
 
   private void prove(PublishingChannel publishing, String scratch)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, TimeoutException {
     Channel channel = publishing.channel();
     Copy message = new Copy(MessageProperties.PERSISTENT_BASIC, new byte[] {1});
     publishing.publish(scratch, List.of(message), PATIENCE_MILLIS);

@@ -236,7 +236,7 @@ final class ItemOptions {
     if (!listed && canReadAgain()) {
       return source() instanceof FileItemSource file ? file.countingAhead() : source();
     }
-    Spool kept = Spool.open(files.items());
+    Spool kept = new Spool(files.items());
     try {
       if (!listed && !(typed() && kept.complete())) {
         say(kept, context);

@@ -91,7 +91,6 @@ record ListUpdate(
   /** What items have found and is not done would be lost: it is in no list. */
   private void requireNoneFound(JobSession session) {
     JobSummary seen = session.summary();
-
     require(
         session.read(it -> it.found(seen.mark(), seen.total())).isEmpty(),
         ("Items of job %s have found others, which are in no list, and not all of these are done:"

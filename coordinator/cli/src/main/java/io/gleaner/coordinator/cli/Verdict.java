@@ -5,7 +5,6 @@ import io.gleaner.ledger.JobSummary;
 
 /** How a Job's end, or what there is of it, is said to people and to other programs. */
 final class Verdict {
-
   static String sentence(JobSummary job) {
     String figures = "%d done, %d failed".formatted(job.done(), job.failed());
     return switch (job.view().phase()) {

@@ -61,7 +61,6 @@ public final class CronJobValidation {
       timeZone(zone);
     }
     String policy = sent.path("concurrencyPolicy").asText("");
-
     // The API server takes an empty one for none.
     if (!policy.isEmpty()) {
       errors.oneOf(

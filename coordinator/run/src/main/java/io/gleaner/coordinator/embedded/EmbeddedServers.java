@@ -170,14 +170,12 @@ public final class EmbeddedServers implements AutoCloseable {
       while (true) {
         process.guard().waitFor();
         LOG.debug("The embedded Redis has ended; it is started again");
-        boolean up = DiskSpace.insist(folder.path(), this::startAgain);
-        if (!up) {
+        if (!DiskSpace.insist(folder.path(), this::startAgain)) {
           throw notStarted(folder);
         }
       }
     } catch (InterruptedException e) {
       // Closed.
-      return;
     } catch (IOException e) {
       lost =
           GleanerException.configuration(

@@ -76,7 +76,6 @@ final class RedisBinary {
       Process process =
           new ProcessBuilder(program.toString(), "--version").redirectErrorStream(true).start();
       process.getOutputStream().close();
-
       if (!process.waitFor(SECONDS_TO_ANSWER, TimeUnit.SECONDS) || process.exitValue() != 0) {
         if (!process.isAlive() && process.exitValue() == ExitCode.INTERRUPTED.code()) {
           throw GleanerException.unreachable(program + " --version was interrupted.", null);

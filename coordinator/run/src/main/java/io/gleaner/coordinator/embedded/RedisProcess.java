@@ -5,7 +5,6 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.failure.GleanerException;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A redis-server under its guard: a small shell script in a session of its own, which Ctrl-C at the
@@ -60,8 +58,7 @@ record RedisProcess(Process guard, long pid) {
     try {
       Process guard = builder.start();
       // Not closed: that would not matter to the guard, which writes this one line.
-      BufferedReader said = guard.inputReader(StandardCharsets.UTF_8);
-      @Nullable String pid = said.readLine();
+      String pid = guard.inputReader(StandardCharsets.UTF_8).readLine();
       if (pid == null) {
         guard.destroyForcibly();
         throw new IOException("the guard ended at once");

@@ -67,9 +67,8 @@ record StateLock(StateFolder folder, Path place, FileChannel channel) implements
       channel.close();
     } catch (IOException e) {
       // Closed it is all the same, and the lock with it.
-    } finally {
-      HELD.remove(place);
     }
+    HELD.remove(place);
   }
 
   private static GleanerException taken(StateFolder folder) {

@@ -50,7 +50,8 @@ public final class Spool implements ItemSource {
   /** How many items can be read from the file: of an input only those that it has repeated. */
   private volatile long taken;
 
-  private Spool(Path file) {
+  /** Opens or creates a spool, and reads it; throws if it is none, or in use by another run. */
+  public Spool(Path file) {
     lines = new AppendChannel(file);
     try {
       replay(lines.lines(0));
@@ -91,11 +92,6 @@ public final class Spool implements ItemSource {
     }
     add(item(line));
     return true;
-  }
-
-  /** Opens or creates a spool, and reads it; throws if it is none, or in use by another run. */
-  public static Spool open(Path file) {
-    return new Spool(file);
   }
 
   /** Whether a file ends with the end of its input, by a quick look at its last bytes. */

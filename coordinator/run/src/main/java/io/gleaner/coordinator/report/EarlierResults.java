@@ -3,6 +3,7 @@ package io.gleaner.coordinator.report;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.durable.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,17 +27,21 @@ public record EarlierResults(String uid, long count, long bytes, long shown, Bit
   }
 
   /** Reads what {@link #json} has written to a file; if there is none, there are no results. */
-  public static EarlierResults read(Path file, String uid) throws IOException {
+  public static EarlierResults read(Path file, String uid) {
     if (!Files.exists(file)) {
       return none(uid);
     }
-    JsonNode json = new JsonMapper().readTree(file.toFile());
-    return new EarlierResults(
-        json.path("uid").asText(),
-        json.path("count").longValue(),
-        json.path("bytes").longValue(),
-        json.path("shown").longValue(),
-        BitSet.valueOf(json.path("standing").binaryValue()));
+    try {
+      JsonNode json = new JsonMapper().readTree(file.toFile());
+      return new EarlierResults(
+          json.path("uid").asText(),
+          json.path("count").longValue(),
+          json.path("bytes").longValue(),
+          json.path("shown").longValue(),
+          BitSet.valueOf(json.path("standing").binaryValue()));
+    } catch (IOException e) {
+      throw FileErrors.reading(file, e);
+    }
   }
 
   /** All of it as one JSON text. */

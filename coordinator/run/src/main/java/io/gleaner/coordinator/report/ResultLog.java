@@ -239,10 +239,7 @@ public final class ResultLog implements Results.Sink {
   }
 
   private AppendChannel writer() {
-    if (written == null) {
-      throw new IllegalStateException("another process writes " + file);
-    }
-    return written;
+    return Objects.requireNonNull(written, () -> "another process writes " + file);
   }
 
   /**

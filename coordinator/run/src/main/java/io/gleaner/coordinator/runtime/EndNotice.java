@@ -145,11 +145,10 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
           Optional.ofNullable(address.getRawAuthority())
               .filter(named -> String.valueOf(address.getScheme()).matches("https?"))
               .flatMap(named -> Authority.parse(named, 80));
-      if (server.isEmpty()) {
-        throw GleanerException.configuration(
-            "The address that is told of the end must begin with http:// or https://, and a host.");
-      }
-      return (event, stopToken) -> post(event, address, server.get());
+      GleanerException.refuseIf(
+          server.isEmpty(),
+          "The address that is told of the end must begin with http:// or https://, and a host.");
+      return (event, stopToken) -> post(event, address, server.orElseThrow());
     }
 
     private static Optional<String> post(byte[] event, URI url, Authority server) {

@@ -80,12 +80,7 @@ public record JobFiles(StateFolder folder, String uid) {
   }
 
   private EarlierResults earlier() {
-    Path file = file("earlier");
-    try {
-      return EarlierResults.read(file, uid);
-    } catch (IOException e) {
-      throw FileErrors.reading(file, e);
-    }
+    return EarlierResults.read(file("earlier"), uid);
   }
 
   /** Whether this Job has results of earlier lists, which must outlive it. */

@@ -8,7 +8,6 @@ import io.gleaner.coordinator.picture.RateMeter;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading.ItemInHand;
-import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -89,12 +88,11 @@ public final class JobWatch {
       return;
     }
     List<FailedItem> items = new ArrayList<>();
-    for (long from = 0; from >= 0 && items.size() < MOST_FAILED; ) {
-      long next = from;
-      List<NumberedDeadLetter> page =
-          session.read(ledger -> ledger.deadLetters(next, MOST_FAILED - items.size()));
+    for (int had = -1; had < items.size() && items.size() < MOST_FAILED; ) {
+      had = items.size();
+      long from = had == 0 ? 0 : items.get(had - 1).index() + 1;
+      var page = session.read(ledger -> ledger.deadLetters(from, MOST_FAILED - items.size()));
       page.forEach(letter -> items.add(FailedItem.of(letter)));
-      from = page.isEmpty() ? -1 : page.get(page.size() - 1).index() + 1;
     }
     generation = job.generation();
     failed = new FailedItems(List.copyOf(items), Math.max(0, job.failed() - items.size()));

@@ -111,7 +111,7 @@ public final class NextList implements ItemCursor {
   public static Difference leave(
       JobFiles files, Results results, ItemCursor list, @Nullable KeyColumn key) {
     NextList next = new NextList(files, results.log(), list, key);
-    try (Spool spool = Spool.open(files.nextItems()).record(next);
+    try (Spool spool = new Spool(files.nextItems()).record(next);
         ItemCursor items = spool.items()) {
       while (items.next() != null) {
         next.left++;

@@ -27,7 +27,7 @@ class SpoolProperties {
       List<Bytes> items = Inputs.random(random, random.nextInt(3000));
       Path file = folder.resolve("spool-" + round);
       recordInRuns(file, items, random);
-      try (Spool spool = Spool.open(file)) {
+      try (Spool spool = new Spool(file)) {
         assertThat(spool.total()).isEqualTo(OptionalLong.of(items.size()));
         assertThat(Inputs.drain(spool.items())).isEqualTo(items);
       }
@@ -48,7 +48,7 @@ class SpoolProperties {
     for (int cut = 0; cut < content.length; cut++) {
       Path file = folder.resolve("cut");
       Files.write(file, Arrays.copyOf(content, cut));
-      try (Spool spool = Spool.open(file)) {
+      try (Spool spool = new Spool(file)) {
         assertThat(spool.complete()).as("cut at %d", cut).isFalse();
         List<Bytes> prefix = Inputs.drain(spool.items());
         assertThat(prefix).as("cut at %d", cut).isEqualTo(items.subList(0, prefix.size()));
@@ -75,7 +75,7 @@ class SpoolProperties {
       changed[at] ^= (byte) (1 << random.nextInt(8));
       Path file = folder.resolve("changed");
       Files.write(file, changed);
-      try (Spool spool = Spool.open(file)) {
+      try (Spool spool = new Spool(file)) {
         assertThat(spool.complete()).as("byte %d", at).isFalse();
         List<Bytes> prefix = Inputs.drain(spool.items());
         assertThat(prefix).as("byte %d", at).isEqualTo(items.subList(0, prefix.size()));
@@ -87,7 +87,7 @@ class SpoolProperties {
   private static void recordInRuns(Path file, List<Bytes> items, Random random) {
     for (int run = random.nextInt(3); run >= 0; run--) {
       int stop = run == 0 ? items.size() + 1 : random.nextInt(items.size() + 1);
-      try (Spool spool = Spool.open(file)) {
+      try (Spool spool = new Spool(file)) {
         ItemCursor recording = spool.record(Inputs.of(items)).items();
         for (int i = 0; i < stop; i++) {
           recording.next();

@@ -228,6 +228,6 @@ class SpoolTest {
   }
 
   private Spool open() {
-    return Spool.open(file());
+    return new Spool(file());
   }
 }

@@ -185,7 +185,7 @@ class NextListTest {
 
   private static List<String> items(JobFiles job) {
     List<String> items = new ArrayList<>();
-    try (Spool spool = Spool.open(job.items());
+    try (Spool spool = new Spool(job.items());
         ItemCursor cursor = spool.items()) {
       assertThat(spool.complete()).isTrue();
       for (WorkItem item = cursor.next(); item != null; item = cursor.next()) {

@@ -74,7 +74,6 @@ final class PipedProgram implements AutoCloseable {
       guard.add(process.pid());
       pipes.toRead(END, process.descriptor());
       PipedProgram program = new PipedProgram(guard, pipes, theirs, process);
-
       if (process.descriptor() == Pipes.NONE) {
         program.letGoOutputs();
       }

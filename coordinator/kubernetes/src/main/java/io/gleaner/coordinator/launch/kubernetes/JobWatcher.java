@@ -49,7 +49,6 @@ final class JobWatcher implements AutoCloseable {
   private void looking() {
     boolean reachable = true;
     while (!closed) {
-
       try {
         take(look.get());
         if (!reachable) {

@@ -31,7 +31,7 @@ public record KeptItems(Path folder) {
       return;
     }
     StateFolder own = folderOf(job, uid).create();
-    try (Spool spool = Spool.open(new JobFiles(own, uid).items())) {
+    try (Spool spool = new Spool(new JobFiles(own, uid).items())) {
       ItemCursor items =
           spool.record(spec.items().cut().read(FileItemSource.stream(Path.of(file)), file)).items();
       // Reading copies.
@@ -62,7 +62,7 @@ public record KeptItems(Path folder) {
         ("The items of %s are not in this coordinator's state folder (%s): it was applied on"
                 + " another machine, or with another XDG_STATE_HOME. Delete it, then apply it here.")
             .formatted(job, kept));
-    Spool items = Spool.open(kept);
+    Spool items = new Spool(kept);
     if (!items.complete()) {
       items.close();
       throw GleanerException.configuration(

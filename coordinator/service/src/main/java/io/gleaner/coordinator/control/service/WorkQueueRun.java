@@ -157,7 +157,6 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   }
 
   private JobSession open(WorkQueueJob job, QueueAccess queue) {
-
     LedgerCalls ledger = context.servers().ledger(name, stop, notices);
     return ledger.handOver(
         calls -> {
@@ -255,7 +254,6 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
 
   @Override
   public String putBack(List<Long> indexes) {
-
     // A way to the queue of its own: one is for one thread.
     try (QueueAccess queue = context.servers().queue(name, notices)) {
       return new Republisher(session(), queue, new RetryLoop(stop, sentence -> {})).retry(indexes);
