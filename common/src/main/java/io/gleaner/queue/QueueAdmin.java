@@ -14,10 +14,16 @@ public interface QueueAdmin extends AutoCloseable {
   boolean create();
 
   /** Proves that a message survives two returns, or throws; waits while publishers are blocked. */
-  void proveReturns();
+  default void proveReturns() {}
 
   /** Counts what is ready; an error is permanent if there is no queue, else transient. */
   Depth depth();
+
+  /**
+   * Deletes the queue if it stays silent while a new one works: RabbitMQ up to 4.0, killed soon
+   * after it made one, never serves it. Until that is sure it throws a transient error: ask again.
+   */
+  default void deleteIfStuck() {}
 
   /** Deletes the Job's queue and its companions with all in them; none there is no error. */
   void delete();

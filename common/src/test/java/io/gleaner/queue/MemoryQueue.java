@@ -28,6 +28,7 @@ public final class MemoryQueue {
   private boolean telling;
   private boolean exists;
   private boolean reachable = true;
+  private boolean stuck;
   private int room = Integer.MAX_VALUE;
 
   public MemoryQueue(String name) {
@@ -39,6 +40,9 @@ public final class MemoryQueue {
   }
 
   public synchronized ItemPublisher publisher(String uid) {
+    if (stuck) {
+      throw new AssertionError("this publisher would wait for ever");
+    }
     MemoryPublisher publisher = new MemoryPublisher(this, uid);
     publishers.add(publisher);
     return publisher;
@@ -89,6 +93,15 @@ public final class MemoryQueue {
   public synchronized void refuse(GleanerException why) {
     consumers.forEach(consumer -> consumer.refuse(why));
     settled();
+  }
+
+  /**
+   * Restarts the broker, after which it has the queue, without what was in it, and never serves it.
+   */
+  public synchronized void stick() {
+    stuck = true;
+    ready.clear();
+    cutConnections();
   }
 
   /** Puts any message into the queue. */
@@ -221,19 +234,29 @@ public final class MemoryQueue {
     }
 
     @Override
-    public void proveReturns() {}
-
-    @Override
     public Depth depth() {
       synchronized (MemoryQueue.this) {
         if (!reachable) {
           throw GleanerException.unreachable("The broker is unreachable.", null);
+        }
+        if (stuck) {
+          throw new AssertionError("this would be asked for ever");
         }
         if (!exists) {
           throw new GleanerException(
               ErrorKind.PERMANENT, "The queue " + name + " is not there in memory.");
         }
         return new Depth(ready.size(), 0, foreign.size());
+      }
+    }
+
+    @Override
+    public void deleteIfStuck() {
+      synchronized (MemoryQueue.this) {
+        if (stuck) {
+          stuck = false;
+          delete();
+        }
       }
     }
 

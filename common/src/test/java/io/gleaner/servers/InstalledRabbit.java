@@ -35,6 +35,7 @@ public final class InstalledRabbit implements RabbitServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(InstalledRabbit.class);
 
+  private final Path program;
   private final Path folder;
   private final int port = freePort();
   private final int managementPort = freePort();
@@ -44,6 +45,7 @@ public final class InstalledRabbit implements RabbitServer {
 
   private InstalledRabbit(Path program, Path folder, Duration consumerTimeout, List<String> plugins)
       throws IOException {
+    this.program = program;
     this.folder = folder;
     Files.writeString(
         folder.resolve("rabbitmq.conf"),
@@ -63,10 +65,10 @@ public final class InstalledRabbit implements RabbitServer {
   }
 
   /**
-   * Skips the test on servers from 3.12 on: they obey the consumer timeout that a queue asks for.
-   * They are among the containers.
+   * Skips the test on servers from 3.12 on: they obey the consumer timeout that a queue asks for,
+   * and their insides differ. They are among the containers.
    */
-  public static void assumeQueuesHaveNoTimeoutOfTheirOwn() {
+  public static void assumeBefore312() {
     Path folder = Path.of("/usr/lib/rabbitmq/lib");
     String old = "rabbitmq_server-3.{8,9,10,11}.*";
     try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, old)) {
@@ -159,6 +161,18 @@ public final class InstalledRabbit implements RabbitServer {
                         .send(request, HttpResponse.BodyHandlers.discarding())
                         .statusCode()
                     < 300);
+  }
+
+  /** Runs rabbitmqctl on it, and fails if that does. */
+  public void ctl(String... words) throws IOException {
+    ProcessBuilder ctl = new ProcessBuilder(program.resolveSibling("rabbitmqctl").toString());
+    ctl.command().addAll(List.of(words));
+    ctl.environment().putAll(environment());
+    Process run = ctl.redirectErrorStream(true).start();
+    String said = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (run.onExit().join().exitValue() != 0) {
+      throw new IllegalStateException(ctl.command() + ": " + said);
+    }
   }
 
   @Override

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfirmWindow {
   private final int size;
+  private final long patienceMillis;
 
   /** The first index of each message, by its number. */
   private final TreeMap<Long, Long> unconfirmed = new TreeMap<>();
@@ -24,9 +25,10 @@ public final class ConfirmWindow {
   private boolean blocked;
   private @Nullable GleanerException failure;
 
-  /** A window of so many messages. */
-  public ConfirmWindow(int size) {
+  /** A window of so many messages; it fails if the broker, not blocking, is silent for so long. */
+  public ConfirmWindow(int size, long patienceMillis) {
     this.size = size;
+    this.patienceMillis = patienceMillis;
   }
 
   /**
@@ -81,7 +83,11 @@ public final class ConfirmWindow {
   private void waitWhile(BooleanSupplier busy) {
     try {
       while (failure == null && busy.getAsBoolean()) {
-        wait();
+        long since = System.nanoTime();
+        wait(patienceMillis);
+        if (!blocked && (System.nanoTime() - since) / 1_000_000 >= patienceMillis) {
+          fail(GleanerException.unreachable("The broker confirms no items.", null));
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

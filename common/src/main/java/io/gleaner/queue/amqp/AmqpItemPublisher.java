@@ -43,7 +43,7 @@ public final class AmqpItemPublisher implements ItemPublisher {
     this.queue = connections.queues().items();
     this.uid = uid;
     this.publishing = new PublishingChannel(connections, "publisher", notices);
-    this.window = new ConfirmWindow(unconfirmed);
+    this.window = new ConfirmWindow(unconfirmed, connections.factory().getChannelRpcTimeout());
     Channel channel = publishing.channel();
     channel.addConfirmListener(window::confirm, (sequence, multiple) -> refuse());
     channel.addReturnListener(returned -> window.fail(missingQueue()));

@@ -2,6 +2,7 @@ package io.gleaner.queue.amqp;
 
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.ChannelContinuationTimeoutException;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.ShutdownSignalException;
@@ -18,12 +19,17 @@ import org.jspecify.annotations.Nullable;
  * question has a channel of its own: a refusal closes it.
  */
 public final class AmqpQueueAdmin implements QueueAdmin {
+  private static final long SILENT = -2;
+
   private final AmqpConnections connections;
   private final QueueType type;
   private final Consumer<String> notices;
   private final QueueNames names;
   private final String place;
   private @Nullable Connection connection;
+
+  /** By nanoTime, since when the broker has answered and the queue has not; else null. */
+  private @Nullable Long silentSince;
 
   /**
    * Does not connect yet.
@@ -65,33 +71,56 @@ public final class AmqpQueueAdmin implements QueueAdmin {
   public Depth depth() {
     long items = ready(names.items());
     if (items < 0) {
-      throw GleanerException.permanent(
-          "The queue %s is not there on the broker at %s.".formatted(names.items(), place));
+      String gone = "The queue %s is not there on the broker at %s.";
+      throw items == SILENT
+          ? silent()
+          : GleanerException.permanent(gone.formatted(names.items(), place));
     }
     return new Depth(
         items, Math.max(counted(names.returned()), 0), Math.max(counted(names.foreign()), 0));
   }
 
   @Override
+  public void deleteIfStuck() {
+    long since = silentSince == null ? System.nanoTime() : silentSince;
+    silentSince = null;
+    if (ready(names.items()) != SILENT) {
+      return;
+    }
+    if ((System.nanoTime() - since) / 1_000_000 < connections.factory().getChannelRpcTimeout()) {
+      silentSince = since;
+      throw silent();
+    }
+    // Throws if no queue works, as where most nodes are down: then ours may well come back.
+    proveReturns();
+    if (ready(names.items()) == SILENT) {
+      notices.accept(
+          "The queue %s stays silent, a new one works: deleting it.".formatted(names.items()));
+      delete(names.items());
+    }
+  }
+
+  @Override
   public void delete() {
     // The companions last: until the queue is gone, messages may still come out of it.
-    for (String queue : List.of(names.items(), names.returned(), names.foreign())) {
-      ask("Deleting the queue " + queue, channel -> channel.queueDelete(queue).getMessageCount());
-    }
+    List.of(names.items(), names.returned(), names.foreign()).forEach(this::delete);
+  }
+
+  private void delete(String queue) {
+    ask("Deleting the queue " + queue, channel -> channel.queueDelete(queue).getMessageCount());
   }
 
   @Override
   public void close() {
     if (connection != null) {
       connection.abort(AmqpConnections.REPLY_MILLIS);
-      connection = null;
     }
   }
 
   /**
-   * How many messages are ready; -1 if there is no queue. RabbitMQ counts none where the queue's
-   * leader is away, so none are believed only of a queue that is asked for one and has none: for
-   * that its nodes must agree.
+   * How many messages are ready; -1 if there is no queue, or {@link #SILENT}. RabbitMQ counts none
+   * where the queue's leader is away, so none are believed only of a queue that is asked for one
+   * and has none: for that its nodes must agree.
    */
   private long ready(String queue) {
     long counted = counted(queue);
@@ -107,15 +136,20 @@ public final class AmqpQueueAdmin implements QueueAdmin {
             return first == null ? 0 : first.getMessageCount() + 1L;
           });
     } catch (GleanerException e) {
-      if (AmqpErrors.code(e) != AMQP.INTERNAL_ERROR) {
-        throw e;
+      // A broker that is frozen or cut off misses its heartbeats long before a reply is overdue.
+      if (AmqpErrors.code(e) == AMQP.INTERNAL_ERROR
+          || e.getCause() instanceof ChannelContinuationTimeoutException) {
+        return SILENT;
       }
-      throw GleanerException.unreachable(
-          ("The queue %s on the broker at %s does not answer (%s): most of the nodes that keep it"
-                  + " may be down.")
-              .formatted(queue, place, AmqpErrors.reason(e)),
-          e);
+      throw e;
     }
+  }
+
+  private GleanerException silent() {
+    return GleanerException.unreachable(
+        "The queue %s on the broker at %s does not answer: most of the nodes that keep it may be down."
+            .formatted(names.items(), place),
+        null);
   }
 
   /** What the broker counts in a queue; -1 if there is no such queue. */
@@ -166,7 +200,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     return BrokerTraits.of(connected().getServerProperties());
   }
 
-  private Connection connected() {
+  private synchronized Connection connected() {
     if (connection == null || !connection.isOpen()) {
       connection = connections.open("admin");
     }

@@ -40,7 +40,7 @@ final class RedisItemPublisher implements ItemPublisher {
     this.queue = queue;
     this.uid = uid;
     this.mostBytes = awaitsRoom ? MOST_BYTES : Long.MAX_VALUE;
-    this.window = new ConfirmWindow(window);
+    this.window = new ConfirmWindow(window, Long.MAX_VALUE);
   }
 
   @Override

@@ -41,10 +41,6 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
     return ask("create").get(0).equals(1L);
   }
 
-  /** Nobody but Gleaner sets anything here. */
-  @Override
-  public void proveReturns() {}
-
   @Override
   public Depth depth() {
     List<?> counts = ask("depth");

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -14,7 +16,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class ConfirmWindowTest {
-  private final ConfirmWindow window = new ConfirmWindow(3);
+  private final ConfirmWindow window = new ConfirmWindow(3, Long.MAX_VALUE);
 
   @Test
   void nothingIsConfirmedAtFirst() throws InterruptedException {
@@ -35,6 +37,28 @@ class ConfirmWindowTest {
     window.confirm(2, false);
     assertThat(window.confirmedBelow()).isEqualTo(31);
     window.awaitAll();
+  }
+
+  @Test
+  void nobodyWaitsForEverForABrokerThatNeitherConfirmsNorBlocks() throws InterruptedException {
+    ConfirmWindow impatient = new ConfirmWindow(3, 1);
+    reserve(impatient, 0);
+    assertThatThrownBy(impatient::awaitAll)
+        .isInstanceOfSatisfying(
+            GleanerException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.TRANSIENT))
+        .hasMessage("The broker confirms no items.");
+  }
+
+  @Test
+  void oneThatBlocksMayDoSoForAnyTime() throws Exception {
+    ConfirmWindow impatient = new ConfirmWindow(3, 1);
+    reserve(impatient, 0);
+    impatient.block(true);
+    FutureTask<Boolean> flushed = new FutureTask<>(impatient::awaitAll, true);
+    new Thread(flushed).start();
+    await().during(Duration.ofMillis(100)).until(() -> !flushed.isDone());
+    impatient.confirm(1, false);
+    assertThat(flushed.get()).isTrue();
   }
 
   @Test
@@ -117,7 +141,7 @@ class ConfirmWindowTest {
     Thread thread = new Thread(task, "waiting");
     thread.setDaemon(true);
     thread.start();
-    await().until(() -> thread.getState() == Thread.State.WAITING);
+    await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
     return task;
   }
 

@@ -29,7 +29,7 @@ class LongItemServersIT {
   class OnTheInstalledServer extends LongItemContract {
     @Override
     protected RabbitServer startBroker() {
-      InstalledRabbit.assumeQueuesHaveNoTimeoutOfTheirOwn();
+      InstalledRabbit.assumeBefore312();
       return InstalledRabbit.start(CONSUMER_TIMEOUT);
     }
 

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Filler {
   private static final Duration AUDIT_EVERY = Duration.ofSeconds(1);
+  private static final String GONE = "The queue was gone. It was made again, and %s";
   private static final long MARKED_AT_ONCE = 1_000;
   private static final long SHORTEST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -40,8 +41,10 @@ public final class Filler {
   private final ItemSource input;
   private final JobFiles files;
   private final RetryLoop retry;
+  private final Audit audit;
   private HighWaterMark mark;
   private final Deque<HighWaterMark> unconfirmed = new ArrayDeque<>();
+  private long passes;
   private long markedNanos = System.nanoTime();
 
   /** Goes on beside the publishing: before the Job is sealed nobody takes it for done. */
@@ -69,6 +72,7 @@ public final class Filler {
     this.input = input;
     this.files = files;
     this.retry = new RetryLoop(stopToken, notices);
+    this.audit = new Audit(queue.admin());
     this.proof = new FutureTask<>(() -> retry.insistOn(queue.admin()::proveReturns), true);
     this.mark = new HighWaterMark(session.opened().mark(), session.opened().digest());
     this.checked = mark.items() > 0 ? 0 : -1;
@@ -147,21 +151,36 @@ public final class Filler {
 
   /** Makes sure of the queue, and that everything below the mark that is not terminal is in it. */
   private void declare() {
-    boolean unsure = mark.items() > 0 && files.mayMissItems();
-    if (mark.items() > 0 && !unsure) {
-      files.mayMissItems(true);
-    }
     // A Job that this run has opened has its queue from then.
-    boolean created = !session.opened().created() && retry.insist(queue.admin()::create);
+    if (!session.opened().created()) {
+      retry.insistOn(this::renew);
+      retry.insist(queue.admin()::create);
+    }
     // Before anything is published: where the broker waits for room, workers make it.
     declared.run();
-    if (mark.items() > 0) {
-      if ((created || unsure) && !session.summary().ended()) {
-        retry.insist(() -> publishMissing("The queue was new: %s"));
-      }
-      files.mayMissItems(false);
+    if (files.mayMissItems()) {
+      retry.insistOn(() -> restore("The queue was new: %s"));
     }
     new Republisher(session, queue, retry).resume();
+  }
+
+  /** Makes the queue again if it is gone or stuck. What it had stays missing until restored. */
+  private void renew() {
+    queue.admin().deleteIfStuck();
+    if (audit.depth().items() < 0) {
+      files.mayMissItems(mark.items() > 0);
+      confirmed = 0;
+      queue.admin().create();
+    }
+  }
+
+  /** Before it publishes anew: a broker that is back may have a queue that never confirms. */
+  private void restore(String sentence) {
+    renew();
+    if (files.mayMissItems() && !session.summary().ended()) {
+      publishMissing(sentence);
+      files.mayMissItems(false);
+    }
   }
 
   /**
@@ -203,31 +222,32 @@ public final class Filler {
    */
   void audit(StopToken until) {
     RetryLoop insisting = new RetryLoop(until, retry.notices());
-    Audit audit = new Audit(queue.admin());
     while (until.pause(AUDIT_EVERY)) {
-      JobSummary job = session.summary();
-      if (job.ended()) {
-        continue;
-      }
-      if (insisting.insist(new Republisher(session, queue, insisting)::resume) > 0) {
-        // Somebody has asked for dead letters to be put back.
-        audit.forget();
-        continue;
-      }
-      if (insisting.insist(audit::isQueueGone)) {
-        insisting.insist(queue.admin()::create);
-        insisting.insist(() -> publishMissing("The queue was gone. It was made again, and %s"));
-      } else if (insisting.insist(() -> audit.missingFor(job)) >= Audit.usual(job)) {
-        // To be wrong does little harm: a copy of an item is parked or acknowledged as terminal.
-        audit.forget();
-        String why = "Items were missing, in the queue and with the workers: %s";
-        String sentence = why + insisting.insist(audit::cause);
-        insisting.insist(() -> publishMissing(sentence));
-      }
+      insisting.insistOn(() -> look(session.summary(), insisting));
+    }
+  }
+
+  private void look(JobSummary job, RetryLoop insisting) {
+    if (job.ended()) {
+      return;
+    }
+    restore(GONE);
+    if (new Republisher(session, queue, insisting).resume() > 0) {
+      // Somebody has asked for dead letters to be put back.
+      audit.forget();
+    } else if (audit.missingFor(job) >= Audit.usual(job)) {
+      // To be wrong does little harm: a copy of an item is parked or acknowledged as terminal.
+      audit.forget();
+      String why = "Items were missing, in the queue and with the workers: %s" + audit.cause();
+      files.mayMissItems(true);
+      insisting.insistOn(() -> restore(why));
     }
   }
 
   private FillResult pass() {
+    if (passes++ > 0) {
+      restore(GONE);
+    }
     try (ItemCursor cursor = input.items();
         ItemPublisher publisher = publisher()) {
       ItemDigest digest = mark.check(cursor);

@@ -133,11 +133,8 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
       return missing;
     }
 
-    boolean isQueueGone() {
-      return depth().items() < 0;
-    }
-
-    private QueueAdmin.Depth depth() {
+    /** Its items are -1 if the queue is gone. */
+    QueueAdmin.Depth depth() {
       try {
         return admin.depth();
       } catch (GleanerException e) {

@@ -49,14 +49,18 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
     }
     // A wrong address is told at once; a server that has answered is waited for.
     admin.connect();
-    if (calls.retry().insist(() -> !admin.create() && admin.depth().items() > 0)
-        && calls.read(LedgerReading::summary).isEmpty()) {
+    if (calls.retry().insist(this::wasInUse) && calls.read(LedgerReading::summary).isEmpty()) {
       throw GleanerException.configuration(
           ("The queue of Job %s has messages, but this ledger knows no such Job: its ledger is in"
                   + " another Redis, or was lost. Take another name or another virtual host, or, if"
                   + " they are of no use any more, gleaner delete %s first.")
               .formatted(job, job));
     }
+  }
+
+  private boolean wasInUse() {
+    admin.deleteIfStuck();
+    return !admin.create() && admin.depth().items() > 0;
   }
 
   @Override

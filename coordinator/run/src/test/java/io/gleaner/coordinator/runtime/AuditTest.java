@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +94,43 @@ class AuditTest {
     assertThat(stage.notices)
         .containsExactly(
             "The queue was gone. It was made again, and 5 items were published again.");
+  }
+
+  @Test
+  void so_is_one_that_is_stuck() {
+    Filler filler = filled(stage.open("a"), 5);
+    done(3);
+    stage.queue.stick();
+    audit(filler, Duration.ofSeconds(2));
+    assertThat(stage.queue.size()).isEqualTo(4);
+    assertThat(stage.files.mayMissItems()).isFalse();
+  }
+
+  @Test
+  void and_one_that_gets_stuck_during_the_fill_with_all_that_it_had_confirmed() {
+    AtomicBoolean restarted = new AtomicBoolean();
+    StopToken restarting =
+        duration -> {
+          if (stage.queue.items() >= 2_048 && !restarted.getAndSet(true)) {
+            stage.queue.stick();
+          }
+          return true;
+        };
+    stage.filler(stage.open("a"), MemoryServers.input(5_000), restarting).fill(true);
+    assertThat(restarted).isTrue();
+    assertThat(stage.queue.items()).isEqualTo(5_000);
+  }
+
+  @Test
+  void and_one_that_is_stuck_before_a_run_begins_or_goes_on() {
+    stage.queue.admin().create();
+    stage.queue.stick();
+    try (JobSession session = stage.open("a")) {
+      filled(session, 5);
+    }
+    stage.queue.stick();
+    filled(stage.open("b"), 5);
+    assertThat(stage.queue.size()).isEqualTo(5);
   }
 
   @Test
