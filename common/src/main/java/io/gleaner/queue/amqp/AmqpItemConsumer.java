@@ -30,6 +30,7 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
     super("gleaner-amqp-" + connections.id(), backoff);
     this.connections = connections;
     this.mover = new MessageMover(connections, backoff, why -> post(() -> refused(why)));
+    every(Duration.ofMillis(connections.factory().getChannelRpcTimeout()), BrokerSession::look);
   }
 
   @Override

@@ -30,7 +30,6 @@ final class BrokerSession implements Lanes {
   final Connection connection;
   private final AmqpItemConsumer consumer;
   private final AmqpConnections connections;
-
   private final String queue;
   private final Map<Integer, Lane> lanes = new ConcurrentHashMap<>();
 
@@ -160,6 +159,19 @@ final class BrokerSession implements Lanes {
         // The delivery goes back to the queue with its channel, and the shutdown listeners tell.
         LOG.debug("lane {} could not settle a delivery", lane.number, e);
       }
+    }
+  }
+
+  /** A queue that is deleted while it has no leader cancels nobody: its successor has none. */
+  void look() {
+    try {
+      for (Lane lane : lanes.values()) {
+        if (lane.held.isEmpty() && lane.getChannel().consumerCount(queue) == 0) {
+          cancelledByBroker(lane);
+        }
+      }
+    } catch (IOException | ShutdownSignalException e) {
+      abandoned(e);
     }
   }
 

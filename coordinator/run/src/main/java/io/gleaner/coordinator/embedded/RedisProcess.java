@@ -103,12 +103,10 @@ record RedisProcess(Process guard, long pid) {
    */
   private static boolean gone(StateFolder folder) {
     StopSignal patience = new StopSignal(PATIENCE);
-    while (leftOver(folder).isPresent()) {
-      if (!patience.pause(POLL)) {
-        return false;
-      }
+    while (leftOver(folder).isPresent() && patience.pause(POLL)) {
+      // It has not ended yet.
     }
-    return true;
+    return leftOver(folder).isEmpty();
   }
 
   /**

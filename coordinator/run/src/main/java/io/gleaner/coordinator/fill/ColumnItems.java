@@ -85,9 +85,4 @@ final class ColumnItems implements ItemCursor {
     lineNumber = line == null ? lineNumber : line.index() + 1;
     return line == null ? null : line.body();
   }
-
-  @Override
-  public void close() {
-    lines.close();
-  }
 }

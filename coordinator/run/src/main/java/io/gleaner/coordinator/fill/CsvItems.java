@@ -141,15 +141,6 @@ final class CsvItems implements ItemCursor {
     return GleanerException.configuration("Line %d of %s %s.".formatted(row.line, name, what));
   }
 
-  @Override
-  public void close() {
-    try {
-      in.close();
-    } catch (IOException e) {
-      throw FileErrors.reading(name, e);
-    }
-  }
-
   /** Takes a row's values from the parser, whose characters are bytes. */
   private static final class RowHandler extends AbstractBaseCsvCallbackHandler<List<Bytes>> {
     private final List<Bytes> values = new ArrayList<>();

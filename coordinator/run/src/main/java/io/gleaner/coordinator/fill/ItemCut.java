@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.fill;
 
+import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
@@ -56,11 +57,25 @@ public record ItemCut(
 
   /** Cuts a stream, which the cursor closes, and which messages call by that name. */
   public ItemCursor read(InputStream in, String name) {
-    if (format == ItemFormat.CSV) {
-      return new CsvItems(in, name, this);
-    }
-    ItemCursor lines = new ItemReader(in, name, format, maxItemBytes);
-    return hasColumns() ? new ColumnItems(lines, name, this) : lines;
+    boolean csv = format == ItemFormat.CSV;
+    ItemCursor rows =
+        csv ? new CsvItems(in, name, this) : new ItemReader(in, name, format, maxItemBytes);
+    ItemCursor items = !csv && hasColumns() ? new ColumnItems(rows, name, this) : rows;
+    return new ItemCursor() {
+      @Override
+      public @Nullable WorkItem next() {
+        return items.next();
+      }
+
+      @Override
+      public void close() {
+        try {
+          in.close();
+        } catch (IOException e) {
+          throw FileErrors.reading(name, e);
+        }
+      }
+    };
   }
 
   /** An item that was made of several values; messages say where they are. */

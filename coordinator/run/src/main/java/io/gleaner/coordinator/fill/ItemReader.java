@@ -47,8 +47,8 @@ public final class ItemReader implements ItemCursor {
   private long index;
 
   /**
-   * Reads from a stream, which {@link #close} closes and messages call by that name. In JSON Lines
-   * white space round an item counts as a part of it.
+   * Reads from a stream, which it leaves open and messages call by that name. In JSON Lines white
+   * space round an item counts as a part of it.
    */
   public ItemReader(InputStream in, String name, ItemFormat format, int maxItemBytes) {
     this.in = in;
@@ -127,15 +127,6 @@ public final class ItemReader implements ItemCursor {
         ("Item %d (%s %d of %s) has %s bytes; the limit is %d. Raise it with --max-item, or give"
                 + " the item as the name of a file.%s")
             .formatted(index + 1, unit, pieces + 1, name, length, maxItemBytes, hint));
-  }
-
-  @Override
-  public void close() {
-    try {
-      in.close();
-    } catch (IOException e) {
-      throw FileErrors.reading(name, e);
-    }
   }
 
   /** The JSON text in a line (RFC 8259) without the white space round it; null if it is blank. */

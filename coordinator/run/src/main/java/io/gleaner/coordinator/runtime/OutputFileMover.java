@@ -1,5 +1,9 @@
 package io.gleaner.coordinator.runtime;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.DSYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.report.Texts;
@@ -14,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -108,13 +111,7 @@ final class OutputFileMover {
         to.target(),
         () -> {
           to.makeFolders();
-          return Files.write(
-              to.path(),
-              file.content().array(),
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
-              StandardOpenOption.WRITE,
-              StandardOpenOption.DSYNC);
+          return Files.write(to.path(), file.content().array(), CREATE, TRUNCATE_EXISTING, DSYNC);
         });
   }
 
