@@ -743,6 +743,7 @@
       <id>deep</id>
       <properties>
         <argLine/>
+        <gleaner.forks>2</gleaner.forks>
         <junit.parallel>junit.jupiter.execution.parallel.enabled=false</junit.parallel>
       </properties>
       <build>
@@ -758,7 +759,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <forkCount>2</forkCount>
+              <forkCount>${gleaner.forks}</forkCount>
               <includes combine.self="override">
                 <include>**/*FaultIT.java</include>
                 <include>**/*ServersIT.java</include>

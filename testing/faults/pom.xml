@@ -13,6 +13,11 @@
   <name>Gleaner fault harness</name>
   <description>Runs the assembled Gleaner on real servers under a seeded schedule of faults. Not part of the distribution.</description>
 
+  <properties>
+    <!-- So that .ci/run can have the tests of this module run beside those of the others. -->
+    <gleaner.skipWholeRuns>${skipITs}</gleaner.skipWholeRuns>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- Only so that it is assembled first: the harness starts its program. -->
@@ -72,6 +77,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <skipITs>${gleaner.skipWholeRuns}</skipITs>
+          <!-- The longest ones, of run and examples, must not begin last. -->
+          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <gleaner.program>${project.basedir}/../../packaging/distribution/target/gleaner/bin/gleaner</gleaner.program>
           </systemPropertyVariables>

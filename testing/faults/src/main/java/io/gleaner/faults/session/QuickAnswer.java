@@ -8,7 +8,7 @@ import java.util.List;
  * and five seconds; a second one ends the run within two. The time for which the processes that
  * have to do it waited for a processor is not theirs, and comes on top.
  */
-final class QuickAnswer implements Promise {
+public final class QuickAnswer implements Promise {
   private static final long ANSWER_MILLIS = 1_000;
   private static final long END_MILLIS = Plan.DRAIN_MILLIS + 5_000;
   private static final long SECOND_END_MILLIS = 2_000;
