@@ -7,7 +7,6 @@ import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.Lanes;
 import io.gleaner.queue.QueueEvent;
 import io.gleaner.retry.ReconnectDelay;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -31,6 +30,8 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
 
   private final ScheduledThreadPoolExecutor thread;
   private final ReconnectDelay pauses;
+  private final Consumer<S> look;
+  private final long lookMillis;
 
   /** Null before the start and after the end: then nothing is told. */
   private @Nullable Consumer<QueueEvent> listener;
@@ -43,8 +44,14 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   private boolean toldDown;
   private boolean toldRefused;
 
-  /** The thread starts with the first task; after {@link #close} it takes none. */
-  protected SessionConsumer(String threadName, ReconnectDelay pauses) {
+  /**
+   * The thread starts with the first task; after {@link #close} it takes none. Once started, it has
+   * the connection that stands looked after every {@code lookMillis}.
+   */
+  protected SessionConsumer(
+      String threadName, ReconnectDelay pauses, Consumer<S> look, long lookMillis) {
+    this.look = look;
+    this.lookMillis = lookMillis;
     this.pauses = pauses;
     this.thread =
         new ScheduledThreadPoolExecutor(
@@ -65,6 +72,8 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   public void start(Consumer<QueueEvent> hearing) {
     hear(hearing);
     post(this::connect);
+    Runnable task = () -> inSession(look);
+    var unused = thread.scheduleWithFixedDelay(task, lookMillis, lookMillis, TimeUnit.MILLISECONDS);
   }
 
   private synchronized void hear(@Nullable Consumer<QueueEvent> hearing) {
@@ -184,13 +193,6 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     double chance = ThreadLocalRandom.current().nextDouble();
     long millis = inARow == 0 ? 0 : pauses.after(inARow, chance).toMillis();
     var unused = thread.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
-  }
-
-  /** Does it there again and again, as long as this is open. */
-  protected final void every(Duration pause, Consumer<S> task) {
-    long millis = pause.toMillis();
-    var unused =
-        thread.scheduleWithFixedDelay(() -> inSession(task), millis, millis, TimeUnit.MILLISECONDS);
   }
 
   /** An executor would swallow it. Whatever state it left, a new connection has none of it. */

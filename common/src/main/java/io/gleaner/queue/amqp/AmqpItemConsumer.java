@@ -27,10 +27,13 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
   }
 
   AmqpItemConsumer(AmqpConnections connections, ReconnectDelay backoff) {
-    super("gleaner-amqp-" + connections.id(), backoff);
+    super(
+        "gleaner-amqp-" + connections.id(),
+        backoff,
+        BrokerSession::look,
+        connections.factory().getChannelRpcTimeout());
     this.connections = connections;
     this.mover = new MessageMover(connections, backoff, why -> post(() -> refused(why)));
-    every(Duration.ofMillis(connections.factory().getChannelRpcTimeout()), BrokerSession::look);
   }
 
   @Override

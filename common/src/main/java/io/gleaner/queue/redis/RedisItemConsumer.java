@@ -3,13 +3,11 @@ package io.gleaner.queue.redis;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Ledger;
-import io.gleaner.queue.QueueEvent;
 import io.gleaner.queue.adapter.SessionConsumer;
 import io.gleaner.retry.ReconnectDelay;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Takes messages from the stream whenever a lane has room and a hint says that there are some. */
@@ -39,17 +37,11 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
    *     what it has, though it is connected: it is frozen, or cut off
    */
   public RedisItemConsumer(URI redis, String job, String worker, Duration silence) {
-    super("gleaner-queue-" + worker, AGAIN);
+    super("gleaner-queue-" + worker, AGAIN, StreamSession::look, LOOK.toMillis());
     this.redis = redis;
     this.job = job;
     this.worker = worker;
     this.silence = silence;
-  }
-
-  @Override
-  public void start(Consumer<QueueEvent> hearing) {
-    super.start(hearing);
-    every(LOOK, StreamSession::look);
   }
 
   @Override
