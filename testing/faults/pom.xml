@@ -16,6 +16,7 @@
   <properties>
     <!-- So that .ci/run can have the tests of this module run beside those of the others. -->
     <gleaner.skipWholeRuns>${skipITs}</gleaner.skipWholeRuns>
+    <gleaner.program>${project.basedir}/../../packaging/distribution/target/gleaner/bin/gleaner</gleaner.program>
   </properties>
 
   <dependencies>
@@ -81,7 +82,7 @@
           <!-- The longest ones, of run and examples, must not begin last. -->
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
-            <gleaner.program>${project.basedir}/../../packaging/distribution/target/gleaner/bin/gleaner</gleaner.program>
+            <gleaner.program>${gleaner.program}</gleaner.program>
           </systemPropertyVariables>
         </configuration>
       </plugin>
