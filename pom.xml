@@ -683,6 +683,7 @@
           Test, Properties          mvn verify: pure functions, fakes, embedded servers
           IT                        mvn verify: one short run of each kind, as a user starts it
           FaultIT, ServersIT, E2E   mvn verify -Pdeep, which .ci/run calls: faults; installed servers and containers; whole runs
+        Of those, .ci/run leaves the ones with @Tag("soak") to whoever soaks: mvn verify -Pdeep -Dgroups=soak
       -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -743,7 +744,6 @@
       <id>deep</id>
       <properties>
         <argLine/>
-        <gleaner.forks>2</gleaner.forks>
         <junit.parallel>junit.jupiter.execution.parallel.enabled=false</junit.parallel>
       </properties>
       <build>
@@ -759,7 +759,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <forkCount>${gleaner.forks}</forkCount>
+              <forkCount>2</forkCount>
               <includes combine.self="override">
                 <include>**/*FaultIT.java</include>
                 <include>**/*ServersIT.java</include>

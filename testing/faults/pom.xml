@@ -14,8 +14,6 @@
   <description>Runs the assembled Gleaner on real servers under a seeded schedule of faults. Not part of the distribution.</description>
 
   <properties>
-    <!-- So that .ci/run can have the tests of this module run beside those of the others. -->
-    <gleaner.skipWholeRuns>${skipITs}</gleaner.skipWholeRuns>
     <gleaner.program>${project.basedir}/../../packaging/distribution/target/gleaner/bin/gleaner</gleaner.program>
   </properties>
 
@@ -78,9 +76,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <skipITs>${gleaner.skipWholeRuns}</skipITs>
-          <!-- The longest ones, of run and examples, must not begin last. -->
-          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <gleaner.program>${gleaner.program}</gleaner.program>
           </systemPropertyVariables>
@@ -88,4 +83,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>deep</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <!-- Whole runs wait for leases and servers much of the time. The longest, of examples, must not begin last. -->
+              <forkCount>3</forkCount>
+              <runOrder>reversealphabetical</runOrder>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

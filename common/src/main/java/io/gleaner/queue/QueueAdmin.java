@@ -20,8 +20,8 @@ public interface QueueAdmin extends AutoCloseable {
   Depth depth();
 
   /**
-   * Deletes the queue if it stays silent while a new one works: RabbitMQ up to 4.0, killed soon
-   * after it made one, never serves it. Until that is sure it throws a transient error: ask again.
+   * Deletes the queue if it stays silent while a new one works: RabbitMQ 3.10, when killed soon
+   * after it made one, may never serve it. Until that is sure it throws a transient error.
    */
   default void deleteIfStuck() {}
 

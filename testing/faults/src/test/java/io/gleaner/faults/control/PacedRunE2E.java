@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A minute of {@code --rate 5/s} with 1, 4 and 16 workers; one of several is killed. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("soak")
 class PacedRunE2E {
   private static final int ITEMS = 450;
 

@@ -46,7 +46,7 @@ class ExamplesE2E {
       gleaner get jobs: gleaner apply -f pi.yaml -f hello.yaml
       gleaner logs wqj/thumbs: free; gleaner apply -f thumbs.yaml
       gleaner suspend thumbs: unapplied; gleaner fill --job thumbs -a names.txt
-      gleaner suspend job/pi: gleaner delete job/pi; gleaner wait job/pi --for=delete; gleaner apply -f pi.yaml
+      gleaner suspend job/pi: gleaner delete job/pi; gleaner wait job/pi --for=delete; sed 's/print bpi(2000)/sleep 1200/' pi.yaml | gleaner apply -f -
       """;
 
   private static final String FUNCTIONS =

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,18 +55,21 @@ class FaultIT {
 
   /** In this run they are put back after the Job has failed. */
   @Test
+  @Tag("soak")
   void dead_letters_under_faults_are_put_back_and_succeed() {
     holds(10, FEW_ITEMS);
   }
 
   /** In this run workers take items in batches. */
   @Test
+  @Tag("soak")
   void batches_of_short_items_under_faults_keep_every_invariant() {
     holds(3, FEW_ITEMS * 2);
   }
 
   /** In this run idle workers start what runs long once more. */
   @Test
+  @Tag("soak")
   void backups_under_faults_keep_every_invariant() {
     holds(5, FEW_ITEMS);
   }
