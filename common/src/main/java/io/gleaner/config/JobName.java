@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 public record JobName(String value) {
   private static final int LONGEST = 63;
-  private static final Pattern UNCHOSEN = Pattern.compile("run-[0-9a-f]{8}");
+  private static final Pattern UNCHOSEN = Pattern.compile("unnamed-[0-9a-f]{8}");
   private static final Pattern LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?");
 
   /** A name that is not valid is a configuration error, whose sentence says what is wrong. */
@@ -38,9 +38,9 @@ public record JobName(String value) {
     return text.length() <= LONGEST && LABEL.matcher(text).matches();
   }
 
-  /** A new one, for a Job that nobody names. */
+  /** A new one, for a Job that nobody names: unlike what people choose, such as run-20260131. */
   public static JobName unchosen() {
-    return new JobName("run-" + UUID.randomUUID().toString().substring(0, 8));
+    return new JobName("unnamed-" + UUID.randomUUID().toString().substring(0, 8));
   }
 
   /** Whether nobody has chosen it: then nobody comes back to the Job once it is complete. */

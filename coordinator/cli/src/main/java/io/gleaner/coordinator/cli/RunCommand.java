@@ -103,6 +103,9 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
   /** Nothing of the Job is worth its folder. */
   private volatile boolean vain;
 
+  /** An earlier run has left the Job's folder. */
+  private volatile boolean known;
+
   @Override
   public Integer call() {
     ItemOptions items = options.items;
@@ -128,13 +131,12 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
     // A printed command repeats one that nobody has chosen.
     JobName name = job != null ? job : JobName.unchosen();
     StateFolder folder = folder(name);
-    boolean known = folder.exists();
+    known = folder.exists();
     // With configured servers nothing is in it, or another run's, before the Job is open.
     vain = !known && endpoints().isEmpty();
     // A cluster has its own time for ending pods.
     Duration patience = work.settings().longestStop().plusSeconds(cluster.onKubernetes() ? 60 : 3);
-    Interruption interruption =
-        Interruption.listen(context, patience, () -> farewell(folder, known));
+    Interruption interruption = Interruption.listen(context, patience, () -> farewell(folder));
     try {
       return interruption
           .overOrFarewell(
@@ -202,6 +204,14 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
 
   private ExitCode run(
       JobServers servers, ForegroundRun.Workers workers, Interruption interruption) {
+    // To begin anew under the name of a printed command would run everything a second time.
+    require(
+        job == null
+            || !job.isUnchosen()
+            || known
+            || servers.summary("run", interruption.stop).isPresent(),
+        "There is no job %s to resume: an unnamed one goes once it is complete. To run all items anew, leave --job out."
+            .formatted(job));
     String parameters = JobParameters.text(options.items.format(), work.settings(), work.command());
     try (QueueAccess queue = servers.queue(options.type, "run");
         JobSession session =
@@ -258,7 +268,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
     return parallelism != null ? parallelism : Runtime.getRuntime().availableProcessors();
   }
 
-  private String farewell(StateFolder folder, boolean known) {
+  private String farewell(StateFolder folder) {
     ForegroundRun run = opened;
     if (run == null && !known) {
       return "interrupted before anything was begun.";
@@ -273,6 +283,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
                   + resume(folder.job()));
     }
     return "interrupted; what is done is kept. "
+        + (job == null ? "The same command without --job would run all items anew. " : "")
         + (options.results.toPipe()
             ? "Repeat the pipe behind it, which gets all results anew. "
             : "")

@@ -234,11 +234,11 @@ class ResultLogTest {
   @Test
   void aCopyReplacesThatOfARunThatNobodyHasNamed() throws IOException {
     Path copy = folder.resolve("copy");
-    for (String job : List.of("run-0123abcd", "named", "run-4567cdef")) {
+    for (String job : List.of("unnamed-0123abcd", "named", "unnamed-4567cdef")) {
       try (Results results =
           new Results(ResultLog.open(folder.resolve(job), job, EarlierResults.none("of " + job)))) {
         results.add(ItemResults.numbered(0, ItemResults.done(0, job)));
-        if (job.equals("run-4567cdef")) {
+        if (job.equals("unnamed-4567cdef")) {
           assertThatThrownBy(() -> results.copyTo(copy)).hasMessageContaining("another job");
         } else {
           results.copyTo(copy);

@@ -45,6 +45,36 @@ class RepeatedRunE2E extends ShellLines {
   }
 
   @Test
+  void theCommandThatResumedAnUnnamedRunDoesNotBeginItAnew() {
+    write("items", "1\n2\n");
+    String script = "'test $1 = 1 || test -e quick || sleep 1000; echo $1'";
+    Process first =
+        shell(
+            "exec gleaner run -a items --drain 0 -p 1 -- sh -c " + script + " sh {} >>out 2>said");
+    Awaitility.await().atMost(2, TimeUnit.MINUTES).until(() -> !lines("out").isEmpty());
+    signal("INT", String.valueOf(first.pid()));
+    assertThat(exit(first)).isEqualTo(130);
+    List<String> said = lines("said");
+    String resume =
+        said.get(said.size() - 1).replaceFirst(".*Resume with: \\S+", "gleaner") + " 2>said";
+    assertThat(said).last().asString().contains("without --job would run all items anew");
+    write("quick", "");
+    assertThat(exit(shell(resume))).as("%s", lines("said")).isZero();
+    assertThat(exit(shell(resume))).isEqualTo(2);
+    assertThat(lines("said")).singleElement().asString().contains("leave --job out");
+    assertThat(lines("out")).containsExactly("1", "2");
+    assertThat(exit(shell("gleaner status | grep unnamed-"))).isOne();
+  }
+
+  @Test
+  void aJobThatIsNamedByItsDateIsKeptLikeAnyOther() {
+    String run = "gleaner run --job run-20260131 -- sh -c 'echo $1 >>ran' sh {} ::: 1 2>said";
+    assertThat(exit(shell(run))).isZero();
+    assertThat(exit(shell(run))).isZero();
+    assertThat(lines("ran")).containsExactly("1");
+  }
+
+  @Test
   void aPipelineThatDiesOfCtrlCIsNotAtItsEndAndTheSameOneDoesTheRest() {
     String input =
         "for i in $(seq 40); do printf \"half $i\"; test $i -lt 5 || test -e quick || sleep 1;"
