@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
@@ -167,8 +168,8 @@ final class ItemOptions {
   void check(Consumer<Bytes> first) {
     firstCheck = first;
     if (canReadAgain()) {
-      try (ItemCursor cursor = checked(source().items())) {
-        WorkItem unused = cursor.next();
+      try (ItemCursor cursor = source().items()) {
+        Stream.ofNullable(cursor.next()).forEach(this::checkFirst);
       }
     }
   }
@@ -188,28 +189,14 @@ final class ItemOptions {
     }
     InputStream in = standardInput() ? context.in() : FileItemSource.stream(Path.of(input()));
     String name = standardInput() ? "standard input" : input();
-    return checked(cut().read(ItemCut.checked(in, endCheck), name));
+    return cut().read(ItemCut.checked(in, endCheck), name, this::checkFirst);
   }
 
-  private ItemCursor checked(ItemCursor cursor) {
-    return new ItemCursor() {
-      @Override
-      public @Nullable WorkItem next() {
-        WorkItem item = cursor.next();
-        if (item != null && item.index() == 0) {
-          firstCheck.accept(item.body());
-          if (key != null) {
-            Bytes unused = key.require(item);
-          }
-        }
-        return item;
-      }
-
-      @Override
-      public void close() {
-        cursor.close();
-      }
-    };
+  private void checkFirst(WorkItem item) {
+    firstCheck.accept(item.body());
+    if (key != null) {
+      Bytes unused = key.require(item);
+    }
   }
 
   /** Whether somebody types the items, or would. */

@@ -56,9 +56,9 @@ record Sweep(List<List<List<Bytes>>> sources, ItemCut cut) {
         !file.equals("-") || !Terminal.isStandardInput(),
         ":::: - reads standard input, which is a terminal: pipe the values in.");
     List<Bytes> lines = new ArrayList<>();
-    try (ItemCursor items =
-        new ItemCut(cut.format(), cut.maxItemBytes())
-            .read(FileItemSource.stream(Path.of(file.equals("-") ? "/dev/stdin" : file)), file)) {
+    ItemCut plain = new ItemCut(cut.format(), cut.maxItemBytes());
+    Path path = Path.of(file.equals("-") ? "/dev/stdin" : file);
+    try (ItemCursor items = plain.read(FileItemSource.stream(path), file, first -> {})) {
       for (WorkItem line = items.next(); line != null; line = items.next()) {
         lines.add(line.body());
       }

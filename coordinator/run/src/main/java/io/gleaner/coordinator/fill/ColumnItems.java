@@ -35,7 +35,12 @@ final class ColumnItems implements ItemCursor {
   /** Lines are bytes, and so is the expression. */
   private static Pattern pattern(String expression) {
     try {
-      return Pattern.compile(Bytes.utf8(expression).latin1());
+      Pattern pattern = Pattern.compile(Bytes.utf8(expression).latin1());
+      GleanerException.refuseIf(
+          pattern.matcher("").matches(),
+          "--colsep '%s' is a regular expression that would cut between all characters: write | as '[|]', and + for *."
+              .formatted(expression));
+      return pattern;
     } catch (PatternSyntaxException e) {
       throw GleanerException.configuration(
           "--colsep '%s' is no regular expression: %s."

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
+import java.util.concurrent.FutureTask;
 
 /**
  * The items of a regular file, read again each time from its beginning; nothing is copied. Whether
@@ -45,17 +46,10 @@ public final class FileItemSource implements ItemSource {
   /** Counts the items on a thread of its own: {@link #total} is known before the last is taken. */
   public FileItemSource countingAhead() {
     if (total.isEmpty()) {
-      DaemonThreads.start("item-counter", this::tryToCount);
+      // The task keeps a failure to itself: whoever takes the items meets it too, and tells.
+      DaemonThreads.start("item-counter", new FutureTask<>(this::count, true));
     }
     return this;
-  }
-
-  private void tryToCount() {
-    try {
-      count();
-    } catch (GleanerException e) {
-      // Whoever takes the items meets it too, and tells.
-    }
   }
 
   private void count() {
@@ -95,7 +89,7 @@ public final class FileItemSource implements ItemSource {
 
   @Override
   public ItemCursor items() {
-    return cut.read(stream(file), file.toString());
+    return cut.read(stream(file), file.toString(), first -> {});
   }
 
   @Override

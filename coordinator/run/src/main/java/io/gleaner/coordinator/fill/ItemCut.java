@@ -8,6 +8,7 @@ import io.gleaner.item.WorkItem;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +56,8 @@ public record ItemCut(
     };
   }
 
-  /** Cuts a stream, which the cursor closes, and which messages call by that name. */
-  public ItemCursor read(InputStream in, String name) {
+  /** Cuts a stream, which the cursor closes; {@code first} may refuse its first item. */
+  public ItemCursor read(InputStream in, String name, Consumer<WorkItem> first) {
     boolean csv = format == ItemFormat.CSV;
     ItemCursor rows =
         csv ? new CsvItems(in, name, this) : new ItemReader(in, name, format, maxItemBytes);
@@ -64,7 +65,11 @@ public record ItemCut(
     return new ItemCursor() {
       @Override
       public @Nullable WorkItem next() {
-        return items.next();
+        WorkItem item = items.next();
+        if (item != null && item.index() == 0) {
+          first.accept(item);
+        }
+        return item;
       }
 
       @Override

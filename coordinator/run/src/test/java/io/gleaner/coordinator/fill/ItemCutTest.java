@@ -55,7 +55,8 @@ class ItemCutTest {
     byte[] table = "pr\u00e9nom\nAndr\u00e9\n".getBytes(ISO_8859_1);
     List<Bytes> items =
         Inputs.drain(
-            new ItemCut(ItemFormat.CSV, LIMIT).read(new ByteArrayInputStream(table), "t.csv"));
+            new ItemCut(ItemFormat.CSV, LIMIT)
+                .read(new ByteArrayInputStream(table), "t.csv", first -> {}));
     assertThat(items.stream().map(Columns::of))
         .containsExactly(new Columns(List.of("pr\u00e9nom"), List.of(Bytes.latin1("Andr\u00e9"))));
   }
@@ -93,7 +94,7 @@ class ItemCutTest {
     assertThatThrownBy(
             () ->
                 new ItemCut(ItemFormat.CSV, LIMIT)
-                    .read(new ByteArrayInputStream(table), "t.csv")
+                    .read(new ByteArrayInputStream(table), "t.csv", first -> {})
                     .next())
         .hasMessage("t.csv is UTF-16. Save it as UTF-8.");
   }
@@ -114,6 +115,10 @@ class ItemCutTest {
             "Line 3 of t.csv has another number of columns than the lines before: 1, not 2.");
     assertThatThrownBy(() -> drain(new ItemCut(ItemFormat.LINES, "(", 1, LIMIT), "a"))
         .hasMessage("--colsep '(' is no regular expression: unclosed group.");
+    assertThatThrownBy(() -> drain(new ItemCut(ItemFormat.LINES, "|", 1, LIMIT), "a|b"))
+        .hasMessageContaining("write | as '[|]'");
+    assertThat(drain(new ItemCut(ItemFormat.LINES, "[|]", 1, LIMIT), "a|b"))
+        .containsExactly("[\"a\",\"b\"]");
   }
 
   @Test
@@ -133,7 +138,8 @@ class ItemCutTest {
   }
 
   private static List<String> drain(ItemCut cut, String input) {
-    return Inputs.drain(cut.read(new ByteArrayInputStream(Bytes.utf8(input).array()), "t.csv"))
+    return Inputs.drain(
+            cut.read(new ByteArrayInputStream(Bytes.utf8(input).array()), "t.csv", first -> {}))
         .stream()
         .map(Bytes::text)
         .toList();

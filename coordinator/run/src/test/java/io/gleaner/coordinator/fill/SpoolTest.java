@@ -52,7 +52,8 @@ class SpoolTest {
                       bytes -> {
                         throw new StoppedException();
                       }),
-                  "a pipe");
+                  "a pipe",
+                  first -> {});
       assertThatThrownBy(() -> Inputs.drain(spool.record(killed).items()))
           .isInstanceOf(StoppedException.class);
     }

@@ -9,7 +9,7 @@ import io.gleaner.coordinator.fill.Spool;
 import io.gleaner.coordinator.manifest.WorkQueueSpec;
 import io.gleaner.coordinator.runtime.JobFiles;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.item.WorkItem;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -32,13 +32,11 @@ public record KeptItems(Path folder) {
     }
     StateFolder own = folderOf(job, uid).create();
     try (Spool spool = new Spool(new JobFiles(own, uid).items())) {
-      ItemCursor items =
-          spool.record(spec.items().cut().read(FileItemSource.stream(Path.of(file)), file)).items();
-      // Reading copies.
-      for (WorkItem item = items.next(); item != null; item = items.next()) {
-        if (item.index() == 0) {
-          spec.check(item.body());
-        }
+      InputStream in = FileItemSource.stream(Path.of(file));
+      spool.record(spec.items().cut().read(in, file, first -> spec.check(first.body())));
+      ItemCursor items = spool.items();
+      while (items.next() != null) {
+        // Reading copies.
       }
     } catch (RuntimeException e) {
       own.remove();
