@@ -52,9 +52,9 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
   private void ended(BrokerSession broken, ShutdownSignalException cause) {
     if (session() == broken) {
       broken.end();
-      down(
-          "The connection to the broker at %s was lost: %s."
-              .formatted(connections.address().place(), AmqpErrors.reason(cause)));
+      String why = cause.isInitiatedByApplication() ? "no answer came" : AmqpErrors.reason(cause);
+      String place = connections.address().place();
+      down("The connection to the broker at %s was lost: %s.".formatted(place, why));
       connectLater();
     }
   }

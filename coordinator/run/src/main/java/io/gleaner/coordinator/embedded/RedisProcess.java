@@ -78,14 +78,11 @@ record RedisProcess(Process guard, long pid) {
    * @throws GleanerException configuration, if it cannot be stopped
    */
   static void stopLeftOver(StateFolder folder) {
-    leftOver(folder).ifPresent(ProcessHandle::destroy);
-    if (!gone(folder)) {
-      leftOver(folder).ifPresent(ProcessHandle::destroyForcibly);
-      if (!gone(folder)) {
-        throw GleanerException.configuration(
-            "A Redis of an earlier run of Job %s cannot be stopped: kill process %s."
-                .formatted(folder.job(), leftOver(folder).map(ProcessHandle::pid).orElse(-1L)));
-      }
+    if (!goneBy(ProcessHandle::destroy, folder)
+        && !goneBy(ProcessHandle::destroyForcibly, folder)) {
+      throw GleanerException.configuration(
+          "A Redis of an earlier run of Job %s cannot be stopped: kill process %s."
+              .formatted(folder.job(), leftOver(folder).map(ProcessHandle::pid).orElse(-1L)));
     }
     folder.delete(RedisConfiguration.PID);
   }
@@ -101,12 +98,15 @@ record RedisProcess(Process guard, long pid) {
    * Waits for its end. Not for the end of its process's entry: where process 1 takes no care of
    * orphans, as in many containers, that stays for ever, though with an empty command line.
    */
-  private static boolean gone(StateFolder folder) {
+  private static boolean goneBy(Consumer<ProcessHandle> signal, StateFolder folder) {
+    leftOver(folder).ifPresent(signal);
     StopSignal patience = new StopSignal(PATIENCE);
-    while (leftOver(folder).isPresent() && patience.pause(POLL)) {
-      // It has not ended yet.
+    while (leftOver(folder).isPresent()) {
+      if (!patience.pause(POLL)) {
+        return false;
+      }
     }
-    return leftOver(folder).isEmpty();
+    return true;
   }
 
   /**

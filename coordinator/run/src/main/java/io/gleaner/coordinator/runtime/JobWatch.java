@@ -8,6 +8,7 @@ import io.gleaner.coordinator.picture.RateMeter;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading.ItemInHand;
+import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -88,12 +89,12 @@ public final class JobWatch {
       return;
     }
     List<FailedItem> items = new ArrayList<>();
-    for (int had = -1; had < items.size() && items.size() < MOST_FAILED; ) {
-      had = items.size();
-      long from = had == 0 ? 0 : items.get(had - 1).index() + 1;
-      var page = session.read(ledger -> ledger.deadLetters(from, MOST_FAILED - items.size()));
+    List<NumberedDeadLetter> page;
+    do {
+      long from = items.isEmpty() ? 0 : items.get(items.size() - 1).index() + 1;
+      page = session.read(ledger -> ledger.deadLetters(from, MOST_FAILED - items.size()));
       page.forEach(letter -> items.add(FailedItem.of(letter)));
-    }
+    } while (!page.isEmpty() && items.size() < MOST_FAILED);
     generation = job.generation();
     failed = new FailedItems(List.copyOf(items), Math.max(0, job.failed() - items.size()));
   }

@@ -4,6 +4,7 @@ import io.gleaner.coordinator.control.ObjectStore;
 import io.gleaner.coordinator.control.ProgramRunner;
 import io.gleaner.coordinator.control.WorkerStore;
 import io.gleaner.coordinator.control.WorkerStore.LeadReply;
+import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.coordinator.runtime.StoppedException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
@@ -91,12 +92,10 @@ public final class CoordinatorService {
   public void await(Duration wait) {
     try {
       if (loop == null || failing) {
-        Thread.sleep(wait.toMillis());
+        var unused = new StopSignal().pause(wait);
       } else {
         var unused = leader.objects().awaitChange(version, wait);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } catch (GleanerException e) {
       // The next round says so.
       failing = failing || e.kind() != ErrorKind.TRANSIENT;
