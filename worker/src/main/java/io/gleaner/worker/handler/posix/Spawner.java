@@ -4,6 +4,8 @@ import com.sun.jna.Memory;
 import com.sun.jna.Pointer;
 import io.gleaner.item.Bytes;
 import java.io.File;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,9 +31,7 @@ public final class Spawner {
   private final Memory devNull = new Memory(16);
   private final boolean onlyOldCalls;
   private final Memory attributes;
-  private final Memory inheritedStrings;
-  private final long[] inherited;
-  private final ThreadLocal<CStrings> strings = ThreadLocal.withInitial(CStrings::new);
+  private final List<Bytes> inherited;
 
   /**
    * A spawner of children that inherit {@code environment}.
@@ -42,17 +42,7 @@ public final class Spawner {
     this.onlyOldCalls = onlyOldCalls;
     devNull.setString(0, "/dev/null");
     attributes = attributes();
-    List<Bytes> entries = environment.entries();
-    inherited = new long[entries.size()];
-    inheritedStrings = new Memory(1 + entries.stream().mapToInt(e -> e.size() + 1).sum());
-    inheritedStrings.clear();
-    int at = 0;
-    for (int i = 0; i < inherited.length; i++) {
-      Bytes entry = entries.get(i);
-      inherited[i] = Pointer.nativeValue(inheritedStrings) + at;
-      inheritedStrings.write(at, entry.array(), 0, entry.size());
-      at += entry.size() + 1;
-    }
+    inherited = environment.entries();
   }
 
   /**
@@ -90,17 +80,35 @@ public final class Spawner {
 
   private Child start(Bytes path, List<Bytes> arguments, List<Bytes> variables, Pointer actions)
       throws SpawnException {
-    CStrings packed = strings.get();
-    packed.pack(path, arguments, inherited, variables);
-    try (Memory pid = new Memory(Integer.BYTES)) {
-      int error =
-          Libc.posix_spawn(
-              pid, packed.path(), actions, attributes, packed.arguments(), packed.environment());
+    List<Bytes> environment = new ArrayList<>(inherited);
+    environment.addAll(variables);
+    try (Memory pid = new Memory(Integer.BYTES);
+        Memory file = strings(List.of(path));
+        Memory argv = strings(arguments);
+        Memory envp = strings(environment)) {
+      int error = Libc.posix_spawn(pid, file.getPointer(0), actions, attributes, argv, envp);
       if (error != 0) {
         throw new SpawnException(error);
       }
       return new Child(pid.getInt(0), !onlyOldCalls && !Libc.MACOS);
     }
+  }
+
+  /** As C wants them: pointers with a null at their end, then the strings that they point to. */
+  private static Memory strings(List<Bytes> all) {
+    int pointers = (all.size() + 1) * Long.BYTES;
+    int size = pointers;
+    for (Bytes string : all) {
+      size += string.size() + 1;
+    }
+    Memory memory = new Memory(size);
+    ByteBuffer image = ByteBuffer.allocate(size).order(ByteOrder.nativeOrder()).position(pointers);
+    for (int i = 0; i < all.size(); i++) {
+      image.putLong(i * Long.BYTES, Pointer.nativeValue(memory) + image.position());
+      image.put(all.get(i).array()).put((byte) 0);
+    }
+    memory.write(0, image.array(), 0, size);
+    return memory;
   }
 
   private void connect(Pointer actions, int standard, int fd) {
