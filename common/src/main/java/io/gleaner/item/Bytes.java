@@ -47,7 +47,7 @@ public final class Bytes {
 
   /** The bytes read as UTF-8, U+FFFD where they are none: to be read, never to compute with. */
   public String text() {
-    return new String(content, StandardCharsets.UTF_8);
+    return content.length == 0 ? "" : new String(content, StandardCharsets.UTF_8);
   }
 
   /** Whether they are UTF-8: then {@link #text} loses nothing. */

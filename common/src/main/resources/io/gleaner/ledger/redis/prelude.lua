@@ -30,7 +30,7 @@ local clock = redis.call('TIME')
 local redisMicros = tonumber(clock[1]) * 1000000 + tonumber(clock[2])
 local runId = string.match(redis.call('INFO', 'server'), 'run_id:(%x+)')
 
-local LAYOUT = 6 -- of all that lies under these keys: another number, or none, is another version's
+local LAYOUT = 7 -- of all that lies under these keys: another number, or none, is another version's
 
 local TEXTS = 5 -- so many of FIELDS are texts, the others numbers
 local FIELDS = {

@@ -7,16 +7,24 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
 
-/** A running SHA-256 over items, each behind its length: the cuts count too. For one thread. */
+/**
+ * A running checksum over items, each behind its length: the cuts count too. Two CRCs make its 64
+ * bits; it is to notice a mistake, not a forgery, and SHA-256 took half of the filler's time. For
+ * one thread.
+ */
 public final class ItemDigest {
-  private final MessageDigest sha256 = sha256();
+  private final Checksum[] sums = {new CRC32(), new CRC32C()};
+  private final ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
   private long count;
 
-  /** A new one. */
-  public static MessageDigest sha256() {
+  /** The SHA-256 of one item, or whatever else must not be taken for another: 32 bytes. */
+  public static byte[] sha256(Bytes bytes) {
     try {
-      return MessageDigest.getInstance("SHA-256");
+      return MessageDigest.getInstance("SHA-256").digest(bytes.array());
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }
@@ -24,8 +32,11 @@ public final class ItemDigest {
 
   /** Takes the next item in. */
   public void add(Bytes item) {
-    sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(item.size()).flip());
-    sha256.update(item.array());
+    length.putInt(0, item.size());
+    for (Checksum sum : sums) {
+      sum.update(length.array());
+      sum.update(item.array());
+    }
     count++;
   }
 
@@ -34,13 +45,9 @@ public final class ItemDigest {
     return count;
   }
 
-  /** The digest of the items so far, as 64 hexadecimal digits; more items may follow. */
+  /** The digest of the items so far, as 16 hexadecimal digits; more items may follow. */
   String hex() {
-    try {
-      return HexFormat.of().formatHex(((MessageDigest) sha256.clone()).digest());
-    } catch (CloneNotSupportedException e) {
-      throw new IllegalStateException("the platform's SHA-256 can be cloned", e);
-    }
+    return HexFormat.of().toHexDigits(sums[0].getValue() << Integer.SIZE | sums[1].getValue());
   }
 
   /** The mark behind everything that was taken in. */

@@ -13,8 +13,8 @@ import io.gleaner.coordinator.picture.JobPicture;
 import io.gleaner.coordinator.picture.Timeline.Block;
 import io.gleaner.coordinator.picture.Timeline.Lane;
 import io.gleaner.coordinator.report.Texts;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.JobSummary;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -53,7 +53,7 @@ public final class HtmlReport {
   }
 
   private static String digest(String text) {
-    byte[] hash = ItemDigest.sha256().digest(text.getBytes(StandardCharsets.UTF_8));
+    byte[] hash = ItemDigest.sha256(Bytes.utf8(text));
     return "'sha256-" + Base64.getEncoder().encodeToString(hash) + "'";
   }
 

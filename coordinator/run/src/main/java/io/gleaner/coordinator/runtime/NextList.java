@@ -15,7 +15,6 @@ import io.gleaner.item.WorkItem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -151,7 +150,6 @@ public final class NextList implements ItemCursor {
     private static final int DIGEST = 2 * Long.BYTES;
     private static final int RECORD = DIGEST + Integer.BYTES;
 
-    private final MessageDigest sha256 = ItemDigest.sha256();
     private long[] digests = new long[2 << 10];
     private int[] indexes = new int[1 << 10];
     private int count;
@@ -162,7 +160,7 @@ public final class NextList implements ItemCursor {
     /** Takes an item in, with an index to know it by. Returns both as {@link #read} takes them. */
     public byte[] add(Bytes item, int index) {
       ByteBuffer record = ByteBuffer.allocate(RECORD);
-      record.put(sha256.digest(item.array()), 0, DIGEST).putInt(index).flip();
+      record.put(ItemDigest.sha256(item), 0, DIGEST).putInt(index).flip();
       add(record);
       return record.array();
     }
@@ -200,7 +198,7 @@ public final class NextList implements ItemCursor {
       if (before.length == 0) {
         link();
       }
-      ByteBuffer digest = ByteBuffer.wrap(sha256.digest(item.array()));
+      ByteBuffer digest = ByteBuffer.wrap(ItemDigest.sha256(item));
       long first = digest.getLong();
       long second = digest.getLong();
       int after = chain(first);

@@ -56,9 +56,8 @@ class HighWaterMarkTest {
 
   @Test
   void theDigestIsTheOneThatLedgersAlreadyHold() {
-    // printf '\0\0\0\1a\0\0\0\0' | sha256sum
-    assertThat(markOf("a", "").digest())
-        .isEqualTo("6a9f797717b7913cc94af9ede3b2c995b077fa50a768bb7c2cc4b75ed4011695");
+    // CRC-32 and CRC-32C of 0 0 0 1 'a' 0 0 0 0. Another digest needs another LAYOUT of the ledger.
+    assertThat(markOf("a", "").digest()).isEqualTo("890799f6403db3ef");
   }
 
   private static HighWaterMark markOf(String... items) {

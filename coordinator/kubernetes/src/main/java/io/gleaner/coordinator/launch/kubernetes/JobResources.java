@@ -27,6 +27,7 @@ import io.gleaner.coordinator.fill.ItemDigest;
 import io.gleaner.coordinator.job.manifest.GoJson;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.coordinator.launch.cluster.ClusterJob.WorkerPod;
+import io.gleaner.item.Bytes;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -172,7 +173,7 @@ final class JobResources {
   private static String digest(Job job) {
     try {
       Map<?, ?> spec = Serialization.unmarshal(Serialization.asJson(job.getSpec()), Map.class);
-      byte[] sum = ItemDigest.sha256().digest(SORTED.writeValueAsBytes(spec));
+      byte[] sum = ItemDigest.sha256(Bytes.wrap(SORTED.writeValueAsBytes(spec)));
       return HexFormat.of().formatHex(sum, 0, 8);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("what is JSON can be written", e);
