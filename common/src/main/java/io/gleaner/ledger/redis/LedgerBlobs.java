@@ -154,6 +154,9 @@ final class LedgerBlobs {
     if (length < 0 || length > in.remaining()) {
       throw new BufferUnderflowException();
     }
+    if (length == 0) {
+      return Bytes.EMPTY;
+    }
     byte[] value = new byte[length];
     in.get(value);
     return Bytes.wrap(value);

@@ -6,6 +6,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.util.Arrays;
 import java.util.Base64;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the lines that {@link ResultLine} reads. By hand, without a generator or a text in
@@ -18,8 +19,6 @@ final class ResultEncoder {
   private static final byte[] FAILED = utf8(",\"status\":\"failed\" ");
 
   private static final byte[] ATTEMPT = utf8(",\"attempt\":");
-  private static final byte[] WORKER = utf8(",\"worker\":");
-  private static final byte[] EXIT_CODE = utf8(",\"exitCode\":");
   private static final byte[] STARTED_AT = utf8(",\"startedAtMillis\":");
   private static final byte[] DURATION = utf8(",\"durationMillis\":");
   private static final byte[] OUTPUT = utf8(",\"output\":");
@@ -33,6 +32,8 @@ final class ResultEncoder {
 
   private final byte[] beforeNumber;
   private final byte[] beforeItem;
+  private @Nullable String worker;
+  private byte[] beforeExitCode = {};
   private byte[] line = {};
   private int size;
 
@@ -50,8 +51,7 @@ final class ResultEncoder {
     put(beforeNumber).number(outcome.number());
     put(beforeItem).bytes(outcome.item());
     put(ATTEMPT).number(outcome.attempt());
-    put(WORKER).text(Bytes.utf8(outcome.worker()));
-    put(EXIT_CODE).number(outcome.exitCode());
+    put(beforeExitCode(outcome.worker())).number(outcome.exitCode());
     put(STARTED_AT).number(outcome.startedAt());
     put(DURATION).number(outcome.durationMillis());
     put(OUTPUT).bytes(outcome.output());
@@ -66,6 +66,16 @@ final class ResultEncoder {
     }
     put(END);
     return Arrays.copyOf(line, size);
+  }
+
+  /** The same for all results of a chunk. */
+  private byte[] beforeExitCode(String id) {
+    if (!id.equals(worker)) {
+      worker = id;
+      String escaped = new String(JsonStringEncoder.getInstance().quoteAsString(id));
+      beforeExitCode = utf8(",\"worker\":\"" + escaped + "\",\"exitCode\":");
+    }
+    return beforeExitCode;
   }
 
   private void number(long number) {

@@ -239,7 +239,10 @@ public final class ResultLog implements Results.Sink {
   }
 
   private AppendChannel writer() {
-    return Objects.requireNonNull(written, () -> "another process writes " + file);
+    if (written == null) {
+      throw new IllegalStateException("another process writes " + file);
+    }
+    return written;
   }
 
   /**
