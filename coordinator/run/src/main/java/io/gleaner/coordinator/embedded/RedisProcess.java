@@ -95,7 +95,7 @@ record RedisProcess(Process guard, long pid) {
   }
 
   /**
-   * Waits for its end. Not for the end of its process's entry: where process 1 takes no care of
+   * Signals it and waits for its end. Not for that of its entry: where process 1 takes no care of
    * orphans, as in many containers, that stays for ever, though with an empty command line.
    */
   private static boolean goneBy(Consumer<ProcessHandle> signal, StateFolder folder) {

@@ -62,13 +62,13 @@ record StateLock(StateFolder folder, Path place, FileChannel channel) implements
 
   @Override
   public void close() {
-    folder.delete(OWNER);
-    try {
-      channel.close();
+    try (channel) {
+      folder.delete(OWNER);
     } catch (IOException e) {
       // Closed it is all the same, and the lock with it.
+    } finally {
+      HELD.remove(place);
     }
-    HELD.remove(place);
   }
 
   private static GleanerException taken(StateFolder folder) {

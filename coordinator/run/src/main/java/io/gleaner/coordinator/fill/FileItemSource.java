@@ -8,7 +8,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
-import java.util.concurrent.FutureTask;
 
 /**
  * The items of a regular file, read again each time from its beginning; nothing is copied. Whether
@@ -46,10 +45,17 @@ public final class FileItemSource implements ItemSource {
   /** Counts the items on a thread of its own: {@link #total} is known before the last is taken. */
   public FileItemSource countingAhead() {
     if (total.isEmpty()) {
-      // The task keeps a failure to itself: whoever takes the items meets it too, and tells.
-      DaemonThreads.start("item-counter", new FutureTask<>(this::count, true));
+      DaemonThreads.start("item-counter", this::tryToCount);
     }
     return this;
+  }
+
+  private void tryToCount() {
+    try {
+      count();
+    } catch (GleanerException e) {
+      // Whoever takes the items meets it too, and tells.
+    }
   }
 
   private void count() {
