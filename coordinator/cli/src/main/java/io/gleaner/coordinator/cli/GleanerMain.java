@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.fill.KeyColumn;
+import io.gleaner.coordinator.manifest.Spelling;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.options.Converters;
 import io.gleaner.process.UncaughtErrors;
@@ -143,6 +144,8 @@ public final class GleanerMain {
       String hint = similar.isEmpty() ? "" : " Did you mean " + String.join(" or ", similar) + "?";
       if (!inCommand && first.matches("-[jp].*")) {
         hint = " It belongs behind a command: gleaner run " + first + " ...";
+      } else if (!inCommand && similar.isEmpty()) {
+        hint = Spelling.nearest(first, COMMANDS);
       }
       return "%s '%s'.%s".formatted(what, first, hint);
     }

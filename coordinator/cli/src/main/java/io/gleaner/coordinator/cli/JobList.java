@@ -6,10 +6,12 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.display.Ages;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.fill.ItemDigest;
 import io.gleaner.coordinator.report.Texts;
 import io.gleaner.coordinator.runtime.JobFiles;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
@@ -18,6 +20,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +33,10 @@ import java.util.stream.Stream;
  * run, else as the last run left them. Nothing is started.
  */
 record JobList(Map<String, String> env, Optional<Endpoints> configured) {
+  private static final String CALL = "call";
+  private static final String INTERRUPTED = "Interrupted";
+  private static final LastSeen KILLED = new LastSeen(INTERRUPTED, "-", 0);
+
   Table table(long nowMillis) {
     List<List<String>> rows = folders().stream().map(folder -> row(folder, nowMillis)).toList();
     return new Table(List.of("NAME", "STATUS", "DONE", "AGE"), 0, rows);
@@ -40,6 +48,22 @@ record JobList(Map<String, String> env, Optional<Endpoints> configured) {
         .filter(folder -> Set.of("Running", "Suspended").contains(seen(folder).status()))
         .map(folder -> folder.job().value())
         .toList();
+  }
+
+  /**
+   * Notes how an unnamed run was called, and returns the last that was called so in this folder and
+   * has not ended: whoever repeats a command after Ctrl-C may believe that it goes on.
+   */
+  Optional<JobName> unfinishedTwin(StateFolder own, List<String> arguments) {
+    // Arguments may hold passwords.
+    Bytes call = Bytes.utf8(Path.of("").toAbsolutePath() + " " + ShellWords.quoted(arguments));
+    String digest = HexFormat.of().formatHex(ItemDigest.sha256(call));
+    own.write(CALL, digest);
+    return folders().stream()
+        .filter(folder -> !folder.equals(own) && folder.note(CALL).equals(Optional.of(digest)))
+        .filter(folder -> LastSeen.read(folder).orElse(KILLED).status().equals(INTERRUPTED))
+        .max(Comparator.comparingLong(folder -> folder.file(CALL).toFile().lastModified()))
+        .map(StateFolder::job);
   }
 
   private List<StateFolder> folders() {
@@ -63,7 +87,7 @@ record JobList(Map<String, String> env, Optional<Endpoints> configured) {
         .flatMap(servers -> ask(servers, folder.job()))
         .map(job -> LastSeen.of(folder, job))
         .or(() -> LastSeen.read(folder))
-        .orElse(new LastSeen("Interrupted", "-", 0));
+        .orElse(KILLED);
   }
 
   private List<String> row(StateFolder folder, long nowMillis) {
@@ -109,7 +133,7 @@ record JobList(Map<String, String> env, Optional<Endpoints> configured) {
       try {
         JobSummary job = session.summary();
         LastSeen seen = of(folder, job);
-        String status = job.ended() ? seen.status : "Interrupted";
+        String status = job.ended() ? seen.status : INTERRUPTED;
         folder.write(FILE, status + " " + seen.done + " " + seen.openedAt + "\n");
       } catch (GleanerException e) {
         // Only the list misses it: the run has its result.

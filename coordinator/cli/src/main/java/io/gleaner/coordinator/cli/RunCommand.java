@@ -51,6 +51,10 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
   /** A longer one, as with thousands of files behind :::, nobody reads or copies. */
   private static final int LONGEST_LINE = 4000;
 
+  private static final String TWIN =
+      "this runs all items anew, although job %1$s of the same command is unfinished. To go on with"
+          + " that one instead, add --job %1$s; gleaner delete %1$s forgets it.";
+
   @Spec private CommandSpec self;
 
   @Option(
@@ -223,6 +227,11 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
       opened = run;
       vain = false;
       try {
+        if (job == null) {
+          new JobList(context.env(), endpoints())
+              .unfinishedTwin(folder, arguments())
+              .ifPresent(twin -> context.say(TWIN.formatted(twin)));
+        }
         ExitCode code = run.tellEnd(run.run(work.lines(), workers), () -> resume(servers.job()));
         vain = code == ExitCode.COMPLETE && servers.job().isUnchosen() && !options.items.update;
         return code;
@@ -291,11 +300,14 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
         + resume(folder.job());
   }
 
+  private List<String> arguments() {
+    return self.commandLine().getParseResult().originalArgs();
+  }
+
   private String resume(JobName name) {
-    List<String> given = self.commandLine().getParseResult().originalArgs();
     Optional<JobName> unnamed = job == null ? Optional.of(name) : Optional.empty();
     List<String> uris = Stream.concat(uris().stream(), options.uris().stream()).toList();
-    String line = ShellWords.resume(given, unnamed, uris) + options.results.redirection();
+    String line = ShellWords.resume(arguments(), unnamed, uris) + options.results.redirection();
     return line.length() <= LONGEST_LINE
         ? line
         : "the same command" + unnamed.map(own -> " with --job " + own).orElse("");

@@ -39,6 +39,7 @@ class GleanerMainTest {
         "status a -o xml|expected one of [TABLE, JSON] (case-insensitive) but was 'xml'",
         "status a|is not known on this machine",
         "results a --results f --tag|--keep-order and --tag are for results on standard output",
+        "rnu|unknown command 'rnu'. Did you mean run?",
         "frobnicate|unknown command 'frobnicate'"
       })
   void wrong_usage_is_told_in_a_sentence_and_exits_2(String line, String sentence) {

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a table with a header: CSV (RFC 4180), or the same with tabs or semicolons. Values
- * are bytes, so that none is lost where the file is not UTF-8; blank lines are no rows.
+ * The rows of a table with a header: CSV (RFC 4180), or the same with tabs, ; or |. Values are
+ * bytes, so that none is lost where the file is not UTF-8; blank lines are no rows.
  */
 final class CsvItems implements ItemCursor {
   private static final int LONGEST_FIRST_LINE = 1 << 16;
@@ -103,7 +103,7 @@ final class CsvItems implements ItemCursor {
     }
     String unquoted = firstLine.replaceAll("\"[^\"]*\"?", "");
     // The first that the header has: a tab is hardly part of a name, a comma more often.
-    return Stream.of("\t", ",", ";").filter(unquoted::contains).findFirst().orElse(",");
+    return Stream.of("\t", ",", ";", "|").filter(unquoted::contains).findFirst().orElse(",");
   }
 
   private List<String> names(List<Bytes> header) {

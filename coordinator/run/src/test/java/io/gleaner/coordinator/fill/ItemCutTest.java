@@ -29,6 +29,7 @@ class ItemCutTest {
         "id,title\n1,a b",
         "id\ttitle\n1\ta b\n",
         "id;title\n1;a b\n",
+        "id|title\n1|a b\n",
         "\uFEFFid,title\n1,a b\n",
         "\uFEFF\"id\",\"title\"\n\"1\",\"a b\"",
         "id, title \n\n1,a b\n\n"

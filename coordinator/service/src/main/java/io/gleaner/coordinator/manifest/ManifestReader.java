@@ -114,7 +114,7 @@ public final class ManifestReader {
     if (kind == null) {
       String known =
           " is not known here: Job and CronJob of batch/v1 and WorkQueueJob of gleaner.io/v1 are.";
-      String meant = ManifestSchema.nearest(word.text(), KubernetesWord.texts(Kind.applied()));
+      String meant = Spelling.nearest(word.text(), KubernetesWord.texts(Kind.applied()));
       word.problem(word.text() + known + meant);
     } else if (!kind.apiVersions().contains(version.text())) {
       String versions = String.join(" or ", kind.apiVersions());

@@ -8,15 +8,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.config.Quantities;
 import io.gleaner.failure.GleanerException;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 
 /**
@@ -103,7 +99,7 @@ final class ManifestSchema {
   private void field(Map<String, FieldType> known, ManifestField field) {
     FieldType type = known.get(field.name());
     if (type == null) {
-      field.problem("there is no such field." + nearest(field.name(), known.keySet()));
+      field.problem("there is no such field." + Spelling.nearest(field.name(), known.keySet()));
     } else if (!field.isSet()) {
       return;
     } else if (type.shape().isEmpty()) {
@@ -147,39 +143,5 @@ final class ManifestSchema {
           new ValueType("a rate, as in 5/s, 100/m or 1000/h", TEXT, Quantities::stepMicros);
       default -> new ValueType(AN_OBJECT, JsonNode::isObject);
     };
-  }
-
-  /** Asks whether the nearest known name was meant; empty if none is near. */
-  static String nearest(String name, Collection<String> known) {
-    if (name.length() > 64) {
-      return "";
-    }
-    String wanted = name.toLowerCase(Locale.ROOT);
-    ToIntFunction<String> distance = it -> distance(wanted, it.toLowerCase(Locale.ROOT));
-    // A third of its letters may be wrong.
-    return known.stream()
-        .filter(it -> distance.applyAsInt(it) <= Math.max(1, it.length() / 3))
-        .min(Comparator.comparingInt(distance).thenComparing(Comparator.naturalOrder()))
-        .map(" Did you mean %s?"::formatted)
-        .orElse("");
-  }
-
-  /** How many letters must be changed, added, left out or exchanged with the next. */
-  private static int distance(String a, String b) {
-    int[][] d = new int[a.length() + 1][b.length() + 1];
-    for (int i = 0; i <= a.length(); i++) {
-      for (int j = 0; j <= b.length(); j++) {
-        if (i == 0 || j == 0) {
-          d[i][j] = i + j;
-          continue;
-        }
-        int change = a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1;
-        d[i][j] = Math.min(Math.min(d[i - 1][j], d[i][j - 1]) + 1, d[i - 1][j - 1] + change);
-        if (i > 1 && j > 1 && a.startsWith("" + b.charAt(j - 1) + b.charAt(j - 2), i - 2)) {
-          d[i][j] = Math.min(d[i][j], d[i - 2][j - 2] + 1);
-        }
-      }
-    }
-    return d[a.length()][b.length()];
   }
 }

@@ -67,6 +67,25 @@ class RepeatedRunE2E extends ShellLines {
   }
 
   @Test
+  void anUnnamedRunTellsOfAnUnfinishedOneOfTheSameCommandOnly() {
+    String script = "'echo $1 >>begun; test -e quick || sleep 1000'";
+    String run = "exec gleaner run --drain 0 -- sh -c " + script + " sh {} ::: 1 2>said";
+    Process first = shell(run);
+    Awaitility.await().atMost(2, TimeUnit.MINUTES).until(() -> !lines("begun").isEmpty());
+    signal("INT", String.valueOf(first.pid()));
+    assertThat(exit(first)).isEqualTo(130);
+    String name = String.join(" ", lines("said")).replaceFirst(".*--job (unnamed-\\w+).*", "$1");
+    write("quick", "");
+    assertThat(exit(shell(run))).isZero();
+    assertThat(lines("said").get(0)).contains("all items anew", "add --job " + name + ";");
+    assertThat(exit(shell(run.replace("::: 1", "::: 2")))).isZero();
+    assertThat(lines("said")).noneMatch(line -> line.contains(name));
+    assertThat(exit(shell("gleaner delete " + name))).isZero();
+    assertThat(exit(shell(run))).isZero();
+    assertThat(lines("said")).noneMatch(line -> line.contains("anew"));
+  }
+
+  @Test
   void aJobThatIsNamedByItsDateIsKeptLikeAnyOther() {
     String run = "gleaner run --job run-20260131 -- sh -c 'echo $1 >>ran' sh {} ::: 1 2>said";
     assertThat(exit(shell(run))).isZero();
