@@ -1,5 +1,5 @@
-# Part of bin/gleaner, which has set java, GLEANER_JAVA_FLAGS and GLEANER_HOME: makes lib/worker.jsa and lib/coordinator.jsa, the classes that a
-# run loads as the Java machine wants them in memory. A program that finds its archive starts in about half the time and weighs less.
+# Part of bin/gleaner, which has set gleaner_java, GLEANER_JAVA_FLAGS and GLEANER_HOME: makes lib/worker.jsa and lib/coordinator.jsa, the classes
+# that a run loads as the Java machine wants them in memory. A program that finds its archive starts in about half the time and weighs less.
 #
 # An archive is valid for one Java and for jars of one path, size and time; where it does not fit, the Java machine starts without it.
 
@@ -32,7 +32,7 @@ archive() { # name, main class
   # shellcheck disable=SC2086 # a list of files
   { sed -e '/^#/d' -e '/ source: /d' -e '/^@lambda-proxy.*picocli/d' -e '/^[^@]/s/ .*//' $list; amqp; } | LC_ALL=C sort -u >"$work/$1.classes"
   # shellcheck disable=SC2086 # flags are meant to be split
-  "$java" $GLEANER_JAVA_FLAGS -Xlog:disable -Xshare:dump "-XX:SharedClassListFile=$work/$1.classes" "-XX:SharedArchiveFile=$work/$1.jsa" \
+  "$gleaner_java" $GLEANER_JAVA_FLAGS -Xlog:disable -Xshare:dump "-XX:SharedClassListFile=$work/$1.classes" "-XX:SharedArchiveFile=$work/$1.jsa" \
     -cp "$(echo "$lib/gleaner-$1"-[0-9]*.jar)" >"$work/$1.log" 2>&1 || { cat "$work/$1.log"; return 1; }
   mv -f "$work/$1.jsa" "$lib/$1.jsa"
 }

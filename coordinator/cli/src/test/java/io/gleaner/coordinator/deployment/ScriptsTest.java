@@ -74,16 +74,48 @@ class ScriptsTest {
     Files.createFile(folder.resolve("lib/gleaner-coordinator-1.jar"));
     Path bin = Files.createDirectories(folder.resolve("bin"));
     Files.copy(start, bin.resolve("gleaner"), StandardCopyOption.COPY_ATTRIBUTES);
-    Path java =
-        Files.writeString(bin.resolve("java"), "#!/bin/sh\necho \"$@\" \"$GLEANER_CALLED\"\n");
+    Path java = Files.writeString(bin.resolve("java"), "#!/bin/sh\necho \"$@\"\n");
     assertThat(java.toFile().setExecutable(true)).isTrue();
     Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"17\"\n");
-    String line =
-        "export JAVA_HOME=$PWD; bin/gleaner; PATH=$PWD/bin:$PATH; gleaner; GLEANER_CALLED=./x gleaner";
+    String line = "export JAVA_HOME=$PWD; bin/gleaner; PATH=$PWD/bin:$PATH; gleaner";
     Process shell = new ProcessBuilder("sh", "-c", line).directory(folder.toFile()).start();
     assertThat(new String(shell.getInputStream().readAllBytes(), UTF_8).lines())
         .extracting(said -> said.replaceAll(".*-Dgleaner.called=(\\S*) .*Main *", "$1"))
-        .containsExactly("bin/gleaner", "gleaner", "./x");
+        .containsExactly("bin/gleaner", "gleaner");
+  }
+
+  /** Through both scripts, while they build and after, with a Java that only says what it gets. */
+  @Test
+  void theProgramGetsTheEnvironmentAsItWasWithTheFunctionsThatBashHasExported() throws Exception {
+    Path checkout = Path.of("../..", "gleaner");
+    Path start = Path.of("../../packaging/distribution/src/main/bin/gleaner");
+    Files.copy(checkout, folder.resolve("gleaner"), StandardCopyOption.COPY_ATTRIBUTES);
+    Files.copy(start, folder.resolve("start"), StandardCopyOption.COPY_ATTRIBUTES);
+    String line =
+        """
+        mkdir .mvn bin && touch LICENSE pom.xml && echo 'JAVA_VERSION="17"' >release
+        for m in m coordinator/m packaging/m; do mkdir -p $m && touch $m/pom.xml; done
+        cat >bin/mvn <<'END'
+        #!/bin/sh
+        mkdir -p .gleaner/build/gleaner-distribution/gleaner && cd "$PWD/.gleaner/build/gleaner-distribution/gleaner"
+        mkdir bin lib && touch lib/gleaner-coordinator-1.jar && cp -p "$OLDPWD/start" bin/gleaner
+        END
+        printf '#!/bin/bash\\nenv | grep -c =mine$; greet you\\n' >bin/java
+        chmod +x bin/*; export JAVA_HOME=$PWD PATH=$PWD/bin:$PATH
+        # Every word of the scripts might be a variable of theirs.
+        for word in $(grep -ohw '[a-z][a-z_]*' gleaner start | grep -v ^gleaner_); do export "$word=mine"; done
+        greet() {
+          echo "it's $1" '$x \\n'
+        }
+        export -f greet
+        env | grep -c =mine$; ./gleaner; ./gleaner; .gleaner/dist-*/bin/gleaner
+        """;
+    Process shell = new ProcessBuilder("bash", "-c", line).directory(folder.toFile()).start();
+    List<String> said = new String(shell.getInputStream().readAllBytes(), UTF_8).lines().toList();
+    String all = said.get(0);
+    String greeting = "it's you $x \\n";
+    assertThat(said).containsExactly(all, all, greeting, all, greeting, all, greeting);
+    assertThat(all).hasSizeGreaterThan(2);
   }
 
   /** With a Maven that only talks. */

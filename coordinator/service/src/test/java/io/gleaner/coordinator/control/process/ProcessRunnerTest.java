@@ -42,6 +42,17 @@ class ProcessRunnerTest {
   }
 
   @Test
+  void aProgramGetsItsOwnValuesOfVariablesWithPlainNames() throws IOException {
+    WorkerRecord worker = worker();
+    Map<String, String> env = Map.of("folder", "a", "run", "b", "token", "c", "claimed", "d");
+    List<String> command = List.of("printenv", "folder", "run", "token", "claimed");
+    runner().start(worker, new Program("c", command, env, null, 30, false));
+
+    assertThat(end(worker).exitCode()).isZero();
+    assertThat(Files.readString(Path.of(worker.logFile()))).isEqualTo("a\nb\nc\nd\n");
+  }
+
+  @Test
   void aSignalIsAnExitCodeToo() {
     WorkerRecord worker = worker();
     runner().start(worker, shell("kill -9 $$"));
