@@ -17,7 +17,6 @@ import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.options.HandlerSettings;
-import io.gleaner.process.ThisHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -173,8 +172,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
       ForegroundRun.Workers workers =
           (uid, listener) ->
               new LocalWorkerPool(
-                  new ProcessLauncher(
-                      program, ThisHost.name(), folder.createFolder("logs"), grace, listener),
+                  new ProcessLauncher(program, folder.createFolder("logs"), grace, listener),
                   new WorkerOrder(
                       name,
                       uid,

@@ -118,7 +118,7 @@ class SuspendedRunTest {
     JobSpec spec = JobSpec.workQueue(2).withBackoffLimit(0);
     try (LocalWorkerPool pool =
         new LocalWorkerPool(
-            new ProcessLauncher(launcher, "host", logs, Duration.ZERO, runner), order, spec)) {
+            new ProcessLauncher(launcher, logs, Duration.ZERO, runner), order, spec)) {
       runner.watch(pool);
       return pool.status();
     }

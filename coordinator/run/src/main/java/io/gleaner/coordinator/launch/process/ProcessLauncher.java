@@ -9,6 +9,7 @@ import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.process.LeftoverProcesses;
+import io.gleaner.process.ThisHost;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,16 +49,12 @@ public final class ProcessLauncher implements AutoCloseable {
 
   /**
    * Has started nothing yet. Workers inherit the environment of this process; their ids begin with
-   * the name of the {@code host}. Closing waits for {@code grace} between SIGTERM and SIGKILL.
+   * this host's name. Closing waits for {@code grace} between SIGTERM and SIGKILL.
    */
   public ProcessLauncher(
-      StartedWorker.Starter program,
-      String host,
-      Path logs,
-      Duration grace,
-      WorkerListener listener) {
+      StartedWorker.Starter program, Path logs, Duration grace, WorkerListener listener) {
     this.program = program;
-    this.ids = ids(host, ProcessHandle.current().pid());
+    this.ids = ids(ThisHost.name(), ProcessHandle.current().pid());
     this.logs = logs;
     this.grace = grace;
     this.listener = listener;

@@ -250,7 +250,7 @@ class ProcessLauncherTest {
   }
 
   private ProcessLauncher launcher(Witness listener, WorkerProgram program, Duration grace) {
-    ProcessLauncher made = new ProcessLauncher(program, "host", logs, grace, listener);
+    ProcessLauncher made = new ProcessLauncher(program, logs, grace, listener);
     launchers.add(made);
     return made;
   }

@@ -29,7 +29,7 @@ final class SmallLauncher {
     WorkerProgram standIn = new WorkerProgram(List.of("/bin/sh", "-c", args[1], "stand-in"));
     Witness witness = new Witness();
     ProcessLauncher launcher =
-        new ProcessLauncher(standIn, "host", Path.of(args[0]), Duration.ofSeconds(1), witness);
+        new ProcessLauncher(standIn, Path.of(args[0]), Duration.ofSeconds(1), witness);
     String worker = launcher.launch(ProcessLauncherTest.order());
     System.out.println(witness.awaitCount(worker, 1).get(0));
     // A sibling, started later: it must not hold the first one's input open.
