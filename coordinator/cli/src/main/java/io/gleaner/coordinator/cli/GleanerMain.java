@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -55,7 +56,11 @@ public final class GleanerMain {
 
   /** Runs a command and returns its exit code. */
   public static int run(String[] args, CliContext context) {
-    String[] given = args.length == 0 ? new String[] {"--help"} : args;
+    boolean help = args.length == 0 || args[0].equals("help");
+    String[] given =
+        help
+            ? Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new)
+            : args;
     Supplier<CommandLine> line = () -> commandLine(context, given[0]);
     return (given[0].equals("run") ? Preloading.beside(line) : line.get()).execute(given);
   }
@@ -144,7 +149,7 @@ public final class GleanerMain {
       String hint = similar.isEmpty() ? "" : " Did you mean " + String.join(" or ", similar) + "?";
       if (!inCommand && first.matches("-[jp].*")) {
         hint = " It belongs behind a command: gleaner run " + first + " ...";
-      } else if (!inCommand && similar.isEmpty()) {
+      } else if (!inCommand && !first.startsWith("-")) {
         hint = Spelling.nearest(first, COMMANDS);
       }
       return "%s '%s'.%s".formatted(what, first, hint);

@@ -176,11 +176,11 @@ final class WorkOptions extends HandlerOptions {
   }
 
   private static String missing(String program) {
-    String none = "There is no command " + program;
+    String none = "There is no command " + (program.isEmpty() ? "''" : program);
     if (!program.contains("/")) {
       return Files.isRegularFile(Path.of(program))
           ? none + " on the PATH. The file of that name here is ./" + program + "."
-          : none + " on the PATH. Check its name; what is a shell's own needs sh -c.";
+          : none + " on the PATH. Check its name; a shell's builtin needs sh -c.";
     }
     return Files.exists(Path.of(program))
         ? "The command " + program + " is not an executable file: chmod +x it, or name another."

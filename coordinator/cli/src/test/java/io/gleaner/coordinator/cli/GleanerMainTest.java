@@ -40,12 +40,21 @@ class GleanerMainTest {
         "status a|is not known on this machine",
         "results a --results f --tag|--keep-order and --tag are for results on standard output",
         "rnu|unknown command 'rnu'. Did you mean run?",
+        "deadletters|unknown command 'deadletters'. Did you mean dead-letters?",
         "frobnicate|unknown command 'frobnicate'"
       })
   void wrong_usage_is_told_in_a_sentence_and_exits_2(String line, String sentence) {
     assertThat(run(line.split(" ", -1))).isEqualTo(2);
     assertThat(text(err)).startsWith("gleaner: ").contains(sentence).doesNotContain("\tat ");
     assertThat(text(out)).isEmpty();
+  }
+
+  @Test
+  void help_is_a_command_too() {
+    assertThat(run("help")).isZero();
+    assertThat(text(out)).contains("dead-letters").doesNotContain("--dry-run");
+    assertThat(run("help", "run")).isZero();
+    assertThat(text(out)).contains("--dry-run");
   }
 
   @Test

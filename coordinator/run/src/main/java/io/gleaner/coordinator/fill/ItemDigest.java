@@ -75,7 +75,7 @@ public final class ItemDigest {
       }
       // Where nothing was taken, no digest was written down.
       if (items > 0 && !read.hex().equals(digest)) {
-        throw otherInput("its first " + items + " items are not the same.");
+        throw otherInput("something differs among its first " + items + " items.");
       }
       return read;
     }

@@ -38,7 +38,7 @@ class HighWaterMarkTest {
     assertThatThrownBy(() -> mark.check(Inputs.of(Inputs.texts("a", "B", "c"))))
         .isInstanceOfSatisfying(
             GleanerException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.CONFIGURATION))
-        .hasMessageContaining("first 2 items are not the same");
+        .hasMessageContaining("differs among its first 2 items");
   }
 
   @Test

@@ -121,7 +121,7 @@ class FillerTest {
       assertThatThrownBy(() -> stage.filler(session, MemoryServers.input(other)).fill(true))
           .isInstanceOfSatisfying(
               GleanerException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.CONFIGURATION))
-          .hasMessageContaining("its first 3 items are not the same");
+          .hasMessageContaining("differs among its first 3 items");
     }
     assertThat(stage.queue.size()).isEqualTo(3);
   }
