@@ -77,11 +77,20 @@ class ScriptsTest {
     Path java = Files.writeString(bin.resolve("java"), "#!/bin/sh\necho \"$@\"\n");
     assertThat(java.toFile().setExecutable(true)).isTrue();
     Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"17\"\n");
-    String line = "export JAVA_HOME=$PWD; bin/gleaner; PATH=$PWD/bin:$PATH; gleaner";
+    Files.copy(
+        Path.of("../..", "gleaner"), folder.resolve("x"), StandardCopyOption.COPY_ATTRIBUTES);
+    String line =
+        """
+        export JAVA_HOME=$PWD; bin/gleaner; PATH=$PWD/bin:$PATH; gleaner
+        # A checkout that is built.
+        mkdir -p .mvn .gleaner/dist && touch LICENSE pom.xml && cp -pR bin lib .gleaner/dist
+        for m in m coordinator/m packaging/m; do mkdir -p $m && touch $m/pom.xml; done
+        echo dist >.gleaner/current; ./x
+        """;
     Process shell = new ProcessBuilder("sh", "-c", line).directory(folder.toFile()).start();
     assertThat(new String(shell.getInputStream().readAllBytes(), UTF_8).lines())
         .extracting(said -> said.replaceAll(".*-Dgleaner.called=(\\S*) .*Main *", "$1"))
-        .containsExactly("bin/gleaner", "gleaner");
+        .containsExactly("bin/gleaner", "gleaner", "./x");
   }
 
   /** Through both scripts, while they build and after, with a Java that only says what it gets. */
