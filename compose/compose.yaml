@@ -31,7 +31,7 @@ services:
     <<: *gleaner
     image: ${GLEANER_COORDINATOR_IMAGE:-gleaner-coordinator}
     build: {context: .., dockerfile: packaging/images/Dockerfile, target: coordinator}
-    command: [fill, --job, "${JOB:-sample}", --items, "${ITEMS:-sample.txt}", --follow, --await-servers, 1m, --ui-address, "0.0.0.0:${PAGE_PORT:-4577}"]
+    command: [fill, --job, "${JOB:-sample}", --items, "${ITEMS:-sample.txt}", --chunk=32, --follow, --await-servers, 1m, --ui-address, "0.0.0.0:${PAGE_PORT:-4577}"]
     working_dir: /work
     depends_on:
       worker: {condition: service_started}

@@ -59,6 +59,8 @@ spec:
         - fill
         - --job=$(JOB)
         - --items=/items/items.txt
+        # For workers that start a command for each item; leave it out for a stream or Java handler.
+        - --chunk=32
         - --follow
         - --results=/results/$(JOB).jsonl
         - --on=kubernetes

@@ -10,8 +10,11 @@ import java.util.List;
  * index, a chunk goes by {@code −1 − n}: no item has an index below 0.
  */
 public final class Chunk {
-  /** How many items a chunk has; a multiple of 8, since the ledger has a bit for each. */
+  /** How many items a chunk has at most; any size is a multiple of 8, for the ledger's bitmap. */
   public static final int SIZE = 512;
+
+  /** Where a program is started for each item: so many end within a chunk's time up to 30 ms. */
+  public static final int OF_COMMANDS = 32;
 
   private Chunk() {}
 

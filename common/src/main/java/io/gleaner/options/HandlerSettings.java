@@ -2,6 +2,7 @@ package io.gleaner.options;
 
 import io.gleaner.config.SizeLimits;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.Chunk;
 import io.gleaner.item.CommandWords;
 import java.time.Duration;
 import java.util.List;
@@ -99,6 +100,11 @@ public record HandlerSettings(
   /** Whether a command stays, and is given one item after the other. */
   public boolean isStream() {
     return classpath == null && Objects.equals(handler, STREAM);
+  }
+
+  /** How many items a {@link Chunk} should have for such a handler. */
+  public int chunk() {
+    return classpath == null && handler == null ? Chunk.OF_COMMANDS : Chunk.SIZE;
   }
 
   /** A command with its replacement strings; without words for a Java handler. */

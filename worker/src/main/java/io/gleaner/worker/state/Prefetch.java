@@ -54,12 +54,12 @@ record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long ba
     return new Prefetch(meanTime, meanSize, ahead, now, barrierMillis);
   }
 
-  /** Takes as much ahead as fits; of chunks one if any fits, and never many. */
-  Prefetch fitted(boolean chunks, WorkerSettings settings) {
+  /** Takes as many messages ahead, of so many items each, as fit; of chunks never many. */
+  Prefetch fitted(int items, WorkerSettings settings) {
     if (meanNanos < 0) {
       return this;
     }
-    int items = chunks ? Chunk.SIZE : 1;
+    boolean chunks = items > 1;
     long room = settings.batchMillis() * NANOS_PER_MILLI * settings.slots();
     long fitting =
         Math.min(room / Math.max(1, meanNanos), MOST_BYTES / Math.max(1, meanBytes)) / items;

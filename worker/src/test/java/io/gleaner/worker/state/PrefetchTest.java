@@ -37,19 +37,25 @@ class PrefetchTest {
   @Test
   void noMoreIsTakenAheadThanTheSettingsAllowThoughMoreWouldFit() {
     Prefetch quick = Prefetch.UNKNOWN.ended(1, 20, 64, 0);
-    assertThat(quick.fitted(false, allowing(1_000)).ahead()).isEqualTo(64);
-    assertThat(quick.fitted(false, allowing(24)).ahead()).isEqualTo(24);
-    assertThat(quick.fitted(true, allowing(1_000)).ahead()).isEqualTo(8);
-    assertThat(quick.fitted(true, allowing(3)).ahead()).isEqualTo(3);
+    assertThat(quick.fitted(1, allowing(1_000)).ahead()).isEqualTo(64);
+    assertThat(quick.fitted(1, allowing(24)).ahead()).isEqualTo(24);
+    assertThat(quick.fitted(512, allowing(1_000)).ahead()).isEqualTo(8);
+    assertThat(quick.fitted(512, allowing(3)).ahead()).isEqualTo(3);
+  }
+
+  @Test
+  void smallChunksOfCommandsAreTakenAheadWhereNoLargeOneFits() {
+    Prefetch commands = Prefetch.UNKNOWN.ended(1, 1_000, 64, 0);
+    assertThat(commands.fitted(512, allowing(1_000)).ahead()).isZero();
+    assertThat(commands.fitted(32, allowing(1_000)).ahead()).isPositive();
   }
 
   @Test
   void manySlotsTakeMoreAheadUnlessAsManyChunksWouldNotFitTheHeap() {
     WorkerSettings eight =
         new WorkerSettings("worker", "", 1, "", 8, 0, 0, WorkerSettings.UNLIMITED, 0, 512, 250);
-    assertThat(Prefetch.UNKNOWN.ended(1, 3_000, 64, 0).fitted(false, eight).ahead()).isEqualTo(256);
-    assertThat(Prefetch.UNKNOWN.ended(1, 3_000, 1_024, 0).fitted(false, eight).ahead())
-        .isEqualTo(64);
+    assertThat(Prefetch.UNKNOWN.ended(1, 3_000, 64, 0).fitted(1, eight).ahead()).isEqualTo(256);
+    assertThat(Prefetch.UNKNOWN.ended(1, 3_000, 1_024, 0).fitted(1, eight).ahead()).isEqualTo(64);
   }
 
   @Test
@@ -114,9 +120,9 @@ class PrefetchTest {
   void ofChunksThatComeAfterSingleItemsNoMoreIsTakenThanFits() {
     run(2_000, i -> 50);
     assertThat(prefetch.ahead()).isEqualTo(MOST);
-    prefetch = prefetch.fitted(true, SETTINGS);
+    prefetch = prefetch.fitted(512, SETTINGS);
     assertThat(prefetch.ahead()).isEqualTo(2);
-    prefetch = prefetch.ended(512, 512 * 1_000, 512 * 64, 0).fitted(true, SETTINGS);
+    prefetch = prefetch.ended(512, 512 * 1_000, 512 * 64, 0).fitted(512, SETTINGS);
     assertThat(prefetch.ahead()).isZero();
   }
 
@@ -141,7 +147,7 @@ class PrefetchTest {
   private void run(int items, LongUnaryOperator micros) {
     for (int i = 0; i < items; i++) {
       int before = prefetch.ahead();
-      prefetch = prefetch.ended(1, micros.applyAsLong(i), bytes, 0).fitted(false, SETTINGS);
+      prefetch = prefetch.ended(1, micros.applyAsLong(i), bytes, 0).fitted(1, SETTINGS);
       if (prefetch.ahead() != before) {
         changes++;
       }

@@ -11,6 +11,7 @@ import io.gleaner.coordinator.runtime.JobRunner;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerSpec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
   }
 
   private ExitCode run(Interruption interruption) {
-    LedgerSpec spec = options.job.spec(JobParameters.text(options.items.format()));
+    LedgerSpec spec = options.job.spec(JobParameters.text(options.items.format()), Chunk.SIZE);
     try (JobServers servers = JobServers.configured(job, this);
         QueueAccess queue = servers.queue(options.type, "fill");
         JobSession session =

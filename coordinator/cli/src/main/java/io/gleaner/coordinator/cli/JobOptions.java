@@ -93,24 +93,33 @@ final class JobOptions {
               + " run twice at once. It needs --max-attempts of 2 or more: each start is an attempt.")
   boolean speculate;
 
-  /** Smaller ones let tests have them with few items. */
-  @Option(names = "--chunk", hidden = true)
-  private int chunk = Chunk.SIZE;
+  @Option(
+      names = "--chunk",
+      paramLabel = "N",
+      description =
+          "How many items share a message, as long as they end within a second together. Default:"
+              + " 32 where run starts a command for each, else 512.")
+  private @Nullable Integer chunk;
 
   /** Refuses what makes no spec, before anything is begun. */
   void check() {
-    LedgerSpec unused = spec("");
+    LedgerSpec unused = spec("", 0);
   }
 
-  /** The Job's spec, with {@link LedgerSpec#parameters}. */
-  LedgerSpec spec(String parameters) {
+  /**
+   * The Job's spec, with {@link LedgerSpec#parameters}, and such chunks unless others are asked.
+   */
+  LedgerSpec spec(String parameters, int suitable) {
+    int size = chunk == null ? suitable : chunk;
     require(lease.compareTo(LedgerSpec.SHORTEST_LEASE) >= 0, "--lease must be at least 3s.");
     require(maxAttempts >= 1, "--max-attempts must be at least 1, not " + maxAttempts + ".");
     require(
         activeDeadline == null || !activeDeadline.isZero(),
         "--active-deadline must be more than 0.");
     require(maxWaitingResults >= 1, "--max-waiting-results must be at least 1 byte.");
-    require(chunk >= 0 && chunk % Byte.SIZE == 0, "--chunk must be a multiple of 8.");
+    require(
+        size >= 0 && size <= Chunk.SIZE && size % Byte.SIZE == 0,
+        "--chunk must be a multiple of 8 up to 512, or 0 for none.");
     long longestDelay =
         maxRetryDelay == null
             ? Math.max(RetryPolicy.DEFAULT.maxDelayMillis(), retryDelay.toMillis())
@@ -131,7 +140,7 @@ final class JobOptions {
         activeDeadline == null ? LedgerSpec.UNSET : activeDeadline.toMillis(),
         maxWaitingResults,
         speculate,
-        speculate ? 0 : chunk,
+        speculate ? 0 : size,
         rate == null ? 0 : Quantities.stepMicros(rate));
   }
 

@@ -218,7 +218,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
     try (QueueAccess queue = servers.queue(options.type, "run");
         JobSession session =
             new ListUpdate(options, servers, queue, interruption)
-                .open("run", options.job.spec(parameters), newCommand)) {
+                .open("run", options.job.spec(parameters, work.settings().chunk()), newCommand)) {
       ForegroundRun run = new ForegroundRun(options, servers, queue, session, interruption);
       StateFolder folder = run.files.folder();
       JobList.LastSeen.remove(folder);

@@ -25,7 +25,14 @@ class JobOptionsTest {
     assertThatThrownBy(() -> spec("--rate=5")).hasMessageStartingWith("'5' is not a rate");
   }
 
+  @Test
+  void chunksFitTheLedgersBitmapAndAWorkersHeap() {
+    assertThat(spec("--chunk=32")).isEqualTo(Specs.chunksOf(Specs.of("p"), 32));
+    assertThatThrownBy(() -> spec("--chunk=10")).hasMessageContaining("a multiple of 8");
+    assertThatThrownBy(() -> spec("--chunk=1024")).hasMessageContaining("up to 512");
+  }
+
   private static LedgerSpec spec(String... options) {
-    return CommandLine.populateCommand(new JobOptions(), options).spec("p");
+    return CommandLine.populateCommand(new JobOptions(), options).spec("p", 512);
   }
 }

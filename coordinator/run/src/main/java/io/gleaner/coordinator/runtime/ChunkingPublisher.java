@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * choice: the ledger sees to it that no item is run by both.
  */
 final class ChunkingPublisher implements ItemPublisher {
-  /** The items of so many chunks go alone at first: few items are best spread one by one. */
-  private static final long ALONE = 2;
+  /** So many items go alone at first, fewer of tiny chunks: few are best spread one by one. */
+  private static final long ALONE = 1024;
 
   private static final int MOST_BYTES = 512 << 10;
 
@@ -51,7 +51,7 @@ final class ChunkingPublisher implements ItemPublisher {
     throwFailure();
     long index = item.index();
     boolean follows = !chunk.isEmpty() && index == chunk.get(chunk.size() - 1).index() + 1;
-    boolean begins = index >= ALONE * size && index % size == 0;
+    boolean begins = index >= Math.min(ALONE, (long) size * size) && index % size == 0;
     if (begins || !follows || bytes + item.body().size() > MOST_BYTES) {
       publishAlone();
     }

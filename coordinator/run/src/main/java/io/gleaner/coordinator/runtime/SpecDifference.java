@@ -68,6 +68,7 @@ public final class SpecDifference {
     }
     all.put("lease", spec.leaseMillis() + " ms");
     all.put("speculate", String.valueOf(spec.speculate()));
+    all.put("chunk", String.valueOf(spec.chunk()));
     return all;
   }
 }

@@ -54,6 +54,17 @@ class ChunkingPublisherTest {
   }
 
   @Test
+  void aShortListOfCommandsIsSpreadItemByItem() {
+    queue.admin().create();
+    try (ItemPublisher small = ChunkingPublisher.of(queue.publisher("uid"), Chunk.OF_COMMANDS)) {
+      publish(small, 0, FIRST + Chunk.OF_COMMANDS, 9);
+      List<Long> messages = published();
+      assertThat(messages.subList(0, 1_024)).isEqualTo(indexes(0, 1_024));
+      assertThat(messages).hasSize(1_025).endsWith(Chunk.of(FIRST, Chunk.OF_COMMANDS));
+    }
+  }
+
+  @Test
   void whatIsTooLargeTogetherGoesAlone() {
     try (ItemPublisher publisher = publisher()) {
       publish(publisher, FIRST, FIRST + SIZE, 2_000);

@@ -47,6 +47,9 @@ class ResumedJobTest {
         .hasMessageNotContaining("--new-command");
     assertThatThrownBy(() -> open(Specs.speculating(Specs.of(ITEMS), true), true))
         .hasMessageContaining("speculate is false there and true here");
+    // The ledger would take a chunk's message for other items than it carries.
+    assertThatThrownBy(() -> open(Specs.chunksOf(Specs.of(ITEMS), 32), true))
+        .hasMessageContaining("chunk is 512 there and 32 here");
   }
 
   private String open(LedgerSpec spec, boolean newCommand) {

@@ -11,7 +11,6 @@ import io.gleaner.coordinator.job.PodFailurePolicy;
 import io.gleaner.coordinator.job.manifest.GoJson;
 import io.gleaner.coordinator.job.manifest.JobSpecJson;
 import io.gleaner.item.Bytes;
-import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.OutputSettings;
@@ -138,7 +137,7 @@ public record WorkQueueSpec(
         deadline == null ? LedgerSpec.UNSET : deadline * 1000,
         bytes(spec.path("maxWaitingResultBytes"), LedgerSpec.DEFAULT_MAX_WAITING_RESULT_BYTES),
         spec.path("speculate").asBoolean(),
-        spec.path("speculate").asBoolean() ? 0 : Chunk.SIZE,
+        spec.path("speculate").asBoolean() ? 0 : handler(spec).chunk(),
         spec.has("rate") ? Quantities.stepMicros(spec.get("rate").asText()) : 0);
   }
 

@@ -102,12 +102,23 @@ class ManifestReaderTest {
     assertThat(thumbs("concurrency: 2").handler().columns()).isFalse();
   }
 
+  @Test
+  void commandsGetSmallerChunksThanAHandlerThatStays() {
+    String plain = Files.resource("thumbs.yaml").replace("speculate: true", "speculate: false");
+    assertThat(spec(plain).ledger().chunk()).isEqualTo(32);
+    String stream = plain.replace("concurrency: 2", "stream: true").replaceAll("\\{\\.?}", "x");
+    assertThat(spec(stream).ledger().chunk()).isEqualTo(512);
+  }
+
   private static WorkQueueSpec thumbs(String handler) {
     return spec("concurrency: 2", handler);
   }
 
   private static WorkQueueSpec spec(String old, String mine) {
-    String text = Files.resource("thumbs.yaml").replace(old, mine);
+    return spec(Files.resource("thumbs.yaml").replace(old, mine));
+  }
+
+  private static WorkQueueSpec spec(String text) {
     ManifestFile file = Files.read(text);
     assertThat(file.problems()).isEmpty();
     return WorkQueueSpec.read(file.manifests().get(0).spec(), true);

@@ -94,8 +94,13 @@ final class GleanerRates {
 
   /** With a program for each item, two at once. */
   Contender commands() {
-    return drain(
-        "Gleaner, worker -c 2", site.gleaner(), 10_000, 1, List.of("-c", "2", "--", "true"));
+    return new Contender(
+        "Gleaner, worker -c 2, chunks of 32 as in run",
+        () -> {
+          int items = site.some(10_000);
+          List<String> options = List.of("-c", "2", "--", "true");
+          return drained(site.gleaner(), site.lines(items), items, 1, options, "--chunk=32");
+        });
   }
 
   /** With a Python program that is started for each item. */
@@ -194,11 +199,12 @@ final class GleanerRates {
     return drained(program, site.lines(enough, millis), enough, WORKERS, options);
   }
 
-  private Sample drained(Path program, Path items, int count, int workers, List<String> options)
+  private Sample drained(
+      Path program, Path items, int count, int workers, List<String> options, String... ofFill)
       throws Exception {
     try (GleanerJob job = new GleanerJob(site, program);
         RedisServer redis = site.redis()) {
-      job.filled(items);
+      job.filled(items, ofFill);
       job.workers(workers, options);
       Sample half =
           site.progress().draining(redis.leftOf(GleanerJob.NAME, count), count, job.workers());

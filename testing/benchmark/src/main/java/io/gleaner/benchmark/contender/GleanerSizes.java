@@ -71,7 +71,7 @@ final class GleanerSizes {
 
   /**
    * So many workers in two processes. First they wait, and then they drain what is published
-   * meanwhile.
+   * meanwhile. The second half counts: in the first, each opens its lanes.
    */
   Contender workers(int workers) {
     return new Contender(
@@ -99,16 +99,16 @@ final class GleanerSizes {
   }
 
   private Sample drained(GleanerJob job) throws Exception {
-    int items = site.some(5_000_000);
-    Path lines = site.lines(items);
-    CpuTime before = site.cpu(List.of());
-    long began = System.nanoTime();
-    job.filled(lines);
-    job.awaitEnd();
-    double seconds = secondsSince(began);
-    CpuTime spent = site.cpu(List.of()).since(before);
-    return Sample.of(Column.RATE, items / seconds)
-        .and(Column.SERVERS, spent.all() * MICROS / items);
+    int items = site.some(8_000_000);
+    try (RedisServer redis = site.redis();
+        Running fill = job.fill(site.lines(items))) {
+      Sample half =
+          site.progress().draining(redis.leftOf(GleanerJob.NAME, items), items, job.workers());
+      fill.await();
+      job.awaitEnd();
+      double servers = half.figure(Column.CPU_BROKER) + half.figure(Column.CPU_LEDGER);
+      return Sample.of(Column.RATE, half.figure(Column.RATE)).and(Column.SERVERS, servers);
+    }
   }
 
   /** What the servers spend a second, once what came before has died down. */

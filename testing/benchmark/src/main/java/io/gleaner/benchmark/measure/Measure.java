@@ -60,7 +60,7 @@ public enum Measure {
   WORKERS(
       "Number of workers",
       "Workers share two processes. They idle first, then drain items as these are"
-          + " published.");
+          + " published. The second half is timed.");
 
   private final String title;
   private final String method;

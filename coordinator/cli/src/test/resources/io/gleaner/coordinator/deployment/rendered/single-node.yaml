@@ -920,6 +920,7 @@ spec:
         - fill
         - --job=$(JOB)
         - --items=/items/items.txt
+        - --chunk=32
         - --follow
         - --results=/results/$(JOB).jsonl
         - --on=kubernetes
