@@ -1,21 +1,22 @@
 package io.gleaner.disk;
 
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Standard output, or another open file, pipe or terminal: it waits while its disk is full. */
+/** Standard output, which waits while its disk is full. */
 public final class WaitingOutput extends FileOutputStream {
   /** Java copies what it writes, and keeps the room for that. */
   private static final int PIECE_BYTES = 1 << 16;
 
-  private final String name;
+  /** On a device, as /dev/full is, nobody can make room. */
+  private final boolean device = new File("/dev/fd/1").exists() && !new File("/dev/fd/1").isFile();
 
-  /** Writes to what is open already. */
-  public WaitingOutput(String name, FileDescriptor open) {
-    super(open);
-    this.name = name;
+  /** Writes to that of this process. */
+  public WaitingOutput() {
+    super(FileDescriptor.out);
   }
 
   @Override
@@ -34,7 +35,8 @@ public final class WaitingOutput extends FileOutputStream {
     for (int at = from; at < end; ) {
       ByteBuffer piece = ByteBuffer.wrap(bytes, at, Math.min(PIECE_BYTES, end - at));
       // Unlike the stream, the channel says how much it has written when it fails in the middle.
-      at += DiskSpace.insist(name, () -> getChannel().write(piece));
+      DiskSpace.Write<Integer> write = () -> getChannel().write(piece);
+      at += device ? write.write() : DiskSpace.insist("standard output", write);
     }
   }
 }

@@ -61,7 +61,7 @@ public record CliContext(
     return new CliContext(
         System.getenv(),
         new FileInputStream(FileDescriptor.in),
-        new WaitingOutput("standard output", FileDescriptor.out),
+        new WaitingOutput(),
         new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
   }
 

@@ -47,6 +47,19 @@ class FullDiskRunE2E {
     }
   }
 
+  @Test
+  void aDeviceThatIsAlwaysFullIsNotWaitedFor() throws Exception {
+    try (Coordination here = new Coordination(folder, Map.of())) {
+      Process run = here.begin("/dev/full", "run", "--", "echo", ":::", "a", "b");
+      try {
+        assertThat(run.waitFor(4, TimeUnit.MINUTES)).isTrue();
+        assertThat(run.exitValue()).isEqualTo(1);
+      } finally {
+        run.destroy();
+      }
+    }
+  }
+
   private static String numbers(String format) {
     return IntStream.range(0, ITEMS).mapToObj(format::formatted).reduce("", String::concat);
   }
