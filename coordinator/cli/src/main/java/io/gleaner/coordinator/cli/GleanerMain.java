@@ -89,8 +89,9 @@ public final class GleanerMain {
         }
       }
       // What follows a command's name, or :::, is no option of ours, as with parallel and xargs.
-      command.setStopAtPositional(Set.of("run", "fill").contains(command.getCommandName()));
-      UsageMessageSpec usage = command.getCommandSpec().usageMessage();
+      boolean ofItems = Set.of("run", "fill").contains(command.getCommandName());
+      command.setStopAtPositional(ofItems);
+      UsageMessageSpec usage = command.getCommandSpec().usageMessage().abbreviateSynopsis(ofItems);
       usage.footerHeading(
           List.of("", "%nExample:%n", "%nExamples:%n").get(Math.min(2, usage.footer().length)));
     }
