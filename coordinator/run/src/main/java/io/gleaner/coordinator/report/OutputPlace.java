@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * thread.
  *
  * <p>A terminal has all that was shown on any. Of a file behind {@code >} or {@code >>} the note
- * says before each output how long it is and what is in it. So the next run knows whether it is
- * still that file, or one that the shell has emptied, and looks what a run that was killed has
- * written behind that length. Others may write to it too, as {@code >out 2>&1} does. Of a pipe
+ * says before and after each output how long it is and what is in it. So the next run knows whether
+ * it is still that file, or one that the shell has emptied, and looks what a run that was killed
+ * has written behind that length. Others may write to it too, as {@code >out 2>&1} does. Of a pipe
  * nothing is known: it has a new reader each time.
  */
 public final class OutputPlace implements AutoCloseable {
@@ -160,12 +160,18 @@ public final class OutputPlace implements AutoCloseable {
     writing = false;
     try {
       look();
-      if (file == null) {
+      // At once: a run with another order, or with tags, would not know the last output again.
+      if (file == null || isAllKnown(file)) {
         write();
       }
     } catch (IOException e) {
       throw FileErrors.writing(noted, e);
     }
+  }
+
+  /** Not after an output that was not written whole, nor before all that is there was compared. */
+  private boolean isAllKnown(FileChannel place) throws IOException {
+    return !writing && (compared < 0 || compared == place.size());
   }
 
   /**
@@ -211,9 +217,7 @@ public final class OutputPlace implements AutoCloseable {
   public void close() {
     try (FileChannel small = note;
         FileChannel place = file) {
-      // Else the next run has to look again: an output was not written whole, or this run has not
-      // got to all that is there.
-      if (place != null && !writing && (compared < 0 || compared == place.size())) {
+      if (place != null && isAllKnown(place)) {
         write();
       }
     } catch (IOException e) {

@@ -79,6 +79,18 @@ class PrintedResultsTest {
   }
 
   @Test
+  void aRunThatWasKilledAtRestMayGoOnInAnotherOrder() throws IOException {
+    ItemResults.add(log, ItemResults.done(1, "b\n"), ItemResults.done(0, "a\n"));
+    try (FileOutputStream out = new FileOutputStream(folder.resolve("out").toFile())) {
+      // Never closed.
+      new PrintedResults(log, printer(out, out), false, 0).update(false);
+    }
+    keepOrder = true;
+    run(APPENDED, ItemResults.done(2, "c\n"));
+    assertThat(file()).isEqualTo("b\na\nc\n");
+  }
+
+  @Test
   void whatOthersWroteAfterAKillIsNotTakenForThatOfAnOutput() throws IOException {
     ItemResults.add(log, ItemResults.done(0, "a\n"));
     killedRun(APPENDED, Integer.MAX_VALUE);
