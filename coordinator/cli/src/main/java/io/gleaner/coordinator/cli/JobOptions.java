@@ -97,8 +97,8 @@ final class JobOptions {
       names = "--chunk",
       paramLabel = "N",
       description =
-          "How many items share a message, as long as they end within a second together. Default:"
-              + " 32 where run starts a command for each, else 512.")
+          "How many items share a message while they end within a second together: 0, 8, 16, up to"
+              + " 512. Default: 32 where run starts a command for each, else 512.")
   private @Nullable Integer chunk;
 
   /** Refuses what makes no spec, before anything is begun. */
