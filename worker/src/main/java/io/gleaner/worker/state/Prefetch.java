@@ -61,10 +61,9 @@ record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long ba
     }
     boolean chunks = items > 1;
     long room = settings.batchMillis() * NANOS_PER_MILLI * settings.slots();
-    long fitting =
-        Math.min(room / Math.max(1, meanNanos), MOST_BYTES / Math.max(1, meanBytes)) / items;
+    long fitting = Math.min(room / Math.max(1, meanNanos), MOST_BYTES / Math.max(1, meanBytes));
     int most = Math.min(chunks ? MOST_CHUNKS : mostSingles(settings.slots()), settings.maxAhead());
-    int next = ahead(fitting, chunks ? 1 : FIRST_STEP, most);
+    int next = chunks ? ahead(fitting / items, 1, most) : ahead(fitting, FIRST_STEP, most);
     return new Prefetch(meanNanos, meanBytes, next, movedAt, barrierMillis);
   }
 

@@ -51,6 +51,12 @@ class PrefetchTest {
   }
 
   @Test
+  void aStrayChunkInAJobWithoutAnyChangesNothing() {
+    Prefetch quick = Prefetch.UNKNOWN.ended(1, 20, 64, 0);
+    assertThat(quick.fitted(0, SETTINGS)).isEqualTo(quick.fitted(1, SETTINGS));
+  }
+
+  @Test
   void manySlotsTakeMoreAheadUnlessAsManyChunksWouldNotFitTheHeap() {
     WorkerSettings eight =
         new WorkerSettings("worker", "", 1, "", 8, 0, 0, WorkerSettings.UNLIMITED, 0, 512, 250);
