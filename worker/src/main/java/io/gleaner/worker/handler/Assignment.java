@@ -20,6 +20,14 @@ public record Assignment(
     int slot,
     Bytes item,
     Supplier<List<Assignment>> ahead) {
+  /** Refuses numbers below their first. */
+  public Assignment {
+    if (index < 0 || attempt < 1 || slot < 1) {
+      throw new IllegalArgumentException(
+          "index " + index + ", attempt " + attempt + ", slot " + slot);
+    }
+  }
+
   /** The item with its index. */
   public WorkItem workItem() {
     return new WorkItem(index, item);

@@ -33,9 +33,12 @@ public record ExecSettings(
   private static final String WORKER = "GLEANER_WORKER";
   private static final String MORE = "GLEANER_MORE";
 
-  /** Keeps a copy of the names. */
+  /** Keeps a copy of the names, and refuses what makes no sense. */
   public ExecSettings {
     secrets = Set.copyOf(secrets);
+    if (maxResult < 0 || grace.isNegative() || (timeout != null && timeout.isNegative())) {
+      throw new IllegalArgumentException("a limit below zero");
+    }
   }
 
   /** What programs inherit: neither the secrets nor what is said of another item. */
