@@ -23,7 +23,7 @@ public record JobName(String value) {
     refuseIf(value.isEmpty(), "A Job's name must not be empty.");
     if (value.length() > LONGEST) {
       throw GleanerException.configuration(
-          "A Job's name has at most %d characters, but '%s'… has %d."
+          "A Job's name has at most %s characters, but '%s'… has %s."
               .formatted(LONGEST, OneLine.of(value.substring(0, 20), LONGEST), value.length()));
     }
     refuseIf(

@@ -67,7 +67,7 @@ public record HandlerSettings(
   /** Tells what is wrong with them for a command, each time the rest of a sentence about one. */
   public void check(List<String> command, BiConsumer<Setting, String> wrong) {
     if (concurrency < 1 || concurrency > MOST_CONCURRENT) {
-      String range = "must be between 1 and %d, not %d.".formatted(MOST_CONCURRENT, concurrency);
+      String range = "must be between 1 and %s, not %s.".formatted(MOST_CONCURRENT, concurrency);
       wrong.accept(Setting.CONCURRENCY, range);
     }
     SizeLimits.wrongResult(maxResult, concurrency)

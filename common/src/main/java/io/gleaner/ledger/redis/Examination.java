@@ -41,7 +41,7 @@ final class Examination {
     if (most > 0 && used > NEARLY_FULL * most) {
       found.add(
           new Finding(
-              "%d of the %d bytes of its maxmemory are used, and when all are, jobs stand still"
+              "%s of the %s bytes of its maxmemory are used, and when all are, jobs stand still"
                   .formatted(used, most),
               "CONFIG SET maxmemory " + 2 * Math.max(most, used)));
     }
@@ -60,7 +60,7 @@ final class Examination {
         ? List.of()
         : List.of(
             new Finding(
-                "its clock is %d s %s this machine's, so times and schedules are wrong"
+                "its clock is %s s %s this machine's, so times and schedules are wrong"
                     .formatted(Math.abs(ahead), ahead > 0 ? "ahead of" : "behind"),
                 "timedatectl set-ntp true, on the machine that is wrong"));
   }

@@ -143,7 +143,7 @@ public final class RedisLedger implements Ledger, LedgerReading {
     long first = in.number();
     if (lost) {
       throw GleanerException.permanent(
-          ("%d results of job %s that nobody has collected are not in Redis any more: somebody has"
+          ("%s results of job %s that nobody has collected are not in Redis any more: somebody has"
                   + " deleted or changed the Job's keys. Which they were is not known; delete the Job"
                   + " and run it again")
               .formatted(first, job));

@@ -73,9 +73,9 @@ final class ShareOptions {
     long wanted = -Math.floorDiv(-job.total(), maxItems());
     refuseIf(
         completions != null && completions < wanted,
-        "The Job has %d items, and %d completions of %d leave some of them undone: set completions"
+        "The Job has %s items, and %s completions of %s leave some of them undone: set completions"
                 .formatted(job.total(), completions, maxItems())
-            + " and --completions to %d.".formatted(wanted));
+            + " and --completions to %s.".formatted(wanted));
     return true;
   }
 

@@ -183,7 +183,7 @@ final class Exchanges {
       } else if (outcome instanceof ClaimOutcome.ResultsFull full) {
         draft.state.claimsPausedUntil = draft.now + draft.settings.pollMillis();
         String why =
-            "Taking no more items for now: results of %d bytes wait to be collected, which is the"
+            "Taking no more items for now: results of %s bytes wait to be collected, which is the"
                 + " Job's limit.";
         draft.effect(new WorkerEffect.Say(why.formatted(full.waitingBytes())));
       }

@@ -141,6 +141,6 @@ public record CliContext(
   /** A name of this process that no other has: {@code pid 4711 on myhost (1f2e3d4c)}. */
   String holder() {
     String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
-    return "pid %d on %s (%s)".formatted(ProcessHandle.current().pid(), ThisHost.name(), unique);
+    return "pid %s on %s (%s)".formatted(ProcessHandle.current().pid(), ThisHost.name(), unique);
   }
 }

@@ -211,7 +211,7 @@ class ClusterOptions {
       String why = state.problems().stream().map(WorkerProblem::sentence).findFirst().orElse("");
       CommonOptions.require(
           !standstill.exceeded(state.stalled(), now),
-          ("No worker of job %s could be started for %d minutes: %s What is done is kept; apply it"
+          ("No worker of job %s could be started for %s minutes: %s What is done is kept; apply it"
                   + " again to go on.")
               .formatted(job, ProgressDeadline.STALLED.toMinutes(), why));
       return state.failure();

@@ -54,7 +54,7 @@ final class DeadLettersCommand extends CommonOptions implements Runnable {
 
   private static String row(NumberedDeadLetter numbered) {
     DeadLetter letter = numbered.letter();
-    return "%d\t%s\t%s, exit %d\t%s"
+    return "%s\t%s\t%s, exit %s\t%s"
         .formatted(
             numbered.index() + 1,
             OneLine.of(letter.body().text(), 80),

@@ -104,7 +104,7 @@ final class DeleteCommand extends CommonOptions implements Callable<Integer> {
         int workers = session.summary().workers().size();
         require(
             workers == 0 || force,
-            "Job %s has registered workers (%d): stop them first, or give --force."
+            "Job %s has registered workers (%s): stop them first, or give --force."
                 .formatted(name, workers));
         session.delete();
       }

@@ -92,11 +92,11 @@ final class GleanerCommand {
       if (reply instanceof LedgerReply.SealRefused refused) {
         throw GleanerException.configuration(
             refused.total() >= 0
-                ? "Job %s is sealed already, with %d items.".formatted(job, refused.mark())
-                : "Job %s cannot be sealed with %d items: %d were filled."
+                ? "Job %s is sealed already, with %s items.".formatted(job, refused.mark())
+                : "Job %s cannot be sealed with %s items: %s were filled."
                     .formatted(job, wanted, refused.mark()));
       }
-      context.say("job %s is sealed with %d items.".formatted(job, wanted));
+      context.say("job %s is sealed with %s items.".formatted(job, wanted));
     }
   }
 

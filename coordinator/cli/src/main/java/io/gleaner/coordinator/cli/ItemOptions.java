@@ -245,7 +245,7 @@ final class ItemOptions {
     } else if (typed()) {
       require(
           spool.count() == 0,
-          ("Only the first %d items of this job's input are kept: it was interrupted before their"
+          ("Only the first %s items of this job's input are kept: it was interrupted before their"
                   + " end. Pipe the same input in again, from its beginning.")
               .formatted(spool.count()));
       context.say(TYPING);

@@ -86,7 +86,7 @@ final class RetryCommand extends CommonOptions implements Runnable {
         }
         require(
             failed.contains(index),
-            "Item %d is not among those that failed: gleaner dead-letters %s lists them."
+            "Item %s is not among those that failed: gleaner dead-letters %s lists them."
                 .formatted(index + 1, job));
       }
     }

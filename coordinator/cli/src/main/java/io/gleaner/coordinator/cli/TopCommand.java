@@ -168,7 +168,7 @@ final class TopCommand extends CommonOptions implements Runnable {
         int now = control.object(key).spec().path("parallelism").asInt(1);
         int wanted = Math.max(0, now + by);
         control.editor().scale(key, wanted);
-        return "%d workers are wanted".formatted(wanted);
+        return "%s workers are wanted".formatted(wanted);
       }
     }
   }

@@ -6,7 +6,7 @@ import io.gleaner.ledger.JobSummary;
 /** How a Job's end, or what there is of it, is said to people and to other programs. */
 final class Verdict {
   static String sentence(JobSummary job) {
-    String figures = "%d done, %d failed".formatted(job.done(), job.failed());
+    String figures = "%s done, %s failed".formatted(job.done(), job.failed());
     return switch (job.view().phase()) {
       case ACTIVE -> "job %s has not ended: %s.".formatted(job.job(), figures);
       case COMPLETE ->

@@ -135,7 +135,7 @@ final class ScheduleParser {
     List<String> fields = BLANKS.splitAsStream(all).filter(it -> !it.isEmpty()).toList();
     must(
         fields.size() == FIELDS.size(),
-        "expected exactly %d fields, found %d: [%s]"
+        "expected exactly %s fields, found %s: [%s]"
             .formatted(FIELDS.size(), fields.size(), String.join(" ", fields)));
     long[] values = new long[FIELDS.size()];
     Arrays.setAll(values, i -> field(fields.get(i), FIELDS.get(i)));
@@ -168,9 +168,9 @@ final class ScheduleParser {
       step = number(rangeAndStep[1]);
       high = single ? max : high;
     }
-    must(low >= min, "beginning of range (%d) below minimum (%d): %s".formatted(low, min, part));
-    must(high <= max, "end of range (%d) above maximum (%d): %s".formatted(high, max, part));
-    String beyond = "beginning of range (%d) beyond end of range (%d): %s";
+    must(low >= min, "beginning of range (%s) below minimum (%s): %s".formatted(low, min, part));
+    must(high <= max, "end of range (%s) above maximum (%s): %s".formatted(high, max, part));
+    String beyond = "beginning of range (%s) beyond end of range (%s): %s";
     must(low <= high, beyond.formatted(low, high, part));
     must(step != 0, "step of range should be a positive number: " + part);
     long values = star && step == 1 ? WallClockSchedule.STAR : 0;

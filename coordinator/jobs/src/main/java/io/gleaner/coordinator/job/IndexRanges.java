@@ -70,7 +70,7 @@ public record IndexRanges(List<Range> ranges) {
   private static void requireOrder(int previous, int current) {
     if (previous >= current) {
       throw new IllegalArgumentException(
-          "non-increasing order, previous: %d, current: %d".formatted(previous, current));
+          "non-increasing order, previous: %s, current: %s".formatted(previous, current));
     }
   }
 

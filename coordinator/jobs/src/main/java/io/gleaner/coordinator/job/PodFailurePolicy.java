@@ -37,7 +37,7 @@ public record PodFailurePolicy(List<Rule> rules) {
       Action action = rules.get(i).action();
       Optional<String> what = rules.get(i).matched(worker.id(), failed);
       if (what.isPresent()) {
-        String message = "%s matching %s rule at index %d".formatted(what.get(), action.text(), i);
+        String message = "%s matching %s rule at index %s".formatted(what.get(), action.text(), i);
         return Optional.of(new Match(action, message));
       }
     }
@@ -77,7 +77,7 @@ public record PodFailurePolicy(List<Rule> rules) {
     }
 
     private Optional<String> matched(String id, Failed failed) {
-      String exited = "Container %s of worker %s failed with exit code %d";
+      String exited = "Container %s of worker %s failed with exit code %s";
       Stream<String> exits =
           failed.exits().stream()
               .filter(exit -> onExitCodes != null && onExitCodes.matches(exit))

@@ -58,7 +58,7 @@ public final class Machine {
         ? List.of()
         : List.of(
             new Finding(
-                "only %d MiB are free in %s, and with none all waits"
+                "only %s MiB are free in %s, and with none all waits"
                     .formatted(freeBytes >> 20, folder),
                 "make room, or set XDG_STATE_HOME to another disk"));
   }

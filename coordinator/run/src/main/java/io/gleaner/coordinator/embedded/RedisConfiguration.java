@@ -39,7 +39,7 @@ record RedisConfiguration(int port, String password) {
 
   /** Where clients connect, with the password. */
   URI uri() {
-    return URI.create("redis://:%s@127.0.0.1:%d".formatted(password, port));
+    return URI.create("redis://:%s@127.0.0.1:%s".formatted(password, port));
   }
 
   /** Of letters, digits, '-' and '_': it needs no encoding in a URI or a file. */

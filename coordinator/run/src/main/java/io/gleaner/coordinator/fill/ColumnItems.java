@@ -79,7 +79,7 @@ final class ColumnItems implements ItemCursor {
     width = width == 0 ? parts.size() : width;
     if (parts.size() != width) {
       throw GleanerException.configuration(
-          "Line %d of %s has another number of columns than the lines before: %d, not %d."
+          "Line %s of %s has another number of columns than the lines before: %s, not %s."
               .formatted(lineNumber, name, parts.size(), width));
     }
     return parts;

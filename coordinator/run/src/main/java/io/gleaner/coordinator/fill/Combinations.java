@@ -37,7 +37,7 @@ public final class Combinations implements ItemSource {
       count *= rows.size();
       if (count > LedgerSpec.MAX_ITEMS) {
         throw GleanerException.configuration(
-            "There are more than %d combinations, the most that a job can have."
+            "There are more than %s combinations, the most that a job can have."
                 .formatted(LedgerSpec.MAX_ITEMS));
       }
     }

@@ -58,7 +58,7 @@ final class CsvItems implements ItemCursor {
     }
     if (values.size() != names.size()) {
       throw wrong(
-          "has another number of columns than the header: %d, not %d"
+          "has another number of columns than the header: %s, not %s"
               .formatted(values.size(), names.size()));
     }
     return cut.item(index++, new Columns(names, values).item(), "line " + row.line + " of " + name);
@@ -114,8 +114,8 @@ final class CsvItems implements ItemCursor {
       if (column.isEmpty() || found.contains(column)) {
         throw wrong(
             column.isEmpty()
-                ? "is the header, and gives column %d no name".formatted(found.size() + 1)
-                : "is the header, and names columns %d and %d both %s"
+                ? "is the header, and gives column %s no name".formatted(found.size() + 1)
+                : "is the header, and names columns %s and %s both %s"
                     .formatted(found.indexOf(column) + 1, found.size() + 1, column));
       }
       found.add(column);
@@ -131,14 +131,14 @@ final class CsvItems implements ItemCursor {
       throw cause instanceof GleanerException known
           ? known
           : wrong(
-              "is no CSV in column %d: %s".formatted(row.values.size() + 1, cause.getMessage()));
+              "is no CSV in column %s: %s".formatted(row.values.size() + 1, cause.getMessage()));
     } catch (UncheckedIOException e) {
       throw FileErrors.reading(name, Objects.requireNonNull(e.getCause()));
     }
   }
 
   private GleanerException wrong(String what) {
-    return GleanerException.configuration("Line %d of %s %s.".formatted(row.line, name, what));
+    return GleanerException.configuration("Line %s of %s %s.".formatted(row.line, name, what));
   }
 
   /** Takes a row's values from the parser, whose characters are bytes. */

@@ -87,7 +87,7 @@ public record ItemCut(
   WorkItem item(long index, Bytes body, String where) {
     if (body.size() > maxItemBytes) {
       throw GleanerException.configuration(
-          "Item %d (%s) has %d bytes; the limit is %d. Raise it with --max-item."
+          "Item %s (%s) has %s bytes; the limit is %s. Raise it with --max-item."
               .formatted(index + 1, where, body.size(), maxItemBytes));
     }
     return new WorkItem(index, body);

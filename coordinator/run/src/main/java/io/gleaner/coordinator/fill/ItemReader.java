@@ -124,7 +124,7 @@ public final class ItemReader implements ItemCursor {
     String length = (exact ? "" : "more than ") + size;
     String hint = records ? " Is the input really separated by NUL bytes?" : "";
     return GleanerException.configuration(
-        ("Item %d (%s %d of %s) has %s bytes; the limit is %d. Raise it with --max-item, or give"
+        ("Item %s (%s %s of %s) has %s bytes; the limit is %s. Raise it with --max-item, or give"
                 + " the item as the name of a file.%s")
             .formatted(index + 1, unit, pieces + 1, name, length, maxItemBytes, hint));
   }
@@ -157,7 +157,7 @@ public final class ItemReader implements ItemCursor {
   private GleanerException noJson(String line, long offset, String what) {
     int before = (int) Math.max(0, Math.min(offset, line.length()));
     return GleanerException.configuration(
-        ("Line %d of %s is not valid JSON, at column %d: %s. With --jsonl every line must be one"
+        ("Line %s of %s is not valid JSON, at column %s: %s. With --jsonl every line must be one"
                 + " JSON text in UTF-8.")
             .formatted(pieces, name, line.codePointCount(0, before) + 1, what));
   }

@@ -179,7 +179,7 @@ public final class Spool implements ItemSource {
       Bytes before = repeated.kept().body();
       if (!before.equals(item.body())) {
         throw HighWaterMark.otherInput(
-            "item %d was \"%s\", and now it is \"%s\".".formatted(taken + 1, before, item.body()));
+            "item %s was \"%s\", and now it is \"%s\".".formatted(taken + 1, before, item.body()));
       }
     } else if (complete) {
       throw HighWaterMark.otherInput("it has more than the " + count + " items of the first run.");

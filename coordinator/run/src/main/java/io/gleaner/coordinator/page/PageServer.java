@@ -85,7 +85,7 @@ public final class PageServer implements AutoCloseable {
       } catch (IOException e) {
         if (port == last || !(e instanceof BindException)) {
           throw GleanerException.configuration(
-              "The page cannot be served at %s:%d (%s): name another place with --ui-address."
+              "The page cannot be served at %s:%s (%s): name another place with --ui-address."
                   .formatted(address.getHostString(), port, e.getMessage()));
         }
       }

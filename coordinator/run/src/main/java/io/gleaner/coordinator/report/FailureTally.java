@@ -38,7 +38,7 @@ public final class FailureTally implements Consumer<ItemResult> {
     String error = outcome.error();
     if (count <= NAMED) {
       say.accept(
-          "%s has failed, attempt %d: %s"
+          "%s has failed, attempt %s: %s"
               .formatted(
                   new WorkItem(outcome.index(), outcome.item()),
                   outcome.attempt(),

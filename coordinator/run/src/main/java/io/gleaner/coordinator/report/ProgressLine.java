@@ -59,7 +59,7 @@ final class ProgressLine {
   static String json(JobSummary job, OptionalLong total, OptionalDouble perSecond) {
     return String.format(
         Locale.ROOT,
-        "{\"total\":%s,\"filled\":%d,\"done\":%d,\"failed\":%d,\"running\":%d,\"perSecond\":%.3f}",
+        "{\"total\":%s,\"filled\":%s,\"done\":%s,\"failed\":%s,\"running\":%s,\"perSecond\":%.3f}",
         total.isPresent() ? total.getAsLong() : "null",
         job.filled(),
         job.done(),

@@ -60,16 +60,16 @@ public final class Texts {
   static String duration(long millis) {
     long seconds = millis / 1000;
     if (seconds < 60) {
-      return String.format(Locale.ROOT, "%d.%d s", seconds, millis % 1000 / 100);
+      return String.format(Locale.ROOT, "%s.%s s", seconds, millis % 1000 / 100);
     }
     if (seconds < 3600) {
-      return String.format(Locale.ROOT, "%d min %02d s", seconds / 60, seconds % 60);
+      return String.format(Locale.ROOT, "%s min %02d s", seconds / 60, seconds % 60);
     }
     long minutes = seconds / 60;
     if (minutes < 24 * 60) {
-      return String.format(Locale.ROOT, "%d h %02d min", minutes / 60, minutes % 60);
+      return String.format(Locale.ROOT, "%s h %02d min", minutes / 60, minutes % 60);
     }
     long hours = minutes / 60;
-    return String.format(Locale.ROOT, "%d d %02d h", hours / 24, hours % 24);
+    return String.format(Locale.ROOT, "%s d %02d h", hours / 24, hours % 24);
   }
 }

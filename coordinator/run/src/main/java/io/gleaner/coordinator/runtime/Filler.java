@@ -204,7 +204,7 @@ public final class Filler {
     }
     count += new Republisher(session, queue, retry).publishFound(settled);
     if (count > 0) {
-      String items = "%d item%s published again.".formatted(count, count == 1 ? " was" : "s were");
+      String items = "%s item%s published again.".formatted(count, count == 1 ? " was" : "s were");
       retry.notices().accept(sentence.formatted(items));
     }
     return count;
@@ -273,7 +273,7 @@ public final class Filler {
       if (item != null) {
         if (item.index() >= LedgerSpec.MAX_ITEMS) {
           throw GleanerException.configuration(
-              ("The input has more than %d items, the most that a job can have. Job %s has taken as"
+              ("The input has more than %s items, the most that a job can have. Job %s has taken as"
                       + " many and is not sealed: delete it, and divide the input among several jobs.")
                   .formatted(LedgerSpec.MAX_ITEMS, session.job()));
         }
@@ -322,7 +322,7 @@ public final class Filler {
       if (refused.total() >= 0 || refused.mark() > total) {
         String what = refused.total() >= 0 ? "is sealed with" : "has taken";
         throw GleanerException.configuration(
-            "Job %s %s %d items already, and this input has %d: another filler had another input."
+            "Job %s %s %s items already, and this input has %s: another filler had another input."
                 .formatted(session.job(), what, refused.mark(), total));
       }
       // A restart of Redis took the mark back; the broker has confirmed the items all the same.

@@ -67,7 +67,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
       told = "";
     } else if (missing >= Audit.usual(job) && missing < enough) {
       tell(
-          "%d of the items are neither done, nor in the queue, nor with a worker. Waiting until it is sure that they are lost."
+          "%s of the items are neither done, nor in the queue, nor with a worker. Waiting until it is sure that they are lost."
                   .formatted(job.total() - job.done() - job.failed())
               + audit.cause());
     }
@@ -150,7 +150,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
       long returned = depth().returned();
       return returned == 0
           ? ""
-          : (" The broker has taken %d message%s out of the queue itself, as a policy with a"
+          : (" The broker has taken %s message%s out of the queue itself, as a policy with a"
                   + " message-ttl, a max-length or a delivery-limit tells it to: remove that.")
               .formatted(returned, returned == 1 ? "" : "s");
     }

@@ -40,7 +40,7 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
     boolean reopened = session.summary().generation() > before;
     long items = resume();
     String open = reopened ? "; job " + session.job() + " is open again" : "";
-    return "%d item%s put back%s.".formatted(items, items == 1 ? "" : "s", open);
+    return "%s item%s put back%s.".formatted(items, items == 1 ? "" : "s", open);
   }
 
   /** Publishes what is to be published again, and returns how many items that are. */

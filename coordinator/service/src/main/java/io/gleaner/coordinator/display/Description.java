@@ -91,7 +91,7 @@ public final class Description {
     ifSet("Active Deadline Seconds", spec.path("activeDeadlineSeconds"), "s");
     field(
         "Pods Statuses",
-        "%d Active (%d Ready) / %d Succeeded / %d Failed"
+        "%s Active (%s Ready) / %s Succeeded / %s Failed"
             .formatted(status.active(), status.ready(), status.succeeded(), status.failed()));
     if (mode.equals("Indexed")) {
       field("Completed Indexes", job.status().path("completedIndexes").asText(NONE));
@@ -113,7 +113,7 @@ public final class Description {
     if (items.isObject()) {
       field(
           "Items",
-          "%s Total / %d Filled / %d Done / %d Failed"
+          "%s Total / %s Filled / %s Done / %s Failed"
               .formatted(
                   items.path("total").asText("?"),
                   items.path("filled").asLong(),
@@ -212,7 +212,7 @@ public final class Description {
     for (Event event : events.stream().sorted(Comparator.comparing(Event::last)).toList()) {
       String age = Ages.since(event.first(), now);
       if (event.count() > 1) {
-        age = "%s (x%d over %s)".formatted(Ages.since(event.last(), now), event.count(), age);
+        age = "%s (x%s over %s)".formatted(Ages.since(event.last(), now), event.count(), age);
       }
       row(event.type().text(), event.reason(), age, event.from(), event.message().strip());
     }

@@ -106,7 +106,7 @@ public final class Tables {
       return String.valueOf(worker.restarts());
     }
     Instant last = run.finishedAt() == null ? run.startedAt() : run.finishedAt();
-    return "%d (%s ago)".formatted(worker.restarts(), Ages.since(last, now));
+    return "%s (%s ago)".formatted(worker.restarts(), Ages.since(last, now));
   }
 
   private static String lastSchedule(StoredObject cronJob, Instant now) {

@@ -43,7 +43,7 @@ public final class Findings {
   }
 
   void ignored(Position at, String field) {
-    ignored.add("%s (line %d)".formatted(field, at.line()));
+    ignored.add("%s (line %s)".formatted(field, at.line()));
   }
 
   /** Something that works otherwise than in a cluster. */
@@ -62,7 +62,7 @@ public final class Findings {
             .distinct()
             .toList();
     int more = all.size() - MOST_SHOWN;
-    Stream<String> rest = Stream.of("%s: and %d more.".formatted(source, more));
+    Stream<String> rest = Stream.of("%s: and %s more.".formatted(source, more));
     return Stream.concat(all.stream().limit(MOST_SHOWN), more > 0 ? rest : Stream.empty()).toList();
   }
 

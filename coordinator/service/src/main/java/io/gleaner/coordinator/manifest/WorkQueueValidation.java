@@ -84,7 +84,7 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
       must(
           bytes <= most,
           "items.list[" + i + "]",
-          "has %d bytes, more than maxItemBytes, %d.".formatted(bytes, most));
+          "has %s bytes, more than maxItemBytes, %s.".formatted(bytes, most));
     }
   }
 
@@ -110,7 +110,7 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
 
   private void retries() {
     long attempts = spec.path("maxAttempts").asLong(1);
-    must(attempts >= 1, "maxAttempts", "must be at least 1, not %d.".formatted(attempts));
+    must(attempts >= 1, "maxAttempts", "must be at least 1, not %s.".formatted(attempts));
     Duration delay = WorkQueueSpec.retryDelay(spec);
     Duration longest = duration(spec.path("maxRetryDelay"), delay);
     must(longest.compareTo(delay) >= 0, "maxRetryDelay", "must not be shorter than retryDelay.");

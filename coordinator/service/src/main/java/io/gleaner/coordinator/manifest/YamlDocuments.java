@@ -86,7 +86,7 @@ public final class YamlDocuments {
   public static List<ManifestField> read(byte[] file, Findings findings) {
     if (file.length > MOST_BYTES) {
       String large =
-          "the file has more than %d MiB, which no API server would take either. Items of a"
+          "the file has more than %s MiB, which no API server would take either. Items of a"
               + " WorkQueueJob can stand in a file of their own (spec.items.file).";
       findings.problem(Position.START, "", large.formatted(MOST_BYTES >> 20));
       return List.of();
@@ -152,7 +152,7 @@ public final class YamlDocuments {
         depth += event instanceof CollectionStartEvent ? 1 : 0;
         depth -= event instanceof CollectionEndEvent ? 1 : 0;
         if (depth > DEEPEST) {
-          String why = "this is nested deeper than %d levels.".formatted(DEEPEST);
+          String why = "this is nested deeper than %s levels.".formatted(DEEPEST);
           throw unreadable(event.getStartMark(), why);
         }
         return event;
@@ -172,7 +172,7 @@ public final class YamlDocuments {
       throw unreadable(start, "*%s stands within itself.".formatted(anchor));
     }
     if (!seen.add(node) && ++repeated > MOST_REPEATED) {
-      String many = "%s: up to here aliases repeat more than %d values; write them out.";
+      String many = "%s: up to here aliases repeat more than %s values; write them out.";
       throw unreadable(start, many.formatted(path, MOST_REPEATED));
     }
     Map<String, ManifestField> parts = new LinkedHashMap<>();
@@ -214,7 +214,7 @@ public final class YamlDocuments {
     ManifestField first =
         parts.putIfAbsent(name, field(tuple.getValueNode(), before + name, name, at));
     if (first != null) {
-      String twice = "the field %s is there twice: here and in line %d. Which of them is meant?";
+      String twice = "the field %s is there twice: here and in line %s. Which of them is meant?";
       findings.problem(at, "", twice.formatted(name, first.at().line()));
     }
   }

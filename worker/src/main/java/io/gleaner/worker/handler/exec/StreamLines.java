@@ -168,7 +168,7 @@ final class StreamLines {
     }
     if (index != assignment.index() || (attempt != null && attempt != assignment.attempt())) {
       return Answer.broken(
-          "is about index %d%s, which it was not given now"
+          "is about index %s%s, which it was not given now"
               .formatted(index, attempt == null ? "" : ", attempt " + attempt));
     }
     if (ok) {

@@ -79,13 +79,13 @@ public final class ErrorList {
 
   void notLonger(String field, String text, int most) {
     if (text.length() > most) {
-      add(field, "Too long: may not be more than %d bytes".formatted(most));
+      add(field, "Too long: may not be more than %s bytes".formatted(most));
     }
   }
 
   void atMost(String field, int there, int most) {
     if (there > most) {
-      add(field, "Too many: %d: must have at most %d items".formatted(there, most));
+      add(field, "Too many: %s: must have at most %s items".formatted(there, most));
     }
   }
 

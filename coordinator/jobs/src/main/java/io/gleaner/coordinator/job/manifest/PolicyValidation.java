@@ -141,7 +141,7 @@ record PolicyValidation(ObjectNode spec, ErrorList errors) {
   }
 
   private void notAbove(String field, JsonNode count, int most, String what) {
-    String detail = "must be less than or equal to %d (the number of %s)".formatted(most, what);
+    String detail = "must be less than or equal to %s (the number of %s)".formatted(most, what);
     errors.must(count.intValue() <= most, field, count, detail);
   }
 

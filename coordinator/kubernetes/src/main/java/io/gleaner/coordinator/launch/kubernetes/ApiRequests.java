@@ -68,10 +68,10 @@ final class ApiRequests {
       case 409 -> GleanerException.permanent(it + " refuses a change: " + said + ".", e);
       case 408, 429, 500, 502, 503, 504 ->
           GleanerException.unreachable(
-              "%s answers with an error (%d %s).".formatted(it, e.getCode(), said), e);
+              "%s answers with an error (%s %s).".formatted(it, e.getCode(), said), e);
       default ->
           GleanerException.configuration(
-              "%s does not take what it was given (%d): %s.".formatted(it, e.getCode(), said));
+              "%s does not take what it was given (%s): %s.".formatted(it, e.getCode(), said));
     };
   }
 

@@ -68,7 +68,7 @@ final class KubernetesWorkerPool implements WorkerPool {
     boolean stalled = !over && !deleted && PodProblems.stalled(watcher.snapshot().pods());
     if (standstill.exceeded(stalled, time)) {
       throw GleanerException.configuration(
-          ("No worker could be started for %d minutes, for the reason above. What is done is kept;"
+          ("No worker could be started for %s minutes, for the reason above. What is done is kept;"
                   + " mend it, and the same command goes on.")
               .formatted(ProgressDeadline.STALLED.toMinutes()));
     }

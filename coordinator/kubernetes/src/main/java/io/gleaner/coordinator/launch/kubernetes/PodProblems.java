@@ -96,7 +96,7 @@ final class PodProblems {
       said = code == OUT_OF_MEMORY ? "it was killed." : "it left no message.";
     }
     // Pods that end alike differ in their names only.
-    String key = "end %d %s".formatted(code, said.replace(pod.name(), ""));
+    String key = "end %s %s".formatted(code, said.replace(pod.name(), ""));
     return problem(key, "worker " + pod.name() + " ended with exit code " + code + ": " + said);
   }
 

@@ -68,7 +68,7 @@ public final class ProcessLauncher implements AutoCloseable {
     String prefix = (bounded.isEmpty() ? "worker" : bounded) + "-" + pid;
     AtomicInteger count = new AtomicInteger();
     SecureRandom random = new SecureRandom();
-    return () -> "%s-%d-%04x".formatted(prefix, count.incrementAndGet(), random.nextInt(1 << 16));
+    return () -> "%s-%s-%04x".formatted(prefix, count.incrementAndGet(), random.nextInt(1 << 16));
   }
 
   /** How long workers may take to stop, at the most, whose handlers may take so long. */
@@ -181,7 +181,7 @@ public final class ProcessLauncher implements AutoCloseable {
     private void logEnd(int exitCode) {
       // The worker's last line may lack its end.
       String sentence =
-          "%ngleaner: %s ended with exit code %d at %s.%n".formatted(id, exitCode, Instant.now());
+          "%ngleaner: %s ended with exit code %s at %s.%n".formatted(id, exitCode, Instant.now());
       try {
         Files.writeString(file, sentence, CREATE, APPEND);
       } catch (IOException e) {

@@ -70,7 +70,7 @@ final class WorkQueueReconciler {
     conditions.removeIf(there -> there.type() == ConditionType.FAILURE_TARGET);
     // Workers that run find out by themselves that all is done, and their exit codes count.
     if (failed || !(known || active)) {
-      String tolerated = "%d items are done; %d failed, no more than is tolerated";
+      String tolerated = "%s items are done; %s failed, no more than is tolerated";
       String done =
           figures.failed() == 0
               ? "All items are done: " + figures.done()

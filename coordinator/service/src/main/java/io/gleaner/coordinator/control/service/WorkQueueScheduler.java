@@ -49,7 +49,7 @@ final class WorkQueueScheduler {
       }
     } else if (runs.size() >= most) {
       new WorkQueueRun(leader, object, context, clock)
-          .rest("It waits: %d Jobs run already.".formatted(most));
+          .rest("It waits: %s Jobs run already.".formatted(most));
     } else {
       start(leader, object);
     }
