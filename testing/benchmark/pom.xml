@@ -73,10 +73,10 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- For ArchUnit: it logs by slf4j. -->
+      <!-- For the programs that run on Gleaner's libraries, and for ArchUnit. -->
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>

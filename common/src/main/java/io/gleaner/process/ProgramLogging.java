@@ -2,37 +2,39 @@ package io.gleaner.process;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.spi.Configurator;
-import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LogbackServiceProvider;
 import ch.qos.logback.core.AppenderBase;
-import ch.qos.logback.core.spi.ContextAwareBase;
-import ch.qos.logback.core.status.NopStatusListener;
 import java.nio.charset.StandardCharsets;
+import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.Reporter;
 
 /**
- * One logger for every program of Gleaner: sentences for people, on standard error. Logback finds
- * it as a service. It is code because a configuration in XML costs each start a parser, and an
- * image of Java the module that it is in.
+ * One logger for every program of Gleaner: sentences for people, on standard error. It is code, and
+ * named to slf4j, because to look for a provider and a configuration would open every jar.
  */
-@ConfiguratorRank(ConfiguratorRank.CUSTOM_NORMAL_PRIORITY)
-public final class ProgramLogging extends ContextAwareBase implements Configurator {
+public final class ProgramLogging extends LogbackServiceProvider {
   /** The system property that names the level of Gleaner's own loggers; WARN without it. */
   static final String LEVEL_PROPERTY = "gleaner.log";
 
   /** Logback's own property: whoever sets it has a configuration of their own. */
   static final String OTHER_CONFIGURATION = "logback.configurationFile";
 
-  /** For logback. */
+  /** For slf4j. */
   public ProgramLogging() {}
 
-  @Override
-  public ExecutionStatus configure(LoggerContext logging) {
-    if (System.getProperty(OTHER_CONFIGURATION) != null) {
-      return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+  /** Has this process log so; before anybody asks for a logger. */
+  public static void install() {
+    if (System.getProperty(OTHER_CONFIGURATION) == null) {
+      System.setProperty(LoggerFactory.PROVIDER_PROPERTY_KEY, ProgramLogging.class.getName());
+      System.setProperty(Reporter.SLF4J_INTERNAL_VERBOSITY_KEY, "WARN");
     }
-    // What logback thinks of its configuration is for nobody.
-    logging.getStatusManager().add(new NopStatusListener());
+  }
+
+  @Override
+  public void initialize() {
+    LoggerContext logging = (LoggerContext) getLoggerFactory();
+    logging.setMDCAdapter(getMDCAdapter());
     logging.getLogger("ROOT").setLevel(Level.ERROR);
     Sentences sentences = new Sentences();
     sentences.setContext(logging);
@@ -41,7 +43,7 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
     logging
         .getLogger("io.gleaner")
         .setLevel(Level.toLevel(System.getProperty(LEVEL_PROPERTY), Level.WARN));
-    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    logging.start();
   }
 
   /** Writes a line with the message, without the stack trace of what it is about. */

@@ -4,51 +4,43 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.spi.Configurator;
-import ch.qos.logback.classic.spi.Configurator.ExecutionStatus;
-import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ServiceLoader;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.Logger;
 
 @Isolated("replaces System.err")
 class ProgramLoggingTest {
-  private final LoggerContext logging = new LoggerContext();
-
-  @BeforeEach
-  void begin() {
-    logging.setMDCAdapter(new LogbackMDCAdapter());
-  }
+  private final ProgramLogging provider = new ProgramLogging();
+  private final LoggerContext logging = (LoggerContext) provider.getLoggerFactory();
 
   @AfterEach
   void forget() {
     System.clearProperty(ProgramLogging.LEVEL_PROPERTY);
     System.clearProperty(ProgramLogging.OTHER_CONFIGURATION);
+    System.clearProperty("slf4j.provider");
     logging.stop();
   }
 
   @Test
   void warningsAreSentencesOnStandardErrorWithoutAStackTrace() {
-    configure();
+    provider.initialize();
     assertThat(said("io.gleaner.worker.X"))
         .isEqualTo("gleaner: a warning of 1" + System.lineSeparator() + error());
   }
 
   @Test
   void librariesAreHeardOnlyWhenTheyFail() {
-    configure();
+    provider.initialize();
     assertThat(said("org.apache.qpid.X")).isEqualTo(error());
   }
 
   @Test
   void whoeverIsVerboseHearsDebugLines() {
-    configure();
+    provider.initialize();
     logging.getLogger("io.gleaner").setLevel(Level.DEBUG);
     assertThat(said("io.gleaner.X")).startsWith("gleaner: detail" + System.lineSeparator());
   }
@@ -56,26 +48,19 @@ class ProgramLoggingTest {
   @Test
   void thePropertyNamesTheLevel() {
     System.setProperty(ProgramLogging.LEVEL_PROPERTY, "error");
-    configure();
+    provider.initialize();
     assertThat(said("io.gleaner.X")).isEqualTo(error());
   }
 
   @Test
-  void aConfigurationOfSomebodysOwnIsLeftToLogback() {
+  void slf4jIsToldOfItUnlessSomebodyHasAConfigurationOfTheirOwn() {
     System.setProperty(ProgramLogging.OTHER_CONFIGURATION, "mine.xml");
-    assertThat(new ProgramLogging().configure(logging))
-        .isEqualTo(ExecutionStatus.INVOKE_NEXT_IF_ANY);
-  }
+    ProgramLogging.install();
+    assertThat(System.getProperty("slf4j.provider")).isNull();
 
-  @Test
-  void logbackFindsItAsAService() {
-    assertThat(ServiceLoader.load(Configurator.class))
-        .hasAtLeastOneElementOfType(ProgramLogging.class);
-  }
-
-  private void configure() {
-    assertThat(new ProgramLogging().configure(logging))
-        .isEqualTo(ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY);
+    System.clearProperty(ProgramLogging.OTHER_CONFIGURATION);
+    ProgramLogging.install();
+    assertThat(System.getProperty("slf4j.provider")).isEqualTo(ProgramLogging.class.getName());
   }
 
   private static String error() {

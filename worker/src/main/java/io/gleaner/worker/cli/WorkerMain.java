@@ -2,6 +2,7 @@ package io.gleaner.worker.cli;
 
 import io.gleaner.config.PackagedFile;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.process.ProgramLogging;
 import io.gleaner.process.UncaughtErrors;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ public final class WorkerMain {
 
   /** Runs a worker and exits with its exit code. */
   public static void main(String[] args) {
+    ProgramLogging.install();
     String[] own =
         args.length > 0 && args[0].equals("worker")
             ? Arrays.copyOfRange(args, 1, args.length)

@@ -6,6 +6,7 @@ import io.gleaner.coordinator.fill.KeyColumn;
 import io.gleaner.coordinator.manifest.Spelling;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.options.Converters;
+import io.gleaner.process.ProgramLogging;
 import io.gleaner.process.UncaughtErrors;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -48,6 +49,7 @@ public final class GleanerMain {
 
   /** Runs the command and exits with its code. */
   public static void main(String[] args) {
+    ProgramLogging.install();
     CliContext context = CliContext.ofProcess();
     UncaughtErrors.onUncaughtErrors(context::say);
     Interruption.exitAtCtrlC(() -> {});
