@@ -134,7 +134,7 @@ public final class Child {
     while (groupExists()) {
       // What is left may be dead already and merely not reaped, for ever if nobody does that (a
       // container whose first process does not); only /proc can tell.
-      if (pause >= LONGEST_PAUSE_MILLIS && onlyZombies()) {
+      if (pause > 1 && onlyZombies()) {
         return;
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
@@ -162,6 +162,7 @@ public final class Child {
         && ProcessStat.of(ProcessHandle.current().pid()).isPresent()
         && Stream.of(names)
             .filter(name -> Character.isDigit(name.charAt(0)))
+            .filter(name -> Libc.getpgid(Integer.parseInt(name)) == pid)
             .flatMap(name -> ProcessStat.of(Long.parseLong(name)).stream())
             .noneMatch(stat -> stat.group() == pid && !stat.ended());
   }

@@ -50,6 +50,8 @@ final class Libc {
 
   static native int kill(int pid, int signal);
 
+  static native int getpgid(int pid);
+
   static native int waitpid(int pid, Pointer status, int options);
 
   static native int waitid(int idType, int id, Pointer info, int options);
