@@ -14,14 +14,16 @@ trap 'exit 143' TERM HUP
 train() (
   unset GLEANER_BROKER GLEANER_BROKER_FILE GLEANER_LEDGER GLEANER_LEDGER_FILE GLEANER_JAVA_OPTS
   export XDG_STATE_HOME="$work" GLEANER_JAVA_OPTS="-Xshare:auto -XX:DumpLoadedClassList=$work/classes.%p"
-  seq 200 | "$GLEANER_HOME/bin/gleaner" run -p 1 --job own -- echo || return
+  seq 200 | "$GLEANER_HOME/bin/gleaner" run -p 2 -- echo || return
+  # Servers of one's own, as far as it gets without them.
+  "$GLEANER_HOME/bin/gleaner" run --broker amqp://127.0.0.1:1 --ledger redis://127.0.0.1:1 -- echo ::: 1
   seq 200 | "$GLEANER_HOME/bin/gleaner" run -p 1 -c 1 --job beside --results "$work/beside" -- true
 )
 
 # There is no RabbitMQ to train with. A jar has the names of its classes as plain text.
 amqp() {
-  LC_ALL=C grep -aoh -e 'com/rabbitmq/client/[A-Za-z0-9$/]*\.class' -e 'io/gleaner/queue/amqp/[A-Za-z0-9$/]*\.class' \
-    "$lib"/amqp-client-*.jar "$lib"/gleaner-common-*.jar | sed -e 's/\.class$//' -e '/Micrometer\|OpenTelemetry\|recovery\|Rpc/d'
+  LC_ALL=C grep -aoh -e 'com/rabbitmq/\(client\|utility\)/[A-Za-z0-9$/]*\.class' -e 'io/gleaner/queue/amqp/[A-Za-z0-9$/]*\.class' \
+    "$lib"/amqp-client-*.jar "$lib"/gleaner-common-*.jar | sed -e 's/\.class$//' -e '/Micrometer\|OpenTelemetry\|recovery\|client\/[A-Za-z]*Rpc/d'
 }
 
 archive() { # name, main class

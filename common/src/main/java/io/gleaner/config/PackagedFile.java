@@ -18,7 +18,9 @@ public final class PackagedFile {
 
   /** The text of the file that stands beside a class. */
   public static String text(Class<?> beside, String name) {
-    try (InputStream in = beside.getResourceAsStream(name)) {
+    // Not by the class: that asks each module of Java for it first.
+    String path = beside.getPackageName().replace('.', '/') + "/" + name;
+    try (InputStream in = beside.getModule().getResourceAsStream(path)) {
       Objects.requireNonNull(in, () -> name + " is missing from this build");
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {

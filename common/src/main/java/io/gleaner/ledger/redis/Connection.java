@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class Connection {
   private static final ProtocolKeyword WAITAOF = Bytes.utf8("WAITAOF")::array;
 
+  /** What Redis calls the scripts: the same on every server, and slow to compute at a start. */
+  private static final Map<LuaScript, String> SHA = new ConcurrentHashMap<>();
+
   private final StatefulRedisPubSubConnection<byte[], byte[]> wire;
 
   /** When the calls that have no answer yet were made (System.nanoTime), in order. */
@@ -43,17 +47,22 @@ final class Connection {
     this.wire = wire;
   }
 
-  /** Sends every script; they are there for whatever is sent afterwards on this connection. */
+  /** Sends every script; none can be called before this has completed once. */
   CompletableFuture<@Nullable Void> loadScripts() {
     return CompletableFuture.allOf(
         Stream.of(LuaScript.values())
-            .map(script -> wire.async().scriptLoad(script.text()).toCompletableFuture())
+            .map(
+                script ->
+                    wire.async()
+                        .scriptLoad(script.text())
+                        .toCompletableFuture()
+                        .thenAccept(sha -> SHA.put(script, sha)))
             .toArray(CompletableFuture[]::new));
   }
 
   CompletableFuture<Object> script(LuaScript script, byte[][] keys, byte[]... arguments) {
     return command(
-        redis -> redis.<Object>evalsha(script.sha(), ScriptOutputType.MULTI, keys, arguments));
+        redis -> redis.<Object>evalsha(SHA.get(script), ScriptOutputType.MULTI, keys, arguments));
   }
 
   CompletableFuture<List<?>> eval(String script, byte[][] keys, byte[]... arguments) {

@@ -1,8 +1,9 @@
 package io.gleaner.ledger.redis;
 
 import io.gleaner.config.PackagedFile;
-import io.gleaner.item.Bytes;
-import io.lettuce.core.codec.Base16;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
 
 /** The Lua scripts, one an operation; each file documents its arguments and what it returns. */
 enum LuaScript {
@@ -23,22 +24,24 @@ enum LuaScript {
   BARRIER("barrier");
 
   private final String text;
-  private final String sha;
 
   LuaScript(String... parts) {
     StringBuilder all = new StringBuilder();
     for (String part : parts) {
-      all.append(PackagedFile.text(LuaScript.class, part + ".lua"));
+      all.append(Parts.READ.computeIfAbsent(part, Parts::read));
     }
     text = all.toString();
-    sha = Base16.digest(text());
   }
 
   byte[] text() {
-    return Bytes.utf8(text).array();
+    return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  String sha() {
-    return sha;
+  private static final class Parts {
+    static final Map<String, String> READ = new HashMap<>();
+
+    static String read(String part) {
+      return PackagedFile.text(LuaScript.class, part + ".lua");
+    }
   }
 }

@@ -60,7 +60,9 @@ record JobList(Map<String, String> env, Optional<Endpoints> configured) {
     String digest = HexFormat.of().formatHex(ItemDigest.sha256(call));
     own.write(CALL, digest);
     return folders().stream()
-        .filter(folder -> !folder.equals(own) && folder.note(CALL).equals(Optional.of(digest)))
+        .filter(
+            folder ->
+                !folder.path().equals(own.path()) && folder.note(CALL).equals(Optional.of(digest)))
         .filter(folder -> LastSeen.read(folder).orElse(KILLED).status().equals(INTERRUPTED))
         .max(Comparator.comparingLong(folder -> folder.file(CALL).toFile().lastModified()))
         .map(StateFolder::job);

@@ -13,7 +13,8 @@ final class Preloading {
           "io.lettuce.core.ClientOptions",
           "io.netty.buffer.ByteBufUtil",
           "io.netty.channel.DefaultChannelId",
-          "io.netty.channel.nio.NioIoHandler");
+          "io.netty.channel.nio.NioIoHandler",
+          "java.util.UUID$Holder");
 
   /** Needed a little later, by the ledger's first connection and by a worker in this process. */
   static final List<String> NEXT =

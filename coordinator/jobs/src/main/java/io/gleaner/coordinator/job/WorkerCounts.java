@@ -107,7 +107,7 @@ final class WorkerCounts {
     boolean fails = ending != null && ending.isFailure();
     for (ObservedWorker worker : round.workers) {
       boolean failed = hasFailed(round.spec, worker);
-      boolean waits = worker.equals(round.awaitingReplacement.get(worker.index()));
+      boolean waits = failed && worker.equals(round.awaitingReplacement.get(worker.index()));
       boolean over = ending != null || worker.hasSucceeded() || (failed && !waits);
       if (over && round.settle(worker)) {
         boolean counts = isOfJob(round.spec, worker) && countsFailure(round.spec, worker);
