@@ -4,7 +4,6 @@ import io.gleaner.item.WorkItem;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Reads a Job's ledger without changing it, for reports and for the collector. Calls block; they
@@ -16,10 +15,9 @@ public interface LedgerReading {
 
   /**
    * Results that wait, in the order of finishing and from a number on: so many bytes, but at least
-   * one. They are only shown, and only discarded, behind a barrier passed after this call. Redis is
-   * not asked again while the stream is read.
+   * one. They are only shown, and only discarded, behind a barrier passed after this call.
    */
-  Stream<ItemResult> results(long from, long maxBytes);
+  ResultPage results(long from, long maxBytes);
 
   /** What workers hold now, in no order; nothing if that is more than {@code most}. */
   List<ItemInHand> inHand(int most);

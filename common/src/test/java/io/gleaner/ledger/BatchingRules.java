@@ -40,7 +40,7 @@ abstract class BatchingRules extends WorkingRules {
     assertThat(next.commits().get(2)).isEqualTo(new Committed());
     assertThat(next.claims().get(0)).isEqualTo(new Terminal());
     assertThat(next.claims().get(1)).isInstanceOf(Granted.class);
-    assertThat(reading(ledger).results(0, 10_000))
+    assertThat(reading(ledger).results(0, 10_000).stream())
         .extracting(ItemResult::index)
         .containsExactly(3L, 2L);
   }

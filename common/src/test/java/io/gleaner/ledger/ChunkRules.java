@@ -59,13 +59,17 @@ abstract class ChunkRules extends BatchingRules {
     committed(ledger, "a", commit(granted(ledger, "a", 3)));
     ask(ledger, done(granted(ledger, "a", CHUNK), indexes(8, 16), List.of()));
     committed(ledger, "a", commit(granted(ledger, "a", 4)));
-    assertThat(reading(ledger).results(0, 1_000_000))
+    assertThat(reading(ledger).results(0, 1_000_000).stream())
         .extracting(ItemResult::index)
         .containsExactly(3L, 8L, 9L, 10L, 11L, 12L, 13L, 14L, 15L, 4L);
-    assertThat(reading(ledger).results(4, 1_000_000))
+    assertThat(reading(ledger).results(4, 1_000_000).stream())
         .extracting(ItemResult::number)
         .containsExactly(4L, 5L, 6L, 7L, 8L, 9L);
-    assertThat(reading(ledger).results(9, 1)).extracting(ItemResult::index).containsExactly(4L);
+    assertThat(reading(ledger).results(9, 1).stream())
+        .extracting(ItemResult::index)
+        .containsExactly(4L);
+    ResultPage page = reading(ledger).results(4, 1);
+    assertThat(page.rest()).hasValue(4 + page.stream().count());
     ask(ledger, new LedgerRequest.Discard(0, 5));
     assertThat(summary(ledger).resultsFrom()).isEqualTo(1);
     ask(ledger, new LedgerRequest.Discard(0, 9));

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,7 +15,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A connection to a {@link MemoryLedgerServer}. Answers are there when the call returns. */
@@ -102,7 +102,7 @@ public final class MemoryLedger implements Ledger, LedgerReading {
   }
 
   @Override
-  public Stream<ItemResult> results(long from, long maxBytes) {
+  public ResultPage results(long from, long maxBytes) {
     LedgerState state = read();
     long first = Math.max(from, state.resultsFrom);
     List<ItemResult> page = new ArrayList<>();
@@ -111,11 +111,11 @@ public final class MemoryLedger implements Ledger, LedgerReading {
       ItemResult result = state.results.get((int) at);
       bytes += Collecting.size(result);
       if (!page.isEmpty() && bytes > maxBytes) {
-        break;
+        return new ResultPage(page.stream(), OptionalLong.of(result.number()));
       }
       page.add(result);
     }
-    return page.stream();
+    return new ResultPage(page.stream(), OptionalLong.empty());
   }
 
   @Override

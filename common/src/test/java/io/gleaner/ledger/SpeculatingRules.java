@@ -150,7 +150,7 @@ abstract class SpeculatingRules extends FindingRules {
     assertThat(summary(ledger).view().quiescent()).isFalse();
     assertThat(committed(ledger, "a", commit(first))).isEqualTo(new Refused());
     assertThat(summary(ledger).view().quiescent()).isTrue();
-    assertThat(reading(ledger).results(0, 1_000))
+    assertThat(reading(ledger).results(0, 1_000).stream())
         .extracting(ItemResult::worker)
         .containsExactly("b");
   }
@@ -163,7 +163,7 @@ abstract class SpeculatingRules extends FindingRules {
     assertThat(committed(ledger, "a", commit(first))).isEqualTo(new Committed());
     assertThat(committed(ledger, "b", commit(backup))).isEqualTo(new Refused());
     assertThat(claimed(ledger, "b", claim(0))).isEqualTo(new ClaimOutcome.Terminal());
-    assertThat(reading(ledger).results(0, 1).toList().get(0).earlier())
+    assertThat(reading(ledger).results(0, 1).stream().toList().get(0).earlier())
         .extracting(FailedAttempt::worker, FailedAttempt::attempt, FailedAttempt::error)
         .containsExactly(tuple("b", 2, "another attempt was done first"));
   }

@@ -85,7 +85,7 @@ abstract class WorkingRules extends FillingRules {
     assertThat(committed(ledger, "a", commit(grant))).isEqualTo(new Refused());
     assertThat(claimed(ledger, "a", claim(7))).isEqualTo(new Terminal());
     assertThat(summary(ledger).done()).isEqualTo(1);
-    assertThat(reading(ledger).results(0, 1_000)).hasSize(1);
+    assertThat(reading(ledger).results(0, 1_000).stream()).hasSize(1);
   }
 
   @Test
@@ -110,7 +110,7 @@ abstract class WorkingRules extends FillingRules {
     pass(LEASE + 1);
     Grant current = granted(ledger, "b", 7);
     assertThat(committed(ledger, "a", commit(late))).isEqualTo(new Refused());
-    assertThat(reading(ledger).results(0, 1_000)).isEmpty();
+    assertThat(reading(ledger).results(0, 1_000).stream()).isEmpty();
     assertThat(committed(ledger, "b", commit(current))).isEqualTo(new Committed());
   }
 
@@ -202,7 +202,7 @@ abstract class WorkingRules extends FillingRules {
     assertThat(letter.failures())
         .extracting(FailedAttempt::worker, FailedAttempt::error)
         .containsExactly(tuple("a", "lost with its worker"), tuple("b", "lost with its worker"));
-    assertThat(reading(ledger).results(0, 1_000).toList().get(0).done()).isFalse();
+    assertThat(reading(ledger).results(0, 1_000).stream().toList().get(0).done()).isFalse();
   }
 
   @Test
@@ -245,13 +245,20 @@ abstract class WorkingRules extends FillingRules {
       committed(ledger, "a", commit(granted(ledger, "a", index)));
     }
     LedgerReading reading = reading(ledger);
-    assertThat(reading.results(0, 1)).hasSize(1);
-    assertThat(reading.results(2, 10_000))
+    assertThat(reading.results(0, 1).stream()).hasSize(1);
+    assertThat(reading.results(1, 1).rest()).hasValue(2);
+    assertThat(reading.results(4, 1).rest()).isEmpty();
+    assertThat(reading.results(0, 10_000).rest()).isEmpty();
+    assertThat(reading.results(2, 10_000).stream())
         .extracting(ItemResult::index)
         .containsExactly(2L, 3L, 4L);
     ask(ledger, new LedgerRequest.Discard(0, 4));
-    assertThat(reading.results(0, 10_000)).extracting(ItemResult::number).containsExactly(4L);
-    assertThat(reading.results(0, 10_000)).extracting(ItemResult::index).containsExactly(4L);
+    assertThat(reading.results(0, 10_000).stream())
+        .extracting(ItemResult::number)
+        .containsExactly(4L);
+    assertThat(reading.results(0, 10_000).stream())
+        .extracting(ItemResult::index)
+        .containsExactly(4L);
     ask(ledger, new LedgerRequest.Discard(0, 4));
     assertThat(summary(ledger).waitingResults()).isEqualTo(1);
   }
@@ -263,7 +270,7 @@ abstract class WorkingRules extends FillingRules {
     granted(ledger, "b", 7);
     pass(LEASE + 1);
     committed(ledger, "c", commit(granted(ledger, "c", 7)));
-    List<FailedAttempt> earlier = reading(ledger).results(0, 1).toList().get(0).earlier();
+    List<FailedAttempt> earlier = reading(ledger).results(0, 1).stream().toList().get(0).earlier();
     assertThat(earlier)
         .extracting(FailedAttempt::worker, FailedAttempt::exitCode, FailedAttempt::error)
         .containsExactly(tuple("a", 9, "it went wröng"), tuple("b", -1, "lost with its worker"));
@@ -278,7 +285,7 @@ abstract class WorkingRules extends FillingRules {
     Commit commit = commit(grant);
     committed(ledger, "a", commit);
     AttemptOutcome outcome = commit.outcome();
-    assertThat(reading(ledger).results(0, 1))
+    assertThat(reading(ledger).results(0, 1).stream())
         .containsExactly(
             new ItemResult(
                 0,

@@ -3,13 +3,13 @@ package io.gleaner.ledger.redis;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
-import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReading.ItemInHand;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.ResultPage;
 import io.gleaner.ledger.redis.ReplyDecoder.Answer;
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
 import java.util.ArrayList;
@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -136,21 +137,25 @@ public final class RedisLedger implements Ledger, LedgerReading {
   }
 
   @Override
-  public Stream<ItemResult> results(long from, long maxBytes) {
+  public ResultPage results(long from, long maxBytes) {
     ReplyFields in = read(new ScriptCall(LuaScript.RESULTS, "").number(from).number(maxBytes));
     in.number();
-    boolean lost = in.text().equals("lost");
+    String kind = in.text();
     long first = in.number();
-    if (lost) {
+    if (kind.equals("lost")) {
       throw GleanerException.permanent(
           ("%s results of job %s that nobody has collected are not in Redis any more: somebody has"
                   + " deleted or changed the Job's keys. Which they were is not known; delete the Job"
                   + " and run it again")
               .formatted(first, job));
     }
-    // Of a chunk some may be known already.
-    return ResultBlob.results(first, in.array().all(ReplyFields::blob))
-        .filter(result -> result.number() >= from);
+    List<byte[]> blobs = in.array().all(ReplyFields::blob);
+    return new ResultPage(
+        // Of a chunk some may be known already.
+        ResultBlob.results(first, blobs).filter(result -> result.number() >= from),
+        kind.equals("some")
+            ? OptionalLong.of(first + blobs.stream().mapToLong(ResultBlob::count).sum())
+            : OptionalLong.empty());
   }
 
   @Override

@@ -53,6 +53,11 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
     return LedgerBlobs.written(buffer);
   }
 
+  /** How many results a value holds; one that is spoilt is refused when it is read. */
+  static int count(byte[] blob) {
+    return blob.length < Integer.BYTES ? 0 : ByteBuffer.wrap(blob).getInt();
+  }
+
   /** Of neighbours, each read in its turn: all at once would outlive the young generation. */
   static Stream<ItemResult> results(long first, List<byte[]> blobs) {
     AtomicLong next = new AtomicLong(first);

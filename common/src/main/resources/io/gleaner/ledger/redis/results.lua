@@ -1,20 +1,18 @@
 -- Reads waiting results; changes nothing (LedgerReading.results).
 -- ARGV  position of the first one wanted, in how many bytes
--- Returns 'results', number of the first, an array of values, each a result or those of a chunk; or 'lost', how many are not there that should be: whoever
---         deletes a list behind our back must not make anybody believe that all results were seen
+-- Returns 'all' or 'some', number of the first, an array of values, each a result or those of a chunk; or 'lost', how many are not there that should be:
+--         whoever deletes a list behind our back must not make anybody believe that all results were seen
 local MOST = 100
 
 local first, bytes = number(), number()
 local results = {}
 if not job.uid then
-  return {micros, 'results', first, results}
+  return {micros, 'all', first, results}
 end
 local held = redis.call('LLEN', RESULTS)
 if held ~= job.resultValues then
   return {micros, 'lost', job.resultValues - held}
 end
--- As many as fill the answer, by their mean size: of large ones each that is read is copied several times.
-local count = math.max(1, math.min(MOST, math.floor(bytes * held / math.max(1, job.resultBytes))))
 local from, size, at = 0, 0, job.resultsFrom
 if held == job.resultsAdded - job.resultsFrom then
   at = math.max(at, first)
@@ -29,14 +27,16 @@ else
 end
 first = at
 repeat
+  -- As many as fill the answer, by their mean size: of large ones each that is read is copied several times.
+  local count = math.max(1, math.min(MOST, math.floor((bytes - size) * held / math.max(1, job.resultBytes))))
   local chunk = redis.call('LRANGE', RESULTS, digits(from), digits(from + count - 1))
   for _, result in ipairs(chunk) do
     if size > 0 and size + #result > bytes then
-      return {micros, 'results', first, results}
+      return {micros, 'some', first, results}
     end
     size = size + #result
     results[#results + 1] = result
   end
   from = from + #chunk
 until #chunk == 0 or size >= bytes
-return {micros, 'results', first, results}
+return {micros, from < held and 'some' or 'all', first, results}

@@ -165,7 +165,7 @@ class RedisLedgerFaultTest extends OwnRedis {
     Exchanged claimed = (Exchanged) ask(ledger, claiming(0));
     Grant grant = new Grant(0, ((Granted) claimed.claims().get(0)).token());
     ask(ledger, new LedgerRequest.Exchange("w", List.of(commit(grant)), List.of()));
-    assertThat(ledger.results(0, 1_000)).hasSize(1);
+    assertThat(ledger.results(0, 1_000).stream()).hasSize(1);
     redis.del("gleaner:{faults}:results");
     assertThatThrownBy(() -> ledger.results(0, 1_000))
         .isInstanceOf(GleanerException.class)

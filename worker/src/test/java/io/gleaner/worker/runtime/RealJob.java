@@ -80,7 +80,7 @@ public final class RealJob implements AutoCloseable {
 
   /** The results that nobody has collected. */
   public List<ItemResult> results() {
-    return coordinator.results(0, 1 << 20).toList();
+    return coordinator.results(0, 1 << 20).stream().toList();
   }
 
   /** The Job in figures. */

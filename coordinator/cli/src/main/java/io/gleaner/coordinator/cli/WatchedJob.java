@@ -70,7 +70,7 @@ final class WatchedJob implements AutoCloseable {
     List<ItemResult> page = List.of();
     do {
       long from = page.isEmpty() ? kept.next() : page.get(page.size() - 1).number() + 1;
-      page = session.read(ledger -> ledger.results(from, PAGE_BYTES)).toList();
+      page = session.read(ledger -> ledger.results(from, PAGE_BYTES)).stream().toList();
       page.forEach(known);
     } while (!page.isEmpty());
     return watch.look();

@@ -23,10 +23,10 @@ public final class AppendChannel implements Closeable {
   private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
   private long written;
 
-  /** Whether there may be something that {@link #sync} has not seen, of earlier runs too. */
-  private boolean unsynced = true;
+  private long changes;
 
-  private boolean folderSynced;
+  /** How many of the changes are durable; at first not even what earlier runs have written. */
+  private long synced = -1;
 
   /** Opens or creates the file; refuses one that is not regular, or that another process uses. */
   public AppendChannel(Path path) {
@@ -97,7 +97,7 @@ public final class AppendChannel implements Closeable {
   }
 
   private void put(byte[] bytes) {
-    unsynced = true;
+    changes++;
     for (int at = 0; at < bytes.length; ) {
       if (!buffer.hasRemaining()) {
         flush();
@@ -126,7 +126,7 @@ public final class AppendChannel implements Closeable {
   /** Writes over what is there already, or in the buffer. */
   public void overwrite(long at, byte[] bytes) {
     flush();
-    unsynced = true;
+    changes++;
     try {
       ByteBuffer rest = ByteBuffer.wrap(bytes);
       while (rest.hasRemaining()) {
@@ -139,19 +139,26 @@ public final class AppendChannel implements Closeable {
 
   /** Hands everything over to the disk: it survives a power cut. */
   public void sync() {
+    beginSync().run();
+  }
+
+  /** The same, but the wait is returned: one other thread may do it, while more is appended. */
+  public Runnable beginSync() {
     flush();
-    if (unsynced) {
-      try {
-        channel.force(false);
-      } catch (IOException e) {
-        throw FileErrors.writing(path, e);
+    long seen = changes;
+    return () -> {
+      if (synced < seen) {
+        try {
+          channel.force(false);
+        } catch (IOException e) {
+          throw FileErrors.writing(path, e);
+        }
+        if (synced < 0) {
+          syncFolder(Objects.requireNonNull(path.toAbsolutePath().getParent()));
+        }
+        synced = seen;
       }
-      if (!folderSynced) {
-        syncFolder(Objects.requireNonNull(path.toAbsolutePath().getParent()));
-        folderSynced = true;
-      }
-      unsynced = false;
-    }
+    };
   }
 
   /** Makes the names in it durable too: a new file can be gone although its content was synced. */
@@ -170,7 +177,7 @@ public final class AppendChannel implements Closeable {
       return;
     }
     buffer.clear();
-    unsynced = true;
+    changes++;
     try {
       channel.truncate(length);
     } catch (IOException e) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The outcomes of a Job that were collected, in the order of their numbers. Every place that shows
  * results gets them from here, when it likes and as often as it likes. One process writes it,
- * others may read along. One thread adds, another may read.
+ * others may read along. One thread adds, one syncs, another may read.
  *
  * <p>It is a file of JSON Lines, as {@code --results} asks for, with the fields that the user's
  * documentation has. When an item that failed was put back and ends again, its new line is
@@ -222,20 +222,31 @@ public final class ResultLog implements Results.Sink {
     long offset = out.length();
     out.append(encoder.encode(outcome));
     // Until somebody reads, keeping them at hand would only cost time.
-    if (isRead && out.length() - end <= RECENT_BYTES) {
+    if (isRead && (unsynced.isEmpty() || offset - unsynced.get(0).offset() <= RECENT_BYTES)) {
       unsynced.add(new Entry(offset, out.length(), outcome));
     }
     note(offset, outcome.done() ? "done" : "failed", index, outcome.number());
   }
 
-  /** Makes everything added so far durable; only then it can be read. */
+  /**
+   * Makes everything added so far durable; only then it can be read. More may be added meanwhile.
+   */
   @Override
-  public synchronized void sync() {
-    AppendChannel out = writer();
-    out.sync();
-    end = out.length();
-    recent = unsynced;
-    unsynced = new ArrayList<>();
+  public void sync() {
+    Runnable force;
+    long length;
+    List<Entry> entries;
+    synchronized (this) {
+      force = writer().beginSync();
+      length = writer().length();
+      entries = unsynced;
+      unsynced = new ArrayList<>();
+    }
+    force.run();
+    synchronized (this) {
+      end = length;
+      recent = entries;
+    }
   }
 
   private AppendChannel writer() {

@@ -2,8 +2,10 @@ package io.gleaner.coordinator.runtime;
 
 import io.gleaner.process.DaemonThreads;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,13 @@ public final class Background {
             task.run();
           }
         });
+  }
+
+  /** Begins a task whose end {@link #result} waits for. */
+  public static <T extends @Nullable Object> Future<T> begin(String name, Callable<T> task) {
+    FutureTask<T> future = new FutureTask<>(task);
+    DaemonThreads.start(name, future);
+    return future;
   }
 
   /** What a task has come to; throws what it failed with, or a {@link StoppedException}. */

@@ -6,10 +6,14 @@ import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.ResultPage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -108,15 +112,45 @@ public final class Collector {
     }
   }
 
-  /** Takes what waits now, up to a few megabytes; false if there was nothing. */
+  /**
+   * Takes what waits now; false if there was nothing. Of a backlog three pages are under way: one
+   * is read, one is kept, one is synced and discarded.
+   */
   private boolean collectOnce() {
-    // A result may be kept only when no crash of Redis can take it back. The first of them may be
-    // kept already, by a collector that was killed before it could discard them.
+    long before = discarded;
+    ResultPage page = read(before);
+    Future<?> settling = CompletableFuture.completedFuture(null);
+    Runnable last;
+    try {
+      while (page.rest().isPresent()) {
+        long rest = page.rest().getAsLong();
+        Future<ResultPage> ahead = Background.begin("collector's read", () -> read(rest));
+        Runnable settle = keep(page);
+        Background.result(settling);
+        settling = Background.begin("collector's sync", Executors.callable(settle));
+        page = Background.result(ahead);
+      }
+      last = keep(page);
+    } finally {
+      Background.result(settling);
+    }
+    last.run();
+    return discarded > before;
+  }
+
+  /** A result may be kept only when no crash of Redis can take it back. */
+  private ResultPage read(long from) {
+    return session.durably(() -> session.read(ledger -> ledger.results(from, PAGE_BYTES)));
+  }
+
+  /** Adds a page to the results; what it returns makes that durable, and has the ledger forget. */
+  private Runnable keep(ResultPage page) {
+    // The first of them may be kept already, by a collector that was killed before it could
+    // discard.
     long fresh = results.next();
     // From the first file on they wait for each other: one sync of a folder does for all.
     List<ItemResult> withFiles = new ArrayList<>();
-    session
-        .durably(() -> session.read(ledger -> ledger.results(discarded, PAGE_BYTES)))
+    page.stream()
         .forEach(
             result -> {
               if (result.file().isThere() || !withFiles.isEmpty()) {
@@ -128,20 +162,24 @@ public final class Collector {
     files
         .place(withFiles.stream().filter(result -> result.number() >= fresh).toList())
         .forEach(results::add);
-    if (results.next() > fresh) {
-      results.sync();
-    }
-    files.clean(withFiles);
     long through = results.next();
-    boolean any = through > discarded;
+    return () -> {
+      if (through > fresh) {
+        results.sync();
+      }
+      files.clean(withFiles);
+      discard(through);
+    };
+  }
+
+  private void discard(long through) {
     long breaks = session.calls().breaks();
     // A restart of Redis can bring discarded results back: they would fill up the room for others.
-    if (any || (through > 0 && breaks != breaksAtDiscard)) {
+    if (through > discarded || (through > 0 && breaks != breaksAtDiscard)) {
       session.asLeader(token -> new LedgerRequest.Discard(token, through));
       discarded = through;
       breaksAtDiscard = breaks;
     }
-    return any;
   }
 
   private void print() {

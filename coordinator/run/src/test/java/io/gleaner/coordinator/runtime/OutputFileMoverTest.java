@@ -82,7 +82,7 @@ class OutputFileMoverTest {
 
     PrivateFile kept = written(folder.resolve("kept"), 1, 1, "kept");
     done(1, 1, OutputFile.at(name(kept.path())));
-    List<ItemResult> waiting = session.read(ledger -> ledger.results(1, 1)).toList();
+    List<ItemResult> waiting = session.read(ledger -> ledger.results(1, 1)).stream().toList();
     assertThat(kept.moveHome()).isTrue();
     // Killed when it was kept, but not discarded.
     try (Results results = results()) {
