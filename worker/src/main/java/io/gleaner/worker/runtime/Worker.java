@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class Worker {
   private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
+  /** A collector that is only slower than the workers makes room within so many polls. */
+  private static final int PATIENT_POLLS = 10;
+
   private final WorkerMachine machine;
   private final List<WorkerEvent> arrived = new ArrayList<>();
   private final Mailbox mailbox = new Mailbox(arrived::add);
@@ -38,11 +41,16 @@ public final class Worker {
   private final Function<LedgerSpec, ItemConsumer> queue;
   private final Slots slots;
   private final Consumer<Duration> guard;
+  private final long patienceMillis;
 
   /** Changed by the worker's thread alone; others may look at it. */
   private volatile WorkerState state = WorkerState.START;
 
   private long wakeAt = Mailbox.now();
+
+  /** When to say that results are not collected, if no item starts before; null since one did. */
+  private @Nullable Long complainAt;
+
   private @Nullable ItemConsumer consumer;
   private WorkerEffect.@Nullable Exit exit;
 
@@ -65,6 +73,7 @@ public final class Worker {
     this.calls = new LedgerSender(ledger, mailbox);
     this.slots = new Slots(job, settings.slots(), settings.longestChunkMillis(), handler, mailbox);
     this.guard = guard;
+    this.patienceMillis = PATIENT_POLLS * settings.pollMillis();
   }
 
   /** Asks the worker to stop gracefully, from any thread; what runs may take so long to finish. */
@@ -145,6 +154,7 @@ public final class Worker {
     } else if (effect instanceof WorkerEffect.Barrier barrier) {
       calls.barrier(barrier.number());
     } else if (effect instanceof WorkerEffect.StartHandler start) {
+      complainAt = null;
       slots.start(start.item(), start.grant(), start.attempt(), start.startBy());
     } else if (effect instanceof WorkerEffect.WithdrawHandlers) {
       slots.withdraw();
@@ -152,12 +162,24 @@ public final class Worker {
       slots.split(split.chunk());
     } else if (effect instanceof WorkerEffect.StopHandler stop) {
       slots.stop(stop.grant(), stop.hard());
-    } else if (effect instanceof WorkerEffect.Say say) {
-      LOG.warn("{}", say.sentence());
+    } else if (effect instanceof WorkerEffect.ResultsWait waiting) {
+      complain(waiting.bytes());
     } else if (effect instanceof WorkerEffect.Exit leave) {
       leave(leave);
     } else {
       Objects.requireNonNull(consumer, "no queue yet").withLanes(lanes -> carryOut(effect, lanes));
+    }
+  }
+
+  private void complain(long waitingBytes) {
+    if (complainAt == null) {
+      complainAt = Mailbox.now() + patienceMillis;
+    } else if (Mailbox.now() >= complainAt) {
+      complainAt = Long.MAX_VALUE;
+      LOG.warn(
+          "Taking no more items: results of {} bytes wait to be collected, which is the job's"
+              + " limit. gleaner results collects them.",
+          waitingBytes);
     }
   }
 

@@ -182,10 +182,7 @@ final class Exchanges {
         draft.state.turnAt = draft.now + tooSoon.waitMillis();
       } else if (outcome instanceof ClaimOutcome.ResultsFull full) {
         draft.state.claimsPausedUntil = draft.now + draft.settings.pollMillis();
-        String why =
-            "Taking no more items for now: results of %s bytes wait to be collected, which is the"
-                + " Job's limit.";
-        draft.effect(new WorkerEffect.Say(why.formatted(full.waitingBytes())));
+        draft.effect(new WorkerEffect.ResultsWait(full.waitingBytes()));
       }
       // Suspended or ended: the view that came along says so, and what to do is decided there.
       draft.putOrDrop(item.in(Step.WAITING, 0));

@@ -49,8 +49,8 @@ public sealed interface WorkerEffect {
   /** Stop a handler, or do not start it if it waits for a slot: TERM, or KILL when hard. */
   record StopHandler(Grant grant, boolean hard) implements WorkerEffect {}
 
-  /** Tell the person who reads the log. */
-  record Say(String sentence) implements WorkerEffect {}
+  /** No item is granted until results are collected: a person may have to be told. */
+  record ResultsWait(long bytes) implements WorkerEffect {}
 
   /** End the process. */
   record Exit(ExitCode code, String sentence) implements WorkerEffect {}
