@@ -30,6 +30,16 @@ final class ResultEncoder {
   /** Kept free behind what is put, for a number or a quote. */
   private static final int SPARE = 32;
 
+  /** How a byte is written in a string; null if as itself. */
+  private static final byte[][] ESCAPES = new byte[256][];
+
+  static {
+    for (char c = 0; c <= '\\'; c++) {
+      byte[] escaped = JsonStringEncoder.getInstance().quoteAsUTF8(String.valueOf(c));
+      ESCAPES[c] = escaped.length > 1 ? escaped : null;
+    }
+  }
+
   private final byte[] beforeNumber;
   private final byte[] beforeItem;
   private @Nullable String worker;
@@ -59,7 +69,7 @@ final class ResultEncoder {
       put(utf8(",\"file\":")).bytes(outcome.file().name());
     }
     if (!outcome.error().isEmpty() && !outcome.done()) {
-      put(utf8(",\"error\":")).text(Bytes.utf8(outcome.error()));
+      put(utf8(",\"error\":")).text(Bytes.utf8(outcome.error()), Long.MAX_VALUE);
     }
     if (!outcome.earlier().isEmpty()) {
       put(utf8(",\"earlier\":" + ResultLine.Trees.JSON.valueToTree(outcome.earlier())));
@@ -83,62 +93,59 @@ final class ResultEncoder {
   }
 
   private void bytes(Bytes bytes) {
-    if (isPlain(bytes)) {
-      quoted(bytes.array());
-    } else if (!isShorterInBase64(bytes) && bytes.isUtf8()) {
-      text(bytes);
-    } else {
-      put(utf8("{\"base64\":")).quoted(Base64.getEncoder().encode(bytes.array()));
-      put(utf8("}"));
+    int before = size;
+    if (!text(bytes, bytes.size())) {
+      size = before;
+      put(utf8("{\"base64\":\"")).put(Base64.getEncoder().encode(bytes.array())).put(utf8("\"}"));
     }
   }
 
-  private void text(Bytes text) {
-    quoted(isPlain(text) ? text.array() : JsonStringEncoder.getInstance().quoteAsUTF8(text.text()));
-  }
-
-  private void quoted(byte[] escaped) {
+  /**
+   * Puts a string; gives up with false on what is not UTF-8, or has too many control characters for
+   * a text of {@code length} bytes. Each takes six bytes here. Those that texts have are not
+   * counted, so that a text stays one: they end lines and columns, and begin colors.
+   */
+  private boolean text(Bytes text, long length) {
+    byte[] all = text.array();
     line[size++] = '"';
-    put(escaped);
+    int from = 0;
+    int bits = 0;
+    long controls = 0;
+    long colors = 0;
+    for (int at = 0; at < all.length; at++) {
+      byte b = all[at];
+      bits |= b;
+      if (ESCAPES[b & 0xff] != null) {
+        colors += b == '\033' ? 1 : 0;
+        controls += "\n\r\t\033\"\\".indexOf(b) < 0 ? 1 : 0;
+        // No color takes less than three bytes.
+        if (3 * colors > length || 5 * controls > length / 3 + BASE64_BEGINNING) {
+          return false;
+        }
+        put(all, from, at - from).put(ESCAPES[b]);
+        from = at + 1;
+      }
+    }
+    put(all, from, all.length - from);
     line[size++] = '"';
+    return bits >= 0 || text.isUtf8();
   }
 
   private ResultEncoder put(byte[] bytes) {
-    if (size + bytes.length + SPARE > line.length) {
-      line = Arrays.copyOf(line, size + bytes.length + SPARE * SPARE);
+    return put(bytes, 0, bytes.length);
+  }
+
+  private ResultEncoder put(byte[] bytes, int from, int length) {
+    if (size + length + SPARE > line.length) {
+      line = Arrays.copyOf(line, size + length + size / 4 + SPARE * SPARE);
     }
-    System.arraycopy(bytes, 0, line, size, bytes.length);
-    size += bytes.length;
+    System.arraycopy(bytes, from, line, size, length);
+    size += length;
     return this;
   }
 
   private static byte[] utf8(String text) {
     return Bytes.utf8(text).array();
-  }
-
-  /** Whether it is ASCII that stands for itself in a string. */
-  private static boolean isPlain(Bytes bytes) {
-    for (byte b : bytes.array()) {
-      if (b < ' ' || b == '"' || b == '\\') {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /**
-   * In a string a control character takes six bytes. Those that texts have are not counted, so that
-   * a text stays one: they end lines and columns, and begin colors.
-   */
-  private static boolean isShorterInBase64(Bytes bytes) {
-    int escaped = 0;
-    int colors = 0;
-    for (byte b : bytes.array()) {
-      colors += b == '\033' ? 1 : 0;
-      escaped += b >= 0 && b < ' ' && "\n\r\t\033".indexOf(b) < 0 ? 1 : 0;
-    }
-    // No color takes less than three bytes.
-    return 3 * colors > bytes.size() || 5 * escaped > bytes.size() / 3 + BASE64_BEGINNING;
   }
 
   /** How a failed item's line begins once a newer one follows: to be written over it. */

@@ -12,8 +12,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -34,6 +36,8 @@ public final class ResultLog implements Results.Sink {
   /** So many bytes of the newest lines are also at hand as they came, and need not be parsed. */
   private static final long RECENT_BYTES = 16 << 20;
 
+  private static final int RECENT_SYNCS = 8;
+
   private final Path file;
   private final String job;
   private final EarlierResults earlier;
@@ -48,7 +52,7 @@ public final class ResultLog implements Results.Sink {
   private @Nullable FileChannel followed;
   private @Nullable LineReader anywhere;
   private List<Entry> unsynced = new ArrayList<>();
-  private List<Entry> recent = List.of();
+  private final Deque<List<Entry>> recent = new ArrayDeque<>();
   private boolean isRead;
   private long lines;
   private long highest;
@@ -245,7 +249,14 @@ public final class ResultLog implements Results.Sink {
     force.run();
     synchronized (this) {
       end = length;
-      recent = entries;
+      if (!entries.isEmpty()) {
+        while (!recent.isEmpty()
+            && (recent.size() == RECENT_SYNCS
+                || end - recent.getFirst().get(0).offset() > RECENT_BYTES)) {
+          recent.removeFirst();
+        }
+        recent.add(entries);
+      }
     }
   }
 
@@ -262,18 +273,21 @@ public final class ResultLog implements Results.Sink {
    */
   long read(long from, Consumer<Entry> reader) {
     long to;
-    List<Entry> known;
+    List<List<Entry>> known;
     synchronized (this) {
       isRead = true;
       to = end;
-      known = recent;
+      known = List.copyOf(recent);
     }
-    if (known.isEmpty() || from > known.get(0).offset()) {
-      return parse(from, to, reader);
+    long at = from;
+    for (List<Entry> entries : known) {
+      if (at <= entries.get(0).offset()) {
+        long unused = parse(at, entries.get(0).offset(), reader);
+        entries.forEach(reader);
+        at = entries.get(entries.size() - 1).end();
+      }
     }
-    long unused = parse(from, known.get(0).offset(), reader);
-    known.forEach(reader);
-    return parse(known.get(known.size() - 1).end(), to, reader);
+    return parse(at, to, reader);
   }
 
   private long parse(long from, long to, Consumer<Entry> reader) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,16 +85,28 @@ class ResultLogTest {
   }
 
   @Test
-  void whatIsOlderThanTheLastSyncOrTooMuchForMemoryIsReadInItsTurn() {
+  void whatIsAtHandAndWhatIsOnlyInTheFileIsReadOnceAndInItsTurn() {
     String large = "x".repeat(6 << 20);
     try (ResultLog log = open()) {
-      ItemResults.add(log, ItemResults.done(0, "old"));
-      for (int index = 1; index <= 4; index++) {
-        log.accept(ItemResults.done(index, index < 4 ? large : "last"));
+      ItemResults.add(log, ItemResults.done(0, "before anybody reads"));
+      long afterFirst = log.read(0, entry -> {});
+      ItemResults.add(log, ItemResults.done(1, "small"));
+      for (int index = 2; index <= 5; index++) {
+        log.accept(ItemResults.done(index, index < 5 ? large : "too much"));
       }
       log.sync();
+      ItemResults.add(log, ItemResults.done(6, "small"));
+      ItemResults.add(log, ItemResults.done(7, "small"));
 
-      assertThat(outcomes(log)).map(ItemResult::index).containsExactly(0L, 1L, 2L, 3L, 4L);
+      List<ResultLog.Entry> all = new ArrayList<>();
+      assertThat(log.read(afterFirst, all::add)).isEqualTo(log.end());
+      assertThat(all).map(it -> it.outcome().index()).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L);
+      for (ResultLog.Entry from : all) {
+        List<Long> rest = new ArrayList<>();
+        assertThat(log.read(from.end(), it -> rest.add(it.outcome().index()))).isEqualTo(log.end());
+        assertThat(rest)
+            .isEqualTo(LongStream.rangeClosed(from.outcome().index() + 1, 7).boxed().toList());
+      }
     }
   }
 
