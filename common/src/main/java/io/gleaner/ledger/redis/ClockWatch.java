@@ -6,38 +6,22 @@ import java.util.concurrent.TimeUnit;
 final class ClockWatch {
   private static final long TOLERATED_MILLIS = 5_000;
 
-  /** Longer than it takes to read the answers that came while this process stood still. */
-  private static final long SURE_MILLIS = 1_000;
-
-  /** Two clocks never run quite alike: in days that adds up to seconds, and is followed slowly. */
-  private static final long DRIFT_PART = 1_000;
-
-  private boolean begun;
-  private long usual;
-  private long behindSince = -1;
+  // By how many milliseconds Redis' clock was ahead of ours at the last answer.
+  private long atLeast = Long.MIN_VALUE / 2;
+  private long atMost = Long.MAX_VALUE / 2;
 
   /**
-   * By how many milliseconds Redis' clock was set before an answer that came now, by {@link
-   * System#nanoTime}: negative if back, 0 if it was not.
+   * By how many milliseconds Redis' clock was set since the answer before: negative if back, 0 if
+   * it was not. It was read at some time between question and answer, by {@link System#nanoTime}:
+   * so a slow answer is never taken for a clock that was set.
    */
-  synchronized long set(long redisMicros, long nanos) {
-    long now = TimeUnit.NANOSECONDS.toMillis(nanos);
-    long ahead = TimeUnit.MICROSECONDS.toMillis(redisMicros) - now;
-    long by = begun ? ahead - usual : 0;
-    boolean behind = by <= -TOLERATED_MILLIS;
-    if (behind && behindSince < 0) {
-      behindSince = now;
-    }
-    boolean set = by >= TOLERATED_MILLIS || (behind && now - behindSince >= SURE_MILLIS);
-    if (!behind || set) {
-      behindSince = -1;
-    }
-    if (!begun || set) {
-      usual = ahead;
-      begun = true;
-    } else if (!behind) {
-      usual += by / DRIFT_PART;
-    }
-    return set ? by : 0;
+  synchronized long set(long redisMicros, long askedAt, long answeredAt) {
+    long redis = TimeUnit.MICROSECONDS.toMillis(redisMicros);
+    long least = redis - TimeUnit.NANOSECONDS.toMillis(answeredAt);
+    long most = redis - TimeUnit.NANOSECONDS.toMillis(askedAt);
+    long by = least > atMost ? least - atMost : Math.min(0, most - atLeast);
+    atLeast = least;
+    atMost = most;
+    return Math.abs(by) >= TOLERATED_MILLIS ? by : 0;
   }
 }

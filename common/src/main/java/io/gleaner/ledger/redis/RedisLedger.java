@@ -65,12 +65,13 @@ public final class RedisLedger implements Ledger, LedgerReading {
 
   /** As {@link #send}, with the server's clock. */
   CompletableFuture<Answer> ask(LedgerRequest request) {
-    return send(RequestEncoder.encode(uid, request)).thenApply(this::decoded);
+    long askedAt = System.nanoTime();
+    return send(RequestEncoder.encode(uid, request)).thenApply(raw -> decoded(raw, askedAt));
   }
 
-  private Answer decoded(Object raw) {
+  private Answer decoded(Object raw, long askedAt) {
     Answer answer = ReplyDecoder.decode(raw);
-    long set = clock.set(answer.nowMicros(), System.nanoTime()) / 1_000;
+    long set = clock.set(answer.nowMicros(), askedAt, System.nanoTime()) / 1_000;
     if (set > 0) {
       LOG.warn(
           "Redis' clock was set ahead by {} s, or this machine stood still: leases, delays and"

@@ -22,18 +22,20 @@ class ClockWatchTest {
   }
 
   @Test
-  void aClockThatIsSetBackIsNoticedWhenItStaysSo() {
-    assertThat(seen(200, -HOUR)).isZero();
-    assertThat(seen(1_200, -HOUR)).isEqualTo(-HOUR);
+  void aClockThatIsSetBackIsNoticedOnce() {
+    assertThat(seen(200, -HOUR)).isEqualTo(-HOUR);
     assertThat(seen(3_000, -HOUR)).isZero();
   }
 
   @Test
-  void answersThatWaitedWhileThisProcessStoodStillSayNothing() {
-    assertThat(seen(60_000, -59_000)).isZero();
-    assertThat(seen(60_010, -59_000)).isZero();
-    assertThat(seen(60_020, 0)).isZero();
-    assertThat(seen(62_000, 0)).isZero();
+  void answersThatAreSlowSayNothingHoweverLongThatLasts() {
+    for (long asked = 1_000; asked < HOUR; asked += 60_000) {
+      long run = asked % 120_000 == 1_000 ? asked : asked + 59_000;
+      assertThat(
+              watch.set((run + 2 * HOUR) * 1_000, asked * 1_000_000, (asked + 59_000) * 1_000_000))
+          .isZero();
+    }
+    assertThat(seen(HOUR + 60_000, 0)).isZero();
   }
 
   @Test
@@ -43,8 +45,8 @@ class ClockWatchTest {
     }
   }
 
-  /** An answer read at this time, on a server that is so much ahead. */
+  /** An answer that comes at once at this time, on a server that is so much ahead. */
   private long seen(long millis, long ahead) {
-    return watch.set((millis + ahead + 2 * HOUR) * 1_000, millis * 1_000_000);
+    return watch.set((millis + ahead + 2 * HOUR) * 1_000, millis * 1_000_000, millis * 1_000_000);
   }
 }
