@@ -114,6 +114,19 @@ abstract class ChunkRules extends BatchingRules {
   }
 
   @Test
+  void itemsOfAChunkThatDiedWithTheWholeRunAreSuspectOnlyAfterTheSecondTime() {
+    Ledger ledger = opened(CHUNKED);
+    granted(ledger, "a", CHUNK);
+    pretendRestart();
+    ask(ledger, new LedgerRequest.Recover(true));
+    assertThat(claimed(ledger, "b", claim(CHUNK))).isEqualTo(new Loose());
+    assertThat(claimed(ledger, "b", new Claim(9, 0, null, true))).isInstanceOf(Granted.class);
+    pretendRestart();
+    ask(ledger, new LedgerRequest.Recover(true));
+    assertThat(claimed(ledger, "c", new Claim(9, 0, null, true))).isEqualTo(new Suspect());
+  }
+
+  @Test
   void afterARestartAChunkIsTakenUpByItsHolderOrItsItemsGoAlone() {
     Ledger ledger = opened(CHUNKED);
     Grant kept = granted(ledger, "a", CHUNK);

@@ -20,6 +20,12 @@ final class Recovery {
     draft.keepTimeAfterRestart();
     draft.state.epoch++;
     draft.state.leader = LedgerState.Leader.NOBODY;
+    if (alone) {
+      // A whole run has died, hardly of an item: its chunks' items get one more try in batches.
+      draft.state.leases.keySet().stream()
+          .filter(index -> index < 0)
+          .forEach(chunk -> Chunks.loosen(draft, chunk));
+    }
     if (draft.has(RECOVERY_DROPS_LEASES)) {
       dropLeases(draft);
     }

@@ -14,8 +14,11 @@ if job.runId ~= runId then
   putAll({epoch = job.epoch + 1, leaderHolder = '', leaderToken = 0, leaderUntil = 0})
   -- Here the count costs nothing that matters.
   put('doneCount', redis.call('BITCOUNT', DONE))
+  local alone = text() == '1'
   eachLease(function(index, lease)
-    if lease.batch then
+    if alone and isChunk(index) then
+      loosen(index)
+    elseif lease.batch then
       drop(index, lease)
     else
       local before, backup = historyOf(index), backupOf(index)
@@ -24,7 +27,7 @@ if job.runId ~= runId then
     end
   end)
   redis.call('DEL', LEASES, BACKUPS)
-  if text() == '1' then
+  if alone then
     redis.call('DEL', WORKERS, GRANTS)
   else
     put('settlingUntil', now + job.leaseMillis)
