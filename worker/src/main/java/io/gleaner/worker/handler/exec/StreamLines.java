@@ -37,7 +37,8 @@ final class StreamLines {
   private @Nullable Long index;
   private @Nullable Long attempt;
   private @Nullable Boolean ok;
-  private Bytes result = Bytes.EMPTY;
+  private @Nullable Bytes result;
+  private boolean hasOutput;
   private final List<Bytes> more = new ArrayList<>();
   private String error = "its program says that it failed, and not why";
   private long exitCode = 1;
@@ -121,7 +122,10 @@ final class StreamLines {
       case "error" -> error = shortened(text(value, json).text(), LONGEST_ERROR);
       case "exitCode" -> exitCode = whole(name, value, json);
       case "ahead" -> ahead = flag(name, value);
-      default -> json.skipChildren();
+      default -> {
+        hasOutput |= name.equals("output");
+        json.skipChildren();
+      }
     }
   }
 
@@ -164,7 +168,9 @@ final class StreamLines {
 
   private Answer judged(Assignment assignment) {
     if (index == null || ok == null) {
-      return Answer.broken("has no " + (index == null ? "index" : "ok"));
+      return Answer.broken(
+          "has no %s; a whole one is {\"index\":%s,\"ok\":true,\"result\":\"text\"}"
+              .formatted(index == null ? "index" : "ok", assignment.index()));
     }
     if (index != assignment.index() || (attempt != null && attempt != assignment.attempt())) {
       return Answer.broken(
@@ -172,7 +178,9 @@ final class StreamLines {
               .formatted(index, attempt == null ? "" : ", attempt " + attempt));
     }
     if (ok) {
-      return new Answer(false, 0, result, more, "", ahead);
+      // So it is called in a file of results: all outputs would be lost without a word.
+      require(result != null || !hasOutput, "has an output and no result: name it result");
+      return new Answer(false, 0, result == null ? Bytes.EMPTY : result, more, "", ahead);
     }
     return exitCode < 1 || exitCode > GREATEST_EXIT_CODE
         ? Answer.broken("has an exitCode that is not between 1 and 255: " + exitCode)

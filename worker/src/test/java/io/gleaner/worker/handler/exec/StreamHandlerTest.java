@@ -25,6 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Isolated("kills all processes of the tests' worker")
 class StreamHandlerTest {
+  private static final String WHOLE =
+      "; a whole one is {\"index\":1,\"ok\":true,\"result\":\"text\"}";
   private static final String PID = "answer $$";
 
   @TempDir Path folder;
@@ -232,8 +234,9 @@ class StreamHandlerTest {
       value = {
         "hello                                | is not JSON: hello",
         "[1]                                  | is not a JSON object",
-        "{\"index\":1}                        | has no ok",
-        "{\"ok\":true}                        | has no index",
+        "{\"index\":1}                        | has no ok" + WHOLE,
+        "{\"ok\":true}                        | has no index" + WHOLE,
+        "{\"index\":1,\"ok\":true,\"output\":1} | has an output and no result: name it result",
         "{\"index\":\"1\",\"ok\":true}        | has an index that is not a whole number",
         "{\"index\":1,\"ok\":1}               | has an ok that is neither true nor false",
         "{\"index\":4,\"ok\":true}            | is about index 4, which it was not given now",
