@@ -45,6 +45,7 @@ public final class ResultTable {
 
   private final Path file;
   private final char separator;
+  private long altered;
 
   ResultTable(Path file) {
     // A link stays one.
@@ -106,11 +107,13 @@ public final class ResultTable {
     }
   }
 
-  /** Writes all that there is, whole or not at all. */
-  void write(ResultLog log) {
+  /** Writes all that there is, whole or not at all; returns how many outputs it had to alter. */
+  long write(ResultLog log) {
     try {
       check();
+      altered = 0;
       replace(log);
+      return altered;
     } catch (GleanerException e) {
       throw GleanerException.permanent(
           "%s The results are kept: gleaner results %s --results FILE writes them."
@@ -168,6 +171,7 @@ public final class ResultTable {
     rows.forEach(
         index -> {
           ItemResult outcome = log.at(rows.get(index));
+          altered += Bytes.utf8(Cells.cell(outcome.output())).equals(outcome.output()) ? 0 : 1;
           List<String> first =
               List.of(
                   String.valueOf(index + 1),

@@ -131,6 +131,17 @@ class ResultTableTest {
   }
 
   @Test
+  void outputsThatAreAlteredAreCounted() throws IOException {
+    assertThat(
+            write(
+                folder.resolve("out.csv"),
+                ItemResults.done(0, "café\n"),
+                ItemResults.done(1, "a\0b"),
+                ItemResults.done(2, Bytes.EMPTY, Bytes.latin1("café"))))
+        .isEqualTo(2);
+  }
+
+  @Test
   void anyBytesBecomeText() throws IOException {
     Bytes some = Bytes.wrap(new byte[] {'a', 0, -1, '\r'});
     assertThat(table(ItemResults.done(0, some, some)))
@@ -199,11 +210,11 @@ class ResultTableTest {
     return Files.readString(file);
   }
 
-  private void write(Path file, ItemResult... outcomes) throws IOException {
+  private long write(Path file, ItemResult... outcomes) throws IOException {
     Files.deleteIfExists(log());
     try (ResultLog log = ResultLog.open(log(), "pi", EarlierResults.none("u-1"))) {
       ItemResults.add(log, outcomes);
-      new ResultTable(file).write(log);
+      return new ResultTable(file).write(log);
     }
   }
 
