@@ -149,7 +149,7 @@ final class ItemOptions {
     return Files.exists(file) && names.stream().anyMatch(name -> isSame(name, file));
   }
 
-  private static boolean isSame(String name, Path file) {
+  static boolean isSame(String name, Path file) {
     try {
       return Files.isSameFile(Path.of(name), file);
     } catch (IOException | InvalidPathException e) {

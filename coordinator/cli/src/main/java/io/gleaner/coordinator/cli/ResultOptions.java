@@ -51,9 +51,19 @@ final class ResultOptions {
         results == null || !results.equals(Path.of("-")),
         "--results names a file; without it, results go to standard output.");
     require(results == null || !results.equals(jobLog), "--results and --joblog need a file each.");
+    requireOwn("--joblog", jobLog, "stdout");
+    requireOwn("--joblog", jobLog, "stderr");
+    requireOwn("--results", results, "stderr");
     if (results != null && table()) {
       ResultTable.check(results);
     }
+  }
+
+  /** Both would write to it, each at a place of its own. */
+  private static void requireOwn(String option, @Nullable Path file, String stream) {
+    require(
+        file == null || !Files.isRegularFile(file) || !ItemOptions.isSame("/dev/" + stream, file),
+        "%s needs a file of its own, but %s goes to %s too.".formatted(option, stream, file));
   }
 
   /** The same where there are items: a table is replaced, but not while it is the input. */
