@@ -29,10 +29,9 @@ public class HandlerOptions {
 
   @Option(
       names = "--columns",
-      description = {
-        "Items have columns: {1} is the first, {name} the one of that name, {} all of them. They are",
-        "those of --csv, --colsep, -N and several :::, or the members of --jsonl's objects."
-      })
+      description =
+          "Items have columns: {1} is the first, {name} the one of that name, {} all of them. They are"
+              + " those of --csv, --colsep, -N and several :::, or the members of --jsonl's objects.")
   private boolean columns;
 
   @Option(
@@ -92,11 +91,10 @@ public class HandlerOptions {
   @Parameters(
       paramLabel = "COMMAND",
       arity = "0..*",
-      description = {
-        "The command for each item, never given to a shell. {} is the item, {.} without its",
-        "ending, {/} its base name, {//} its folder, {/.} its base name without the ending,",
-        "{#} its number from 1, {%%} the slot from 1. Without any, the item is the last argument."
-      })
+      description =
+          "The command for each item, never given to a shell. {} is the item, {.} without its"
+              + " ending, {/} its base name, {//} its folder, {/.} its base name without the ending,"
+              + " {#} its number from 1, {%%} the slot from 1. Without any, the item is the last argument.")
   private final List<String> command = new ArrayList<>();
 
   /** Has items read as columns, as the option has it. */

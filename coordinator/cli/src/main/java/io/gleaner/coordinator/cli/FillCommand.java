@@ -103,7 +103,7 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
   private ExitCode run(Interruption interruption) {
     LedgerSpec spec = options.job.spec(JobParameters.text(options.items.format()), Chunk.SIZE);
     try (JobServers servers = JobServers.configured(job, this);
-        QueueAccess queue = servers.queue(options.type, "fill");
+        QueueAccess queue = servers.queue(options.job.queueType, "fill");
         JobSession session =
             new ListUpdate(options, servers, queue, interruption).open("fill", spec, false)) {
       ForegroundRun run = new ForegroundRun(options, servers, queue, session, interruption);

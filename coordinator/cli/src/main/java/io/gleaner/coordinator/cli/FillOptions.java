@@ -2,7 +2,6 @@ package io.gleaner.coordinator.cli;
 
 import io.gleaner.coordinator.runtime.EndNotice.EndListener;
 import io.gleaner.options.MetricsOptions;
-import io.gleaner.queue.amqp.QueueType;
 import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +15,6 @@ final class FillOptions {
   @Mixin final ProgressOptions progress = new ProgressOptions();
   @Mixin final MetricsOptions metrics = new MetricsOptions();
   @Mixin final JobOptions job = new JobOptions();
-
-  @Option(
-      names = "--queue-type",
-      paramLabel = "TYPE",
-      description = "quorum or classic, on RabbitMQ. Default: quorum.")
-  QueueType type = QueueType.QUORUM;
 
   @Mixin final PageOptions page = new PageOptions();
 

@@ -43,6 +43,7 @@ public final class GleanerMain {
           "--halt", "--max-failed-items",
           "--timeout", "--item-timeout",
           "--delay", "--rate",
+          "--header", "--csv",
           "--resume", "--job");
 
   private GleanerMain() {}
@@ -94,6 +95,9 @@ public final class GleanerMain {
       boolean ofItems = Set.of("run", "fill").contains(command.getCommandName());
       command.setStopAtPositional(ofItems);
       UsageMessageSpec usage = command.getCommandSpec().usageMessage().abbreviateSynopsis(ofItems);
+      if (ofItems) {
+        usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, OptionSections::render);
+      }
       usage.footerHeading(
           List.of("", "%nExample:%n", "%nExamples:%n").get(Math.min(2, usage.footer().length)));
     }
@@ -139,6 +143,18 @@ public final class GleanerMain {
     return ExitCode.USAGE.code();
   }
 
+  /** Asks for those that begin so, else for one that is spelt alike. */
+  private static String nearestOption(String given, ParameterException e) {
+    String name = given.replaceFirst("=.*", "");
+    List<String> known =
+        e.getCommandLine().getCommandSpec().optionsMap().keySet().stream()
+            .filter(it -> it.startsWith("--"))
+            .toList();
+    String hint = Spelling.nearest(name, known);
+    List<String> longer = known.stream().filter(it -> it.startsWith(name)).limit(3).toList();
+    return longer.isEmpty() ? hint : " Did you mean " + String.join(" or ", longer) + "?";
+  }
+
   private static String sentence(ParameterException e) {
     if (e instanceof UnmatchedArgumentException unmatched) {
       String first = unmatched.getUnmatched().stream().findFirst().orElse("");
@@ -148,8 +164,7 @@ public final class GleanerMain {
               ? "unknown option"
               : inCommand ? "unexpected argument" : "unknown command";
       String ours = OF_PARALLEL.get(first.replaceFirst("=.*|(?<=^-[PI]).*", ""));
-      List<String> similar = ours == null ? unmatched.getSuggestions() : List.of(ours);
-      String hint = similar.isEmpty() ? "" : " Did you mean " + String.join(" or ", similar) + "?";
+      String hint = ours == null ? nearestOption(first, e) : " Did you mean " + ours + "?";
       if (!inCommand && first.matches("-[jp].*")) {
         hint = " It belongs behind a command: gleaner run " + first + " ...";
       } else if (!inCommand && !first.startsWith("-")) {

@@ -6,6 +6,7 @@ import io.gleaner.config.Quantities;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.Converters;
+import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.FailureRule;
 import io.gleaner.retry.RetryPolicy;
@@ -100,6 +101,12 @@ final class JobOptions {
           "How many items share a message while they end within a second together: 0, 8, 16, up to"
               + " 512. Default: 32 where run starts a command for each, else 512.")
   private @Nullable Integer chunk;
+
+  @Option(
+      names = "--queue-type",
+      paramLabel = "TYPE",
+      description = "quorum or classic, on RabbitMQ. Default: quorum.")
+  QueueType queueType = QueueType.QUORUM;
 
   /** Refuses what makes no spec, before anything is begun. */
   void check() {

@@ -215,7 +215,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
         "There is no job %s to resume: an unnamed one goes once it is complete. To run all items anew, leave --job out."
             .formatted(job));
     String parameters = JobParameters.text(options.items.format(), work.settings(), work.command());
-    try (QueueAccess queue = servers.queue(options.type, "run");
+    try (QueueAccess queue = servers.queue(options.job.queueType, "run");
         JobSession session =
             new ListUpdate(options, servers, queue, interruption)
                 .open("run", options.job.spec(parameters, work.settings().chunk()), newCommand)) {

@@ -58,6 +58,23 @@ class GleanerMainTest {
   }
 
   @Test
+  void the_options_of_run_stand_under_headings_by_their_use() {
+    assertThat(run("run", "--help")).isZero();
+    assertThat(text(out))
+        .containsSubsequence(
+            "The job:",
+            "--parallelism=",
+            "Items:",
+            "--csv=",
+            "Results:",
+            "--joblog=",
+            "Kubernetes:",
+            "--image=",
+            "Servers and help:",
+            "--broker=");
+  }
+
+  @Test
   void an_unreachable_ledger_is_an_error_worth_a_new_start() {
     assertThat(
             run("status", "a", "--broker", "amqp://127.0.0.1:1", "--ledger", "redis://127.0.0.1:1"))

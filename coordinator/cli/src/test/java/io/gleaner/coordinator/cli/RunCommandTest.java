@@ -59,6 +59,8 @@ class RunCommandTest {
         "run -P4 -- cat|unknown option '-P4'. Did you mean -p?",
         "run -I{} -- cat|Did you mean {} in the command?",
         "run --retries 3 -- cat|unknown option '--retries'. Did you mean --max-attempts?",
+        "run --keep-ordr -- cat|Did you mean --keep-order?",
+        "run --max-att=3 -- cat|Did you mean --max-attempts?",
         "run -j +1 -- cat|'+1' is no number. Without it, one item runs on each processor.",
         "run --max-result lots -- cat|'lots' is not a number of bytes",
         "run --dry-run -a no/such/file -- cat|no/such/file",
