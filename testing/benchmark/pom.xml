@@ -73,10 +73,10 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- For the programs that run on Gleaner's libraries, and for ArchUnit. -->
+      <!-- For ArchUnit: it logs by slf4j. -->
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <scope>provided</scope>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>

@@ -2,9 +2,11 @@ package io.gleaner.process;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LogbackServiceProvider;
 import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.spi.ContextAwareBase;
 import java.nio.charset.StandardCharsets;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.Reporter;
@@ -35,6 +37,11 @@ public final class ProgramLogging extends LogbackServiceProvider {
   public void initialize() {
     LoggerContext logging = (LoggerContext) getLoggerFactory();
     logging.setMDCAdapter(getMDCAdapter());
+    configure(logging);
+    logging.start();
+  }
+
+  private static void configure(LoggerContext logging) {
     logging.getLogger("ROOT").setLevel(Level.ERROR);
     Sentences sentences = new Sentences();
     sentences.setContext(logging);
@@ -43,7 +50,21 @@ public final class ProgramLogging extends LogbackServiceProvider {
     logging
         .getLogger("io.gleaner")
         .setLevel(Level.toLevel(System.getProperty(LEVEL_PROPERTY), Level.WARN));
-    logging.start();
+  }
+
+  /** The same for other programs on these libraries: logback finds it, or would log everything. */
+  public static final class Found extends ContextAwareBase implements Configurator {
+    /** For logback. */
+    public Found() {}
+
+    @Override
+    public ExecutionStatus configure(LoggerContext logging) {
+      if (System.getProperty(OTHER_CONFIGURATION) != null) {
+        return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+      }
+      ProgramLogging.configure(logging);
+      return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
   }
 
   /** Writes a line with the message, without the stack trace of what it is about. */

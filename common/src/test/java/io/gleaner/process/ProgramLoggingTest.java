@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.Configurator;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ServiceLoader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -61,6 +63,14 @@ class ProgramLoggingTest {
     System.clearProperty(ProgramLogging.OTHER_CONFIGURATION);
     ProgramLogging.install();
     assertThat(System.getProperty("slf4j.provider")).isEqualTo(ProgramLogging.class.getName());
+  }
+
+  @Test
+  void aProgramThatDoesNotInstallItFindsIt() {
+    ServiceLoader.load(Configurator.class).stream()
+        .filter(it -> it.type() == ProgramLogging.Found.class)
+        .forEach(it -> it.get().configure(logging));
+    assertThat(said("io.lettuce.X")).isEqualTo(error());
   }
 
   private static String error() {

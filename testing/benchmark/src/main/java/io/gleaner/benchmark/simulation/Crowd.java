@@ -4,7 +4,6 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.ledger.redis.RedisOptions;
-import io.gleaner.process.ProgramLogging;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.queue.amqp.AmqpItemConsumer;
 import io.gleaner.worker.runtime.Worker;
@@ -41,7 +40,6 @@ public final class Crowd {
 
   /** The Job's name and how many workers; the servers are those that the environment names. */
   public static void main(String[] arguments) throws Exception {
-    ProgramLogging.install();
     URI ledger = URI.create(System.getenv("GLEANER_LEDGER"));
     boolean complete;
     try (RedisLedgers ledgers = new RedisLedgers(RedisOptions.of(ledger, "gleaner-crowd"))) {

@@ -3,7 +3,6 @@ package io.gleaner.benchmark.watch;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
-import io.gleaner.process.ProgramLogging;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.StatefulRedisConnection;
 import java.util.concurrent.CountDownLatch;
@@ -20,7 +19,6 @@ public final class BareClients {
 
   /** Connects to the servers that the environment names. */
   public static void main(String[] arguments) throws Exception {
-    ProgramLogging.install();
     ConnectionFactory factory = new ConnectionFactory();
     factory.setUri(System.getenv().getOrDefault("GLEANER_BROKER", "amqp://localhost"));
     RedisClient client =
