@@ -3,7 +3,6 @@ package io.gleaner.coordinator.report;
 import io.gleaner.coordinator.report.OutputPlace.Shown;
 import io.gleaner.ledger.ItemResult;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Prints the outputs of a log's outcomes, those of failed items too, in the order in which they
@@ -72,13 +71,16 @@ final class PrintedResults implements AutoCloseable {
     boolean covered = shown.covers(entry.offset(), index);
     shown = new Shown(shown.all(), shown.next(), Math.max(shown.seen(), entry.end()));
     if (log.isNewest(entry)) {
-      if (index >= shown.next()) {
+      if (index > shown.next()) {
         long unused = held.put(index, covered ? SHOWN : entry.offset());
-        while (held.get(shown.next()) != ItemOffsets.NONE) {
-          release(shown.next(), entry);
+      } else {
+        shown = new Shown(shown.all(), Math.max(shown.next(), index + 1), shown.seen());
+        if (!covered) {
+          print(entry.outcome());
         }
-      } else if (!covered) {
-        print(entry.outcome());
+        while (held.get(shown.next()) != ItemOffsets.NONE) {
+          release(shown.next());
+        }
       }
     }
     printer.pass(shown);
@@ -88,17 +90,16 @@ final class PrintedResults implements AutoCloseable {
     held.forEach(
         index -> {
           if (index < end) {
-            release(index, null);
+            release(index);
           }
         });
   }
 
-  /** Prints what is held of an item, which may be the outcome that was just read. */
-  private void release(long index, ResultLog.@Nullable Entry read) {
+  private void release(long index) {
     long offset = held.put(index, ItemOffsets.NONE);
     shown = new Shown(shown.all(), index + 1, shown.seen());
     if (offset != SHOWN) {
-      print(read != null && offset == read.offset() ? read.outcome() : log.at(offset));
+      print(log.at(offset));
     }
   }
 
