@@ -90,7 +90,7 @@ final class GleanerSizes {
             }
             CpuTime waiting = cpuOfASecond().since(alone);
             memory = site.brokerMegabytes() - memory;
-            return drained(job, workers)
+            return drained(job)
                 .and(Column.WAITING_BROKER, waiting.broker() * MICROS / workers)
                 .and(Column.WAITING_LEDGER, waiting.ledger() * MICROS / workers)
                 .and(Column.WAITING_MEMORY, memory * KILOBYTES / workers);
@@ -98,9 +98,8 @@ final class GleanerSizes {
         });
   }
 
-  private Sample drained(GleanerJob job, int workers) throws Exception {
-    // A worker opens consumers during its first dozen chunks: the second half must be behind that.
-    int items = site.some(Math.max(8_000_000, 32_000 * workers));
+  private Sample drained(GleanerJob job) throws Exception {
+    int items = site.some(8_000_000);
     try (RedisServer redis = site.redis();
         Running fill = job.fill(site.lines(items))) {
       Sample half =
