@@ -3,21 +3,21 @@ package io.gleaner.worker.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Specs;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.slf4j.LoggerFactory;
 
-@Isolated("it listens to the log of all workers")
+@Isolated("replaces System.err")
 class WaitingResultsTest extends WorkerCase {
+  private static final String SENTENCE = "wait to be collected";
+
   @Test
   void thatNobodyCollectsIsSaidOnceAndNotAtEachPoll() throws Exception {
     LedgerSpec usual = Specs.of("p");
@@ -32,30 +32,23 @@ class WaitingResultsTest extends WorkerCase {
             1,
             false),
         100);
-    ListAppender<ILoggingEvent> said = new ListAppender<>();
-    said.list = new CopyOnWriteArrayList<>();
-    said.start();
-    Logger log = (Logger) LoggerFactory.getLogger(Worker.class);
-    log.addAppender(said);
+    PrintStream before = System.err;
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(said, true, StandardCharsets.UTF_8));
     try {
       Worker worker = worker(FakeHandler.quick(), 1);
       Future<ExitCode> end = run(worker);
 
       await()
           .atMost(Duration.ofSeconds(50))
-          .until(() -> said.list.stream().anyMatch(WaitingResultsTest::isOfResults));
+          .until(() -> said.toString(StandardCharsets.UTF_8).contains(SENTENCE));
       int steps = deadlines.size();
-      await().until(() -> deadlines.size() > steps + 20);
+      await().atMost(Duration.ofSeconds(50)).until(() -> deadlines.size() > steps + 20);
       worker.stop(0);
       end.get();
-
-      assertThat(said.list).filteredOn(WaitingResultsTest::isOfResults).hasSize(1);
     } finally {
-      log.detachAppender(said);
+      System.setErr(before);
     }
-  }
-
-  private static boolean isOfResults(ILoggingEvent event) {
-    return event.getMessage().contains("wait to be collected");
+    assertThat(said.toString(StandardCharsets.UTF_8)).containsOnlyOnce(SENTENCE);
   }
 }
