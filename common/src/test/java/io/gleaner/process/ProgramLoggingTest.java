@@ -67,10 +67,18 @@ class ProgramLoggingTest {
 
   @Test
   void aProgramThatDoesNotInstallItFindsIt() {
-    ServiceLoader.load(Configurator.class).stream()
-        .filter(it -> it.type() == ProgramLogging.Found.class)
-        .forEach(it -> it.get().configure(logging));
+    assertThat(ServiceLoader.load(Configurator.class))
+        .hasAtLeastOneElementOfType(ProgramLogging.Found.class);
+    assertThat(new ProgramLogging.Found().configure(logging))
+        .isEqualTo(Configurator.ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY);
     assertThat(said("io.lettuce.X")).isEqualTo(error());
+  }
+
+  @Test
+  void aConfigurationOfSomebodysOwnIsLeftToLogback() {
+    System.setProperty(ProgramLogging.OTHER_CONFIGURATION, "mine.xml");
+    assertThat(new ProgramLogging.Found().configure(logging))
+        .isEqualTo(Configurator.ExecutionStatus.INVOKE_NEXT_IF_ANY);
   }
 
   private static String error() {

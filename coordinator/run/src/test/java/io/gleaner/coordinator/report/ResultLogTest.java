@@ -98,6 +98,9 @@ class ResultLogTest {
       ItemResults.add(log, ItemResults.done(6, "small"));
       ItemResults.add(log, ItemResults.done(7, "small"));
 
+      assertThat(outcomes(log))
+          .map(ItemResult::index)
+          .containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L);
       List<ResultLog.Entry> all = new ArrayList<>();
       assertThat(log.read(afterFirst, all::add)).isEqualTo(log.end());
       assertThat(all).map(it -> it.outcome().index()).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L);
