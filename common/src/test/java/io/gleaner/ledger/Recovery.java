@@ -3,6 +3,7 @@ package io.gleaner.ledger;
 import static io.gleaner.ledger.LedgerRule.BATCHES_COUNT_NO_ATTEMPT;
 import static io.gleaner.ledger.LedgerRule.RECOVERY_DROPS_LEASES;
 
+import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerReply.Accepted;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ final class Recovery {
     if (alone) {
       // A whole run has died, hardly of an item: its chunks' items get one more try in batches.
       draft.state.leases.keySet().stream()
-          .filter(index -> index < 0)
+          .filter(Chunk::is)
           .forEach(chunk -> Chunks.loosen(draft, chunk));
     }
     if (draft.has(RECOVERY_DROPS_LEASES)) {

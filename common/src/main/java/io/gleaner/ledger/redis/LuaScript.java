@@ -1,7 +1,7 @@
 package io.gleaner.ledger.redis;
 
 import io.gleaner.config.PackagedFile;
-import java.nio.charset.StandardCharsets;
+import io.gleaner.item.Bytes;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -34,7 +34,8 @@ enum LuaScript {
   }
 
   byte[] text() {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
+    // Scripts are ASCII: this way they are copied without a look at each character.
+    return Bytes.latin1(text).array();
   }
 
   private static final class Parts {

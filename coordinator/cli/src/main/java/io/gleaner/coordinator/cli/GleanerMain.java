@@ -150,9 +150,10 @@ public final class GleanerMain {
         e.getCommandLine().getCommandSpec().optionsMap().keySet().stream()
             .filter(it -> it.startsWith("--"))
             .toList();
-    String hint = Spelling.nearest(name, known);
     List<String> longer = known.stream().filter(it -> it.startsWith(name)).limit(3).toList();
-    return longer.isEmpty() ? hint : " Did you mean " + String.join(" or ", longer) + "?";
+    return longer.isEmpty()
+        ? Spelling.nearest(name, known)
+        : " Did you mean " + String.join(" or ", longer) + "?";
   }
 
   private static String sentence(ParameterException e) {

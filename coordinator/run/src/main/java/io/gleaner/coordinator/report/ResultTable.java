@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,6 @@ public final class ResultTable {
 
   private final Path file;
   private final char separator;
-  private long altered;
 
   ResultTable(Path file) {
     // A link stays one.
@@ -111,9 +111,7 @@ public final class ResultTable {
   long write(ResultLog log) {
     try {
       check();
-      altered = 0;
-      replace(log);
-      return altered;
+      return replace(log);
     } catch (GleanerException e) {
       throw GleanerException.permanent(
           "%s The results are kept: gleaner results %s --results FILE writes them."
@@ -123,7 +121,7 @@ public final class ResultTable {
   }
 
   /** Readers see the old table or the new one; what a kill leaves is written over next time. */
-  private void replace(ResultLog log) {
+  private long replace(ResultLog log) {
     Path draft = file.resolveSibling("." + file.getFileName() + ".gleaner");
     try (AppendChannel out = new AppendChannel(draft)) {
       try {
@@ -131,9 +129,10 @@ public final class ResultTable {
         if (Files.exists(file)) {
           keepPermissions(draft);
         }
-        write(log, out);
+        long altered = write(log, out);
         out.sync();
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        return altered;
       } finally {
         Files.deleteIfExists(draft);
       }
@@ -150,7 +149,7 @@ public final class ResultTable {
     }
   }
 
-  private void write(ResultLog log, AppendChannel out) {
+  private long write(ResultLog log, AppendChannel out) {
     ItemOffsets rows = new ItemOffsets();
     Cells items = new Cells("item", false);
     Cells outputs = new Cells("output", true);
@@ -168,10 +167,13 @@ public final class ResultTable {
     items.claimName(taken);
     outputs.claimName(taken);
     append(out, FIRST, items.names(taken), outputs.names(taken));
+    AtomicLong altered = new AtomicLong();
     rows.forEach(
         index -> {
           ItemResult outcome = log.at(rows.get(index));
-          altered += Bytes.utf8(Cells.cell(outcome.output())).equals(outcome.output()) ? 0 : 1;
+          if (!Bytes.utf8(Cells.cell(outcome.output())).equals(outcome.output())) {
+            altered.incrementAndGet();
+          }
           List<String> first =
               List.of(
                   String.valueOf(index + 1),
@@ -181,6 +183,7 @@ public final class ResultTable {
                   outcome.done() ? "" : outcome.error());
           append(out, first, items.cells(outcome.item()), outputs.cells(outcome.output()));
         });
+    return altered.get();
   }
 
   private void append(
