@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /** The names of a Job's keys, all with the hash tag {JOB}: they lie in one slot of a cluster. */
 final class JobKeys {
   private static final String OF_SCRIPTS =
-      "job done leases histories dead republish workers grants results tombstone backups loose found";
+      "job done leases histories dead republish workers grants results tombstone backups loose found heads";
 
   private final String prefix;
   private final byte[][] ofScripts;

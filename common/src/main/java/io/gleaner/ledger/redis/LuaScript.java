@@ -9,7 +9,7 @@ import java.util.Map;
 enum LuaScript {
   OPEN("prelude", "spec", "open"),
   LEAD("prelude", "request", "lead"),
-  LEADING("prelude", "items", "spec", "leading"),
+  LEADING("prelude", "items", "spec", "result-heads", "leading"),
   REGISTER("prelude", "register"),
   SEEK_STRAGGLER("prelude", "request", "items", "seek-straggler"),
   EXCHANGE("prelude", "request", "items", "exchange"),
@@ -19,7 +19,7 @@ enum LuaScript {
   LEAVE("prelude", "request", "leave"),
   RECOVER("prelude", "items", "recover"),
   SUMMARY("prelude", "summary"),
-  RESULTS("prelude", "results"),
+  RESULTS("prelude", "result-heads", "results"),
   BODIES("prelude", "bodies"),
   BARRIER("barrier");
 

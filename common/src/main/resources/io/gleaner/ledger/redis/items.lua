@@ -200,6 +200,7 @@ end
 local function addResult(value)
   local count, bytes = struct.unpack('>I4I4', value)
   redis.call('RPUSH', RESULTS, value)
+  redis.call('RPUSH', RESULT_HEADS, value:sub(1, 8))
   put('resultsAdded', job.resultsAdded + count)
   put('resultValues', job.resultValues + 1)
   put('resultBytes', job.resultBytes + bytes)

@@ -94,21 +94,13 @@ end
 
 -- Collecting.discard. ARGV: position before which all are deleted.
 function requests.Discard()
-  local through, gone = number(), 0
-  -- One by one: each value that is looked at is copied, and one may have megabytes.
-  while job.resultsFrom < through do
-    local value = redis.call('LINDEX', RESULTS, gone)
-    -- The results of a chunk are one value, which stays until all of them are collected.
-    if not value or job.resultsFrom + struct.unpack('>I4', value) > through then
-      break
-    end
-    local count, bytes = struct.unpack('>I4I4', value)
-    put('resultsFrom', job.resultsFrom + count)
-    put('resultBytes', job.resultBytes - bytes)
-    gone = gone + 1
-  end
+  -- The results of a chunk are one value, which stays until all of them are collected.
+  local gone, from, weight = valuesBefore(number())
   if gone > 0 then
     redis.call('LTRIM', RESULTS, gone, -1)
+    redis.call('LTRIM', RESULT_HEADS, gone, -1)
+    put('resultsFrom', from)
+    put('resultBytes', job.resultBytes - weight)
     put('resultValues', job.resultValues - gone)
   end
 end

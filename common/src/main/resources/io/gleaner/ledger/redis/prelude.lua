@@ -16,21 +16,22 @@
 --   12 loose      bitmap: one bit a chunk (Chunk.java): it is granted no more, and its items are single ones
 --   13 found      hash: index -> "finder body" of an item that the item of index finder has found, until it is done; and
 --                 "by finder" -> "first count left": the indexes that it has found, and how many of them are not done
+--   14 heads      list: of each value in results its first eight bytes
 -- ARGV[1] the uid that the caller means, empty where it does not know yet
 -- ARGV from 2 on are the script's own, read in order by text() and number()
 -- Returns an array: Redis' time in microseconds (the summary: the ledger's), the kind of reply, the reply's fields.
 --
 -- Tokens and times stay below 2^53, so Lua's numbers hold them exactly. Indexes and tokens are kept as the decimal text that
 -- came in wherever nothing is computed from them.
-local JOB, DONE, LEASES, HISTORIES, DEAD, REPUBLISH, WORKERS, GRANTS, RESULTS, TOMBSTONE, BACKUPS, LOOSE, FOUND =
-  unpack(KEYS)
+local JOB, DONE, LEASES, HISTORIES, DEAD, REPUBLISH, WORKERS, GRANTS, RESULTS, TOMBSTONE, BACKUPS, LOOSE, FOUND,
+  RESULT_HEADS = unpack(KEYS)
 local UID = ARGV[1]
 
 local clock = redis.call('TIME')
 local redisMicros = tonumber(clock[1]) * 1000000 + tonumber(clock[2])
 local runId = string.match(redis.call('INFO', 'server'), 'run_id:(%x+)')
 
-local LAYOUT = 7 -- of all that lies under these keys: another number, or none, is another version's
+local LAYOUT = 8 -- of all that lies under these keys: another number, or none, is another version's
 
 local TEXTS = 5 -- so many of FIELDS are texts, the others numbers
 local FIELDS = {

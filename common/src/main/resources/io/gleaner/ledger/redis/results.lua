@@ -9,7 +9,7 @@ local results = {}
 if not job.uid then
   return {micros, 'all', first, results}
 end
-local held = redis.call('LLEN', RESULTS)
+local held = math.min(redis.call('LLEN', RESULTS), redis.call('LLEN', RESULT_HEADS))
 if held ~= job.resultValues then
   return {micros, 'lost', job.resultValues - held}
 end
@@ -18,12 +18,8 @@ if held == job.resultsAdded - job.resultsFrom then
   at = math.max(at, first)
   from = at - job.resultsFrom
 else
-  -- Those of a chunk are one value: what was read before, and is not discarded yet, is looked through.
-  local value = redis.call('LINDEX', RESULTS, from)
-  while value and at + struct.unpack('>I4', value) <= first do
-    at, from = at + struct.unpack('>I4', value), from + 1
-    value = redis.call('LINDEX', RESULTS, from)
-  end
+  -- Those of a chunk are one value.
+  from, at = valuesBefore(first)
 end
 first = at
 repeat

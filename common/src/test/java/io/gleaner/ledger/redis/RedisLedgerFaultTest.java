@@ -33,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What goes wrong with a Redis, on a real one: each failure is told as what it is, and the ledger
@@ -160,13 +162,14 @@ class RedisLedgerFaultTest extends OwnRedis {
     }
   }
 
-  @Test
-  void resultsThatSomebodyDeletedAreMissedAndNotTakenForSeen() {
+  @ParameterizedTest
+  @ValueSource(strings = {"results", "heads"})
+  void resultsThatSomebodyDeletedAreMissedAndNotTakenForSeen(String list) {
     Exchanged claimed = (Exchanged) ask(ledger, claiming(0));
     Grant grant = new Grant(0, ((Granted) claimed.claims().get(0)).token());
     ask(ledger, new LedgerRequest.Exchange("w", List.of(commit(grant)), List.of()));
     assertThat(ledger.results(0, 1_000).stream()).hasSize(1);
-    redis.del("gleaner:{faults}:results");
+    redis.del("gleaner:{faults}:" + list);
     assertThatThrownBy(() -> ledger.results(0, 1_000))
         .isInstanceOf(GleanerException.class)
         .hasMessageStartingWith("1 results of job faults that nobody has collected are not in");

@@ -1,0 +1,19 @@
+-- Of the values in RESULTS, those whose results all lie before a position: how many they are, where they end, and what they weigh.
+-- Only their heads are read: a value that Lua looks at is copied and hashed, and one may have megabytes.
+local function valuesBefore(position)
+  local values, at, weight = 0, job.resultsFrom, 0
+  while at < position do
+    local heads = redis.call('LRANGE', RESULT_HEADS, digits(values), digits(values + math.min(position - at, 200) - 1))
+    for _, head in ipairs(heads) do
+      local count, bytes = struct.unpack('>I4I4', head)
+      if at + count > position then
+        return values, at, weight
+      end
+      values, at, weight = values + 1, at + count, weight + bytes
+    end
+    if #heads == 0 then
+      break
+    end
+  end
+  return values, at, weight
+end
