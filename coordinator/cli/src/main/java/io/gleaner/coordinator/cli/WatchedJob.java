@@ -6,8 +6,7 @@ import io.gleaner.coordinator.report.Results;
 import io.gleaner.coordinator.runtime.JobFiles;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.coordinator.runtime.JobWatch;
-import io.gleaner.ledger.ItemResult;
-import java.util.List;
+import io.gleaner.ledger.ResultPage;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -67,12 +66,13 @@ final class WatchedJob implements AutoCloseable {
   /** The Job as it is now, with the outcomes that nobody has collected: they stay there. Once. */
   JobPicture lookToEnd() {
     JobHistory known = history();
-    List<ItemResult> page = List.of();
-    do {
-      long from = page.isEmpty() ? kept.next() : page.get(page.size() - 1).number() + 1;
-      page = session.read(ledger -> ledger.results(from, PAGE_BYTES)).stream().toList();
-      page.forEach(known);
-    } while (!page.isEmpty());
+    OptionalLong rest = OptionalLong.of(kept.next());
+    while (rest.isPresent()) {
+      long from = rest.getAsLong();
+      ResultPage page = session.read(ledger -> ledger.results(from, PAGE_BYTES));
+      page.stream().forEach(known);
+      rest = page.rest();
+    }
     return watch.look();
   }
 

@@ -86,25 +86,30 @@ public final class AppendChannel implements Closeable {
   /** Appends all of it or, where it throws, nothing: then others may follow. */
   public void append(byte[]... parts) {
     long before = length();
-    try {
-      for (byte[] part : parts) {
-        put(part);
-      }
-    } catch (RuntimeException e) {
-      truncate(before);
-      throw e;
+    for (byte[] part : parts) {
+      put(part, part.length, before);
     }
   }
 
-  private void put(byte[] bytes) {
+  /** The same with the first {@code size} bytes of an array. */
+  public void append(byte[] bytes, int size) {
+    put(bytes, size, length());
+  }
+
+  private void put(byte[] bytes, int size, long undoneTo) {
     changes++;
-    for (int at = 0; at < bytes.length; ) {
-      if (!buffer.hasRemaining()) {
-        flush();
+    try {
+      for (int at = 0; at < size; ) {
+        if (!buffer.hasRemaining()) {
+          flush();
+        }
+        int piece = Math.min(size - at, buffer.remaining());
+        buffer.put(bytes, at, piece);
+        at += piece;
       }
-      int piece = Math.min(bytes.length - at, buffer.remaining());
-      buffer.put(bytes, at, piece);
-      at += piece;
+    } catch (RuntimeException e) {
+      truncate(undoneTo);
+      throw e;
     }
   }
 

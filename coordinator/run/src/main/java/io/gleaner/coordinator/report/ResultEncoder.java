@@ -2,6 +2,7 @@ package io.gleaner.coordinator.report;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.core.io.NumberOutput;
+import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.util.Arrays;
@@ -53,8 +54,8 @@ final class ResultEncoder {
     beforeItem = utf8(",\"job\":\"" + job + "\",\"item\":");
   }
 
-  /** The line of an outcome, with its newline. */
-  byte[] encode(ItemResult outcome) {
+  /** Appends the line of an outcome, with its newline. */
+  void append(ItemResult outcome, AppendChannel out) {
     size = 0;
     put(ResultLine.BEGINNING).number(outcome.index());
     put(outcome.done() ? DONE : FAILED);
@@ -75,7 +76,7 @@ final class ResultEncoder {
       put(utf8(",\"earlier\":" + ResultLine.Trees.JSON.valueToTree(outcome.earlier())));
     }
     put(END);
-    return Arrays.copyOf(line, size);
+    out.append(line, size);
   }
 
   /** The same for all results of a chunk. */
@@ -112,7 +113,7 @@ final class ResultEncoder {
     int bits = 0;
     long controls = 0;
     long colors = 0;
-    for (int at = 0; at < all.length; at++) {
+    for (int at = plainBeginning(all); at < all.length; at++) {
       byte b = all[at];
       bits |= b;
       if (ESCAPES[b & 0xff] != null) {
@@ -129,6 +130,18 @@ final class ResultEncoder {
     put(all, from, all.length - from);
     line[size++] = '"';
     return bits >= 0 || text.isUtf8();
+  }
+
+  /** How many bytes are ASCII and stand for themselves; a loop without calls is quicker. */
+  private static int plainBeginning(byte[] text) {
+    int at = 0;
+    for (byte b : text) {
+      if (b < ' ' || b == '"' || b == '\\') {
+        break;
+      }
+      at++;
+    }
+    return at;
   }
 
   private ResultEncoder put(byte[] bytes) {

@@ -12,10 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -33,11 +30,6 @@ import org.jspecify.annotations.Nullable;
  * the Job begins with that, and goes on in the log.
  */
 public final class ResultLog implements Results.Sink {
-  /** So many bytes of the newest lines are also at hand as they came, and need not be parsed. */
-  private static final long RECENT_BYTES = 16 << 20;
-
-  private static final int RECENT_SYNCS = 8;
-
   private final Path file;
   private final String job;
   private final EarlierResults earlier;
@@ -46,14 +38,12 @@ public final class ResultLog implements Results.Sink {
   /** Where the newest outcomes of items begin that are failures. */
   private final ItemOffsets failures = new ItemOffsets();
 
+  private final RecentEntries recent = new RecentEntries();
   private final BitSet putBack = new BitSet();
   private final BitSet done = new BitSet();
   private @Nullable AppendChannel written;
   private @Nullable FileChannel followed;
   private @Nullable LineReader anywhere;
-  private List<Entry> unsynced = new ArrayList<>();
-  private final Deque<List<Entry>> recent = new ArrayDeque<>();
-  private boolean isRead;
   private long lines;
   private long highest;
   private long next;
@@ -224,11 +214,8 @@ public final class ResultLog implements Results.Sink {
     }
     AppendChannel out = writer();
     long offset = out.length();
-    out.append(encoder.encode(outcome));
-    // Until somebody reads, keeping them at hand would only cost time.
-    if (isRead && (unsynced.isEmpty() || offset - unsynced.get(0).offset() <= RECENT_BYTES)) {
-      unsynced.add(new Entry(offset, out.length(), outcome));
-    }
+    encoder.append(outcome, out);
+    recent.add(offset, out.length(), outcome);
     note(offset, outcome.done() ? "done" : "failed", index, outcome.number());
   }
 
@@ -243,20 +230,12 @@ public final class ResultLog implements Results.Sink {
     synchronized (this) {
       force = writer().beginSync();
       length = writer().length();
-      entries = unsynced;
-      unsynced = new ArrayList<>();
+      entries = recent.cut();
     }
     force.run();
     synchronized (this) {
       end = length;
-      if (!entries.isEmpty()) {
-        while (!recent.isEmpty()
-            && (recent.size() == RECENT_SYNCS
-                || end - recent.getFirst().get(0).offset() > RECENT_BYTES)) {
-          recent.removeFirst();
-        }
-        recent.add(entries);
-      }
+      recent.synced(entries, length);
     }
   }
 
@@ -275,9 +254,8 @@ public final class ResultLog implements Results.Sink {
     long to;
     List<List<Entry>> known;
     synchronized (this) {
-      isRead = true;
       to = end;
-      known = List.copyOf(recent);
+      known = recent.runs();
     }
     long at = from;
     for (List<Entry> entries : known) {
