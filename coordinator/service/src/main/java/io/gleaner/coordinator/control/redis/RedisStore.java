@@ -77,7 +77,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
 
   @Override
   public Optional<StoredObject> get(ObjectKey key) {
-    return read(OBJECTS, StoredJson.field(key)).map(StoredJson::object).findFirst();
+    return read(OBJECTS, field(key)).map(StoredJson::object).findFirst();
   }
 
   @Override
@@ -97,7 +97,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
 
   @Override
   public void remove(ObjectKey key, String uid) {
-    var unused = run(Script.WRITE, OBJECTS, StoredJson.field(key), "remove", uid, "", "");
+    var unused = run(Script.WRITE, OBJECTS, field(key), "remove", uid, "", "");
     space.barrier();
   }
 
@@ -166,7 +166,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
   @Override
   public void keep(long token, ObjectKey key, String uid, List<Event> events) {
     String json = StoredJson.write(events);
-    var unused = run(Script.EVENTS, OBJECTS, token, StoredJson.field(key), uid, json);
+    var unused = run(Script.EVENTS, OBJECTS, token, field(key), uid, json);
   }
 
   @Override
@@ -174,8 +174,13 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
     space.close();
   }
 
+  /** Not of {@link StoredJson}, whose mapper takes long to come up: most lookups find nothing. */
+  private static String field(ObjectKey key) {
+    return key.kind() + "/" + key.name();
+  }
+
   private Optional<StoredObject> write(String how, StoredObject object) {
-    String field = StoredJson.field(object.key());
+    String field = field(object.key());
     String json = StoredJson.write(object);
     List<String> reply =
         run(Script.WRITE, OBJECTS, field, how, object.uid(), object.resourceVersion(), json);

@@ -76,10 +76,6 @@ final class StoredJson {
     }
   }
 
-  static String field(ObjectKey key) {
-    return key.kind() + "/" + key.name();
-  }
-
   /** An object as it is kept: {@code VERSION UID JSON}, of which the scripts read the first two. */
   static StoredObject object(String text) {
     String[] parts = text.split(" ", 3);
