@@ -122,6 +122,26 @@ final class Coordinators {
     model.happen(world, w, new WorkerEvent.OfQueue(new QueueEvent.Up()));
   }
 
+  /** All processes of a run die, and new ones start on a Redis that has this. */
+  void resume(World world, LedgerState with) {
+    for (int w = 0; w < world.workers.length; w++) {
+      model.crash(world, w);
+    }
+    recoverAlone(world, with);
+    for (int f = 0; f < world.fillers.length; f++) {
+      world.fillers[f] = ModelFiller.named("f+" + ++world.started);
+    }
+    world.retrier = ModelRetrier.IDLE;
+    for (int w = 0; w < world.workers.length; w++) {
+      relaunch(world, w);
+    }
+  }
+
+  void recoverAlone(World world, LedgerState with) {
+    model.restart(world, with);
+    model.ask(world, "u", new LedgerRequest.Recover(true));
+  }
+
   /** Whether no coordinator can do anything before time passes. */
   boolean idle(World world) {
     for (ModelFiller filler : world.fillers) {

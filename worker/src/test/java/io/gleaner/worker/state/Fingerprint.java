@@ -28,7 +28,11 @@ final class Fingerprint {
     this.world = world;
     this.names = new FingerprintNames(model, world);
     this.oldCopy = world.faults[ModelFault.OLD_COPY.ordinal()] > 0;
-    this.rollback = oldCopy || world.faults[ModelFault.ROLLBACK.ordinal()] > 0;
+    this.rollback =
+        oldCopy
+            || world.faults[ModelFault.ROLLBACK.ordinal()] > 0
+            || world.faults[ModelFault.RUN_KILLED.ordinal()] > 0
+            || world.faults[ModelFault.WRONGLY_ALONE.ordinal()] > 0;
   }
 
   static long of(Model model, World world) {

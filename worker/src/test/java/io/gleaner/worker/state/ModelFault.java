@@ -18,6 +18,10 @@ enum ModelFault {
   ROLLBACK,
   /** Redis comes back with what was on disk before the last barrier: an old copy. */
   OLD_COPY,
+  /** A run dies whole, its own Redis too, and is started again: nobody else can hold a lease. */
+  RUN_KILLED,
+  /** Redis restarts under living workers, and somebody recovers it as if he were alone. */
+  WRONGLY_ALONE,
   /** What Redis has reaches the disk without a barrier. */
   SYNC,
   /** A filler, or a coordinator that retries, dies and another starts. */

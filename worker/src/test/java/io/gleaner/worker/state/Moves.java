@@ -166,6 +166,18 @@ final class Moves {
           world.oldCopy = true;
           model.restart(world, world.older);
         });
+    fault(
+        ModelFault.RUN_KILLED,
+        () -> "the power fails, and the run is resumed",
+        world -> model.coordinators.resume(world, world.durable));
+    fault(
+        ModelFault.RUN_KILLED,
+        () -> "the run is killed and resumed",
+        world -> model.coordinators.resume(world, world.ledger));
+    fault(
+        ModelFault.WRONGLY_ALONE,
+        () -> "Redis restarts, and is recovered alone",
+        world -> model.coordinators.recoverAlone(world, world.durable));
     fault(ModelFault.SYNC, () -> "Redis syncs", model::sync);
     for (long index : from.ledger.leases.keySet()) {
       fault(

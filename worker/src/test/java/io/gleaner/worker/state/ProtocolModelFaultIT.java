@@ -14,6 +14,7 @@ import static io.gleaner.worker.state.ModelFault.RESUME;
 import static io.gleaner.worker.state.ModelFault.RETRY;
 import static io.gleaner.worker.state.ModelFault.REVOKE;
 import static io.gleaner.worker.state.ModelFault.ROLLBACK;
+import static io.gleaner.worker.state.ModelFault.RUN_KILLED;
 import static io.gleaner.worker.state.ModelFault.SLOW_INPUT;
 import static io.gleaner.worker.state.ModelFault.STOP;
 import static io.gleaner.worker.state.ModelFault.SUSPEND;
@@ -58,6 +59,11 @@ class ProtocolModelFaultIT {
         Setup.of(2, CRASH, REVOKE, REDELIVERY).inChunksOf(2),
         Setup.of(2, SUSPEND, RESUME).inChunksOf(2).relaunching(),
         Setup.of(4, CRASH, REDELIVERY).inChunksOf(2).deep(22),
+        // A whole run dies with its Redis.
+        Setup.of(2, RUN_KILLED).inChunksOf(2),
+        Setup.of(2, RUN_KILLED, RUN_KILLED).workers(1).inChunksOf(2).overlapping(),
+        Setup.of(2, RUN_KILLED, FAILURE).workers(1).inChunksOf(2).finding(1),
+        Setup.of(1, RUN_KILLED).speculating(),
         // Items that find others.
         Setup.of(1, ROLLBACK, REDELIVERY).finding(1),
         Setup.of(1, FREEZE, CRASH).finding(1),

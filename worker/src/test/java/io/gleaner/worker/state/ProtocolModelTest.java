@@ -13,11 +13,14 @@ import static io.gleaner.worker.state.ModelFault.REDELIVERY;
 import static io.gleaner.worker.state.ModelFault.RESUME;
 import static io.gleaner.worker.state.ModelFault.RETRY;
 import static io.gleaner.worker.state.ModelFault.ROLLBACK;
+import static io.gleaner.worker.state.ModelFault.RUN_KILLED;
 import static io.gleaner.worker.state.ModelFault.STOP;
 import static io.gleaner.worker.state.ModelFault.SUSPEND;
+import static io.gleaner.worker.state.ModelFault.WRONGLY_ALONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -43,6 +46,10 @@ class ProtocolModelTest {
         Setup.of(2, FAILURE, RETRY, REDELIVERY).workers(1).slots(3).attempts(1).relaunching(),
         // Redis comes back with a copy from before its last sync.
         Setup.of(1, OLD_COPY, CRASH, REDELIVERY),
+        // A whole run dies with its Redis.
+        Setup.of(2, RUN_KILLED).workers(1).inChunksOf(2).attempts(1),
+        Setup.of(2, RUN_KILLED).workers(1).ahead(1),
+        Setup.of(1, RUN_KILLED, FAILURE).attempts(2),
         // The Job's time is over, also while it is suspended.
         Setup.of(1, FREEZE, FAILURE).deadline(12),
         Setup.of(1, ROLLBACK, CRASH).deadline(12),
@@ -85,6 +92,12 @@ class ProtocolModelTest {
   @MethodSource("cases")
   void everyInvariantHolds(Setup setup) {
     explore(setup);
+  }
+
+  @Test
+  void onlyOneWhoIsAloneMaySkipSettling() {
+    Explorer.Report report = Explorer.explore(Model.whole(Setup.of(1, WRONGLY_ALONE)));
+    assertThat(report.violation()).as("%s", report).startsWith(ProtocolInvariants.QUIET_END);
   }
 
   static void explore(Setup setup) {
