@@ -4,6 +4,7 @@ import static io.gleaner.failure.GleanerException.behind;
 
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.AuthenticationFailureException;
+import com.rabbitmq.client.MalformedFrameException;
 import com.rabbitmq.client.Method;
 import com.rabbitmq.client.MissedHeartbeatException;
 import com.rabbitmq.client.PossibleAuthenticationFailureException;
@@ -32,6 +33,7 @@ final class AmqpErrors {
   private static final List<Map.Entry<Class<? extends Exception>, String>> REASONS =
       List.of(
           Map.entry(MissedHeartbeatException.class, "it sent no heartbeat"),
+          Map.entry(MalformedFrameException.class, "what it sends is not AMQP, whose port is 5672"),
           Map.entry(UnknownHostException.class, "no address is known for this name"),
           Map.entry(NoRouteToHostException.class, "no route leads to it"),
           Map.entry(SocketTimeoutException.class, "it took too long"),

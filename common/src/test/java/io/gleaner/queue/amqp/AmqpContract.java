@@ -153,6 +153,30 @@ abstract class AmqpContract extends QueueContract {
         });
   }
 
+  /** As the port of RabbitMQ's management page. */
+  @Test
+  void aPortThatAnswersInHttpIsSaidToBeTheWrongOne() throws IOException {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Thread web = new Thread(() -> answerInHttp(server), "web-server");
+      web.setDaemon(true);
+      web.start();
+      assertFails(
+          "amqp://guest:not-the-secret@127.0.0.1:" + server.getLocalPort(),
+          e ->
+              assertThat(e).hasMessageEndingWith("what it sends is not AMQP, whose port is 5672."));
+    }
+  }
+
+  private static void answerInHttp(ServerSocket server) {
+    try (Socket client = server.accept()) {
+      client.getInputStream().readNBytes(8);
+      client.getOutputStream().write(Bytes.utf8("HTTP/1.1 400 Bad Request\r\n\r\n").array());
+      client.getInputStream().readAllBytes();
+    } catch (IOException e) {
+      // The client has hung up.
+    }
+  }
+
   @Test
   void aRefusedConsumerSaysSoOnceAndKeepsTrying() {
     String wrong = uri().replaceFirst("(//[^/]+)(/.*)?$", "$1/nowhere");
