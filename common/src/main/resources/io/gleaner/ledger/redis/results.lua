@@ -9,9 +9,12 @@ local results = {}
 if not job.uid then
   return {micros, 'all', first, results}
 end
-local held = math.min(redis.call('LLEN', RESULTS), redis.call('LLEN', RESULT_HEADS))
-if held ~= job.resultValues then
-  return {micros, 'lost', job.resultValues - held}
+local held = job.resultValues
+for _, list in ipairs({RESULTS, RESULT_HEADS}) do
+  local lost = held - redis.call('LLEN', list)
+  if lost ~= 0 then
+    return {micros, 'lost', lost}
+  end
 end
 local from, size, at = 0, 0, job.resultsFrom
 if held == job.resultsAdded - job.resultsFrom then
