@@ -96,8 +96,8 @@ class ProtocolModelTest {
 
   @Test
   void onlyOneWhoIsAloneMaySkipSettling() {
-    Explorer.Report report = Explorer.explore(Model.whole(Setup.of(1, WRONGLY_ALONE)));
-    assertThat(report.violation()).as("%s", report).startsWith(ProtocolInvariants.QUIET_END);
+    Explorer.Report report = Explorer.explore(Model.whole(Setup.of(1, WRONGLY_ALONE, REDELIVERY)));
+    assertThat(report.violation()).as("%s", report).startsWith(ProtocolInvariants.LEASE);
   }
 
   static void explore(Setup setup) {
