@@ -10,6 +10,7 @@ import com.rabbitmq.client.GetResponse;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.process.DaemonThreads;
 import io.gleaner.queue.QueueAdmin;
 import io.gleaner.queue.QueueBackend;
 import io.gleaner.queue.QueueContract;
@@ -108,9 +109,7 @@ abstract class AmqpContract extends QueueContract {
   @Test
   void aConnectionThatEndsDuringTheLoginIsNoWrongPassword() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Thread broker = new Thread(() -> greetAndHangUp(server), "greets-and-hangs-up");
-      broker.setDaemon(true);
-      broker.start();
+      DaemonThreads.start("greets-and-hangs-up", () -> greetAndHangUp(server));
       String uri = uri().replaceFirst("@[^/]+", "@127.0.0.1:" + server.getLocalPort());
       assertFails(uri, e -> assertThat(e.kind()).isEqualTo(ErrorKind.TRANSIENT));
     }
@@ -157,9 +156,7 @@ abstract class AmqpContract extends QueueContract {
   @Test
   void aPortThatAnswersInHttpIsSaidToBeTheWrongOne() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Thread web = new Thread(() -> answerInHttp(server), "web-server");
-      web.setDaemon(true);
-      web.start();
+      DaemonThreads.start("web-server", () -> answerInHttp(server));
       assertFails(
           "amqp://guest:not-the-secret@127.0.0.1:" + server.getLocalPort(),
           e ->

@@ -129,12 +129,17 @@ final class Coordinators {
     }
     recoverAlone(world, with);
     for (int f = 0; f < world.fillers.length; f++) {
-      world.fillers[f] = ModelFiller.named("f+" + ++world.started);
+      replaceFiller(world, f);
     }
     world.retrier = ModelRetrier.IDLE;
     for (int w = 0; w < world.workers.length; w++) {
       relaunch(world, w);
     }
+  }
+
+  /** A filler dies, and another starts from the beginning. */
+  void replaceFiller(World world, int f) {
+    world.fillers[f] = ModelFiller.named("f+" + ++world.started);
   }
 
   void recoverAlone(World world, LedgerState with) {

@@ -211,7 +211,7 @@ final class Moves {
         fault(
             ModelFault.FILLER_CRASH,
             () -> "filler " + filler.name() + " dies",
-            world -> world.fillers[f] = ModelFiller.named("f+" + ++world.started));
+            world -> model.coordinators.replaceFiller(world, f));
       }
     }
     boolean retries = from.retrier.step() != ModelRetrier.Step.IDLE;
