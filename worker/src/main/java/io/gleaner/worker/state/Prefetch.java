@@ -54,15 +54,21 @@ record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long ba
     return new Prefetch(meanTime, meanSize, ahead, now, barrierMillis);
   }
 
-  /** Takes as many messages ahead, of so many items each, as fit; of chunks never many. */
-  Prefetch fitted(int items, WorkerSettings settings) {
+  /**
+   * Takes as many messages ahead, of so many items each, as fit; of chunks never many. Of single
+   * items a step more only when the last is in use: credit that is left over may bring as many
+   * chunks, which all go back.
+   */
+  Prefetch fitted(int items, int inHand, WorkerSettings settings) {
     if (meanNanos < 0) {
       return this;
     }
     boolean chunks = items > 1;
     long room = settings.batchMillis() * NANOS_PER_MILLI * settings.slots();
     long fitting = Math.min(room / Math.max(1, meanNanos), MOST_BYTES / Math.max(1, meanBytes));
-    int most = Math.min(chunks ? MOST_CHUNKS : mostSingles(settings.slots()), settings.maxAhead());
+    int used = Math.max(FIRST_STEP, inHand > ahead / 2 ? STEP * ahead : ahead);
+    int singles = Math.min(used, mostSingles(settings.slots()));
+    int most = Math.min(chunks ? MOST_CHUNKS : singles, settings.maxAhead());
     int next = chunks ? ahead(fitting / items, 1, most) : ahead(fitting, FIRST_STEP, most);
     return new Prefetch(meanNanos, meanBytes, next, movedAt, barrierMillis);
   }

@@ -102,7 +102,7 @@ final class WorkerDraft {
   /** Takes as much ahead as fits; nothing where each start is to be asked for at its time. */
   void fitPrefetch(boolean chunks) {
     if (state.spec == null || !state.spec.paced()) {
-      state.prefetch = state.prefetch.fitted(chunks ? spec().chunk() : 1, settings);
+      state.prefetch = state.prefetch.fitted(chunks ? spec().chunk() : 1, items.size(), settings);
     }
   }
 

@@ -34,34 +34,49 @@ class PrefetchTest {
     assertThat(changes).isPositive();
   }
 
+  /** As each of a thousand workers does with the first items of a Job: then come the chunks. */
+  @Test
+  void singleItemsThatTrickleInAskForNoMoreCreditThanChunksDo() {
+    for (int i = 0; i < 100; i++) {
+      prefetch = prefetch.ended(1, 20, bytes, 0).fitted(1, 1, SETTINGS);
+    }
+    assertThat(prefetch.ahead()).isEqualTo(prefetch.fitted(512, 1, SETTINGS).ahead());
+  }
+
+  @Test
+  void aHandThatIsEmptyForAMomentGivesNoCreditBack() {
+    run(100, i -> 20);
+    assertThat(prefetch.fitted(1, 1, SETTINGS).ahead()).isEqualTo(MOST);
+  }
+
   @Test
   void noMoreIsTakenAheadThanTheSettingsAllowThoughMoreWouldFit() {
     Prefetch quick = Prefetch.UNKNOWN.ended(1, 20, 64, 0);
-    assertThat(quick.fitted(1, allowing(1_000)).ahead()).isEqualTo(64);
-    assertThat(quick.fitted(1, allowing(24)).ahead()).isEqualTo(24);
-    assertThat(quick.fitted(512, allowing(1_000)).ahead()).isEqualTo(8);
-    assertThat(quick.fitted(512, allowing(3)).ahead()).isEqualTo(3);
+    assertThat(grown(quick, allowing(1_000)).ahead()).isEqualTo(64);
+    assertThat(grown(quick, allowing(24)).ahead()).isEqualTo(24);
+    assertThat(quick.fitted(512, MOST, allowing(1_000)).ahead()).isEqualTo(8);
+    assertThat(quick.fitted(512, MOST, allowing(3)).ahead()).isEqualTo(3);
   }
 
   @Test
   void smallChunksOfCommandsAreTakenAheadWhereNoLargeOneFits() {
     Prefetch commands = Prefetch.UNKNOWN.ended(1, 1_000, 64, 0);
-    assertThat(commands.fitted(512, allowing(1_000)).ahead()).isZero();
-    assertThat(commands.fitted(32, allowing(1_000)).ahead()).isPositive();
+    assertThat(commands.fitted(512, MOST, allowing(1_000)).ahead()).isZero();
+    assertThat(commands.fitted(32, MOST, allowing(1_000)).ahead()).isPositive();
   }
 
   @Test
   void aStrayChunkInAJobWithoutAnyChangesNothing() {
     Prefetch quick = Prefetch.UNKNOWN.ended(1, 20, 64, 0);
-    assertThat(quick.fitted(0, SETTINGS)).isEqualTo(quick.fitted(1, SETTINGS));
+    assertThat(quick.fitted(0, MOST, SETTINGS)).isEqualTo(quick.fitted(1, MOST, SETTINGS));
   }
 
   @Test
   void manySlotsTakeMoreAheadUnlessAsManyChunksWouldNotFitTheHeap() {
     WorkerSettings eight =
         new WorkerSettings("worker", "", 1, "", 8, 0, 0, WorkerSettings.UNLIMITED, 0, 512, 250);
-    assertThat(Prefetch.UNKNOWN.ended(1, 3_000, 64, 0).fitted(1, eight).ahead()).isEqualTo(256);
-    assertThat(Prefetch.UNKNOWN.ended(1, 3_000, 1_024, 0).fitted(1, eight).ahead()).isEqualTo(64);
+    assertThat(grown(Prefetch.UNKNOWN.ended(1, 3_000, 64, 0), eight).ahead()).isEqualTo(256);
+    assertThat(grown(Prefetch.UNKNOWN.ended(1, 3_000, 1_024, 0), eight).ahead()).isEqualTo(64);
   }
 
   @Test
@@ -126,9 +141,9 @@ class PrefetchTest {
   void ofChunksThatComeAfterSingleItemsNoMoreIsTakenThanFits() {
     run(2_000, i -> 50);
     assertThat(prefetch.ahead()).isEqualTo(MOST);
-    prefetch = prefetch.fitted(512, SETTINGS);
+    prefetch = prefetch.fitted(512, MOST, SETTINGS);
     assertThat(prefetch.ahead()).isEqualTo(2);
-    prefetch = prefetch.ended(512, 512 * 1_000, 512 * 64, 0).fitted(512, SETTINGS);
+    prefetch = prefetch.ended(512, 512 * 1_000, 512 * 64, 0).fitted(512, MOST, SETTINGS);
     assertThat(prefetch.ahead()).isZero();
   }
 
@@ -145,6 +160,12 @@ class PrefetchTest {
     assertThat(prefetch.lingerMillis(8, SETTINGS)).isPositive();
   }
 
+  /** As it is when the queue has brought all that there was credit for, often enough. */
+  private static Prefetch grown(Prefetch from, WorkerSettings settings) {
+    Prefetch next = from.fitted(1, from.ahead() + 1, settings);
+    return next.equals(from) ? from : grown(next, settings);
+  }
+
   private static WorkerSettings allowing(int maxAhead) {
     return new WorkerSettings(
         "worker", "", 1, "", 1, 0, 0, WorkerSettings.UNLIMITED, 0, maxAhead, BATCH_MILLIS);
@@ -153,7 +174,7 @@ class PrefetchTest {
   private void run(int items, LongUnaryOperator micros) {
     for (int i = 0; i < items; i++) {
       int before = prefetch.ahead();
-      prefetch = prefetch.ended(1, micros.applyAsLong(i), bytes, 0).fitted(1, SETTINGS);
+      prefetch = prefetch.ended(1, micros.applyAsLong(i), bytes, 0).fitted(1, MOST, SETTINGS);
       if (prefetch.ahead() != before) {
         changes++;
       }
