@@ -90,7 +90,7 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
     require(
         follow || (options.endListener() == null && !options.metrics.given()),
         "--on-end, --on-end-url and --metrics are for who stays until the end: add --follow.");
-    items.check(first -> {});
+    items.check(context, first -> {});
     Interruption interruption = Interruption.listen(context, LONGEST_STOP, this::farewell);
     return interruption.overOrFarewell(() -> run(interruption)).code();
   }

@@ -165,12 +165,22 @@ final class ItemOptions {
   }
 
   /** Has this look at the first item, when it comes; now, if the input can be read again. */
-  void check(Consumer<Bytes> first) {
-    firstCheck = first;
+  void check(CliContext context, Consumer<Bytes> first) {
+    firstCheck = first.andThen(item -> warnOfWindows(item, context));
     if (canReadAgain()) {
       try (ItemCursor cursor = source().items()) {
         Stream.ofNullable(cursor.next()).forEach(this::checkFirst);
       }
+    }
+  }
+
+  /** Nobody sees these bytes, and a command that gets them fails in ways that do not name them. */
+  private void warnOfWindows(Bytes first, CliContext context) {
+    String text = first.text();
+    if (format() == ItemFormat.LINES && (text.endsWith("\r") || text.startsWith("\uFEFF"))) {
+      context.say(
+          "the first item has a carriage return or a byte order mark, as in a file from Windows,"
+              + " and the command gets them too. dos2unix removes them.");
     }
   }
 

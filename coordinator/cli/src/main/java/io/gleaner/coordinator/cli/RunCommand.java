@@ -125,7 +125,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
     if (items.update) {
       ListUpdate.check(job != null, dryRun, work);
     }
-    items.check(first -> work.settings().checkFirst(work.command(), first));
+    items.check(context, first -> work.settings().checkFirst(work.command(), first));
     work.warn(context, self.optionsMap().keySet());
     if (dryRun) {
       work.print(items, context);

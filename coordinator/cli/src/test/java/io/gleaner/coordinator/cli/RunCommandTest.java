@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the command run tells before it starts anything. */
 class RunCommandTest {
@@ -104,6 +105,21 @@ class RunCommandTest {
     try (var left = Files.list(home)) {
       assertThat(left).isEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a\r\nb\r\n", "\uFEFFa\nb\n"})
+  void a_list_from_windows_is_taken_as_it_is_with_one_warning(String list) {
+    assertThat(run(list, out, "run", "--dry-run", "--", "cat")).isZero();
+    assertThat(out.toString(StandardCharsets.UTF_8))
+        .contains(list.substring(0, list.indexOf('\n')));
+    assertThat(err.toString(StandardCharsets.UTF_8)).containsOnlyOnce("dos2unix");
+  }
+
+  @Test
+  void a_carriage_return_that_is_cut_off_with_the_columns_is_worth_no_warning() {
+    assertThat(run("a,b\r\n", out, "run", "--dry-run", "--colsep", ",", "--", "cat")).isZero();
+    assertThat(err.toString(StandardCharsets.UTF_8)).isEmpty();
   }
 
   @Test

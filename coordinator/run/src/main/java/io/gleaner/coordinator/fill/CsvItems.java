@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a table with a header: CSV (RFC 4180), or the same with tabs, ; or |. Values are
- * bytes, so that none is lost where the file is not UTF-8; blank lines are no rows.
+ * bytes, so that none is lost where the file is not UTF-8; blank lines are no rows, nor are those
+ * of nothing but separators, which spreadsheets write for them.
  */
 final class CsvItems implements ItemCursor {
   private static final int LONGEST_FIRST_LINE = 1 << 16;
@@ -53,6 +54,9 @@ final class CsvItems implements ItemCursor {
       names = header == null ? List.of() : names(header);
     }
     List<Bytes> values = nextRow(rows);
+    while (values != null && values.size() > 1 && values.stream().allMatch(Bytes.EMPTY::equals)) {
+      values = nextRow(rows);
+    }
     if (values == null) {
       return null;
     }
@@ -111,6 +115,10 @@ final class CsvItems implements ItemCursor {
     for (Bytes cell : header) {
       // Spreadsheets on Windows write other letters: whoever types a name types UTF-8.
       String column = cell.textOrLatin1().strip();
+      if (column.isEmpty() && found.isEmpty() && header.size() > 1) {
+        // The names of the rows, as pandas and R write them.
+        column = "1";
+      }
       if (column.isEmpty() || found.contains(column)) {
         throw wrong(
             column.isEmpty()

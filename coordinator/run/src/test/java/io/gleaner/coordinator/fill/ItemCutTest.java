@@ -32,7 +32,8 @@ class ItemCutTest {
         "id|title\n1|a b\n",
         "\uFEFFid,title\n1,a b\n",
         "\uFEFF\"id\",\"title\"\n\"1\",\"a b\"",
-        "id, title \n\n1,a b\n\n"
+        "id, title \n\n1,a b\n\n",
+        "id;title\r\n;\r\n1;a b\r\n;\r\n;\r\n"
       })
   void aTableHasNamedColumns(String table) {
     assertThat(csv(table)).containsExactly("{\"id\":\"1\",\"title\":\"a b\"}");
@@ -43,6 +44,11 @@ class ItemCutTest {
     assertThat(csv("\"a,b\",c\n\"1\n2\",\"say \"\"hi\"\"\"\n\"\",5\" pipe\n"))
         .containsExactly(
             "{\"a,b\":\"1\\n2\",\"c\":\"say \\\"hi\\\"\"}", "{\"a,b\":\"\",\"c\":\"5\\\" pipe\"}");
+  }
+
+  @Test
+  void aFirstColumnWithoutANameGoesByItsNumber() {
+    assertThat(csv(",id\n0,a\n")).containsExactly("{\"1\":\"0\",\"id\":\"a\"}");
   }
 
   @Test
