@@ -8,14 +8,12 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -66,7 +64,7 @@ public final class DiskSpace {
           written = true;
           return result;
         } catch (IOException e) {
-          if (!isFull(target, e)) {
+          if (!isFull(e)) {
             throw e;
           }
           if (!waited) {
@@ -121,23 +119,17 @@ public final class DiskSpace {
     }
   }
 
-  private static boolean isFull(Object target, IOException error) {
-    // Java has classes of their own for other failures, such as a missing permission.
-    boolean nameless =
-        Set.of(IOException.class, FileSystemException.class).contains(error.getClass());
-    return FULL.stream().anyMatch(String.valueOf(error.getMessage())::contains)
-        // Where the C library speaks another language.
-        || (nameless && target instanceof Path file && isFull(file));
-  }
-
-  private static boolean isFull(Path file) {
+  private static boolean isFull(IOException error) {
+    String text = String.valueOf(error.getMessage());
     try {
-      Path folder = file.toAbsolutePath().getParent();
-      FileStore store = Files.getFileStore(folder == null ? file : folder);
-      return !store.isReadOnly() && store.getTotalSpace() > 0 && store.getUsableSpace() == 0;
-    } catch (IOException e) {
-      return false;
+      Files.write(Path.of("/dev/full"), new byte[1], WRITE);
+    } catch (IOException full) {
+      // The C library may speak another language.
+      if (full.getClass() == IOException.class && text.contains(reason(full))) {
+        return true;
+      }
     }
+    return FULL.stream().anyMatch(text::contains);
   }
 
   /** What a file system's error says, for a person. */

@@ -14,9 +14,11 @@ import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.coordinator.manifest.JobParameters;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.coordinator.runtime.QueueAccess;
+import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.options.HandlerSettings;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -148,6 +150,16 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
                       ? runOnCluster(name, pool, interruption)
                       : runHere(folder, pool, interruption))
           .code();
+    } catch (GleanerException e) {
+      if (opened == null
+          || e.kind() != ErrorKind.PERMANENT
+          || !(e.getCause() instanceof IOException)) {
+        throw e;
+      }
+      // A file could not be written: the Job is as sound as after an interrupt.
+      ExitCode code = context.tell(e, verbose);
+      context.sayAsItIs("what is done is kept. " + options.items.toGoOn(folder) + resume(name));
+      return code.code();
     } finally {
       if (vain) {
         EmbeddedServers.forget(folder);

@@ -3,6 +3,8 @@ package io.gleaner.coordinator.durable;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
 
 /** Turns a file system's exceptions into sentences for a person. */
 public final class FileErrors {
@@ -16,7 +18,22 @@ public final class FileErrors {
 
   /** Whether nobody reads any more. The text is the C library's; Java has no other sign of it. */
   public static boolean isBrokenPipe(IOException error) {
-    return String.valueOf(error.getMessage()).contains("Broken pipe");
+    String text = String.valueOf(error.getMessage());
+    try (Pipe.SinkChannel unread = unreadPipe()) {
+      unread.write(ByteBuffer.allocate(1));
+    } catch (IOException broken) {
+      // The C library may speak another language.
+      if (text.equals(broken.getMessage())) {
+        return true;
+      }
+    }
+    return text.contains("Broken pipe");
+  }
+
+  private static Pipe.SinkChannel unreadPipe() throws IOException {
+    Pipe pipe = Pipe.open();
+    pipe.source().close();
+    return pipe.sink();
   }
 
   /** An error while reading {@code what}, after it could be opened. */

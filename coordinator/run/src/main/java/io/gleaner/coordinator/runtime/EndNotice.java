@@ -10,6 +10,7 @@ import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.process.LentLocale;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -107,6 +108,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
               .directory(folder)
               .redirectOutput(Redirect.INHERIT)
               .redirectError(Redirect.INHERIT);
+      LentLocale.takeBack(shell.environment());
       return (event, stopToken) -> {
         try {
           Process process = shell.start();

@@ -20,14 +20,14 @@ class AppliedJobsIT {
       spec:
         parallelism: 2
         items: {file: items}
-        template: {spec: {containers: [{name: it, command: [echo, out]}]}}
+        template: {spec: {containers: [{name: it, command: [sh, -c, 'echo $LC_ALL $0']}]}}
       ---
       apiVersion: batch/v1
       kind: Job
       metadata: {name: plain}
       spec:
         template:
-          spec: {restartPolicy: Never, containers: [{name: it, command: [echo, hello]}]}
+          spec: {restartPolicy: Never, containers: [{name: it, command: [sh, -c, 'echo grüß $LC_ALL']}]}
       """;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -35,7 +35,7 @@ class AppliedJobsIT {
 
   @Test
   void bothAreCompleteAndWhatTheyWroteIsThere() {
-    try (Coordination here = new Coordination(folder, Map.of())) {
+    try (Coordination here = new Coordination(folder, Map.of("LC_ALL", "POSIX"))) {
       here.start();
       here.write("items", "a\nb\nc\n");
       here.write("jobs.yaml", JOBS);
@@ -43,8 +43,8 @@ class AppliedJobsIT {
       here.gleaner("wait", "wqj/queue", "job/plain", "--for=condition=complete", "--timeout=4m");
 
       assertThat(here.gleaner("results", "queue", "--keep-order"))
-          .isEqualTo("out a\nout b\nout c\n");
-      assertThat(here.gleaner("logs", "job/plain")).contains("hello");
+          .isEqualTo("POSIX a\nPOSIX b\nPOSIX c\n");
+      assertThat(here.gleaner("logs", "job/plain")).contains("grüß POSIX");
       assertThat(here.exitOf("delete", "plain")).isEqualTo(2);
       assertThat(here.lines("command.log").get(0)).contains("delete job/plain");
     }

@@ -10,17 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** {@code gleaner run} on the assembled program, with its state folder on a disk that fills up. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-class FullDiskRunE2E {
+class FullDiskRunE2E extends ShellLines {
   private static final int ITEMS = 30;
   private static final String[] RUN = {
     "run", "--job=full", "-a=items", "-p=1", "--keep-order", "--drain=1s", "--", "sh", "slow"
   };
-
-  @TempDir private Path folder;
 
   @Test
   void aSignalEndsTheWaitForRoomAndTheSameCommandDoesTheRest() throws Exception {
@@ -48,16 +45,13 @@ class FullDiskRunE2E {
   }
 
   @Test
-  void aDeviceThatIsAlwaysFullIsNotWaitedFor() throws Exception {
-    try (Coordination here = new Coordination(folder, Map.of())) {
-      Process run = here.begin("/dev/full", "run", "--", "echo", ":::", "a", "b");
-      try {
-        assertThat(run.waitFor(4, TimeUnit.MINUTES)).isTrue();
-        assertThat(run.exitValue()).isEqualTo(1);
-      } finally {
-        run.destroy();
-      }
-    }
+  void aDeviceThatIsAlwaysFullIsNotWaitedForAndTheResultsAreKept() {
+    assertThat(exit(shell("gleaner run -k -- echo ::: a b >/dev/full 2>err"))).isEqualTo(1);
+
+    String resume = String.join(" ", lines("err")).replaceFirst(".*Resume with: ", "");
+    write("resume", resume);
+    assertThat(exit(shell("sh resume >out 2>err"))).as(resume).isZero();
+    assertThat(lines("out")).containsExactly("a", "b");
   }
 
   private static String numbers(String format) {

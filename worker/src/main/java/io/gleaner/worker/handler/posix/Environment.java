@@ -4,6 +4,7 @@ import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
 import com.sun.jna.Pointer;
 import io.gleaner.item.Bytes;
+import io.gleaner.process.LentLocale;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -19,7 +20,7 @@ public record Environment(List<Bytes> entries) {
     entries = List.copyOf(entries);
   }
 
-  /** The environment that this process was started with. */
+  /** The environment that the user started this process with. */
   public static Environment ofThisProcess() {
     NativeLibrary process = NativeLibrary.getProcess();
     Pointer variable =
@@ -29,7 +30,23 @@ public record Environment(List<Bytes> entries) {
     Pointer array = variable.getPointer(0);
     Pointer[] entries = array == null ? new Pointer[0] : array.getPointerArray(0);
     return new Environment(
-        Stream.of(entries).map(entry -> Bytes.latin1(entry.getString(0, "ISO-8859-1"))).toList());
+            Stream.of(entries)
+                .map(entry -> Bytes.latin1(entry.getString(0, "ISO-8859-1")))
+                .toList())
+        .withOwnLocale();
+  }
+
+  /** As {@link LentLocale#takeBack}, in bytes. */
+  private Environment withOwnLocale() {
+    Optional<String> own = value(LentLocale.OWN);
+    if (own.isEmpty()) {
+      return this;
+    }
+    Environment rest =
+        filter(name -> !name.equals(LentLocale.OWN) && !name.equals(LentLocale.LENT));
+    Optional<Bytes> back =
+        own.filter(it -> !it.isEmpty()).map(it -> Bytes.latin1(LentLocale.LENT + "=" + it));
+    return new Environment(Stream.concat(rest.entries.stream(), back.stream()).toList());
   }
 
   /** The value of the first variable of that name, each byte a character. */

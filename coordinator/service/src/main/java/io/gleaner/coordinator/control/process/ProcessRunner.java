@@ -11,6 +11,7 @@ import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.LeftoverProcesses;
+import io.gleaner.process.LentLocale;
 import io.gleaner.process.ProcessStat;
 import java.io.File;
 import java.io.IOException;
@@ -99,6 +100,7 @@ public final class ProcessRunner implements ProgramRunner {
   private void environment(Map<String, String> child, WorkerRecord worker, Program program) {
     child.clear();
     child.putAll(env);
+    LentLocale.takeBack(child);
     // They hold passwords, which are none of a container's business.
     child.keySet().removeAll(Endpoints.VARIABLES);
     String home = env.get(WorkerProgram.HOME_VARIABLE);

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.coordinator.runtime.StopToken;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.process.LentLocale;
 import io.gleaner.queue.amqp.QueueType;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,6 +58,7 @@ public record WorkQueueContext(
             container.command().isEmpty() ? null : files(job).command());
     Map<String, String> env = new LinkedHashMap<>(container.env());
     env.putAll(order.environment());
+    LentLocale.lendOn(env);
     Duration grace = ProcessLauncher.grace(job.spec().handler().longestStop());
     return new Program(
         container.container(),
