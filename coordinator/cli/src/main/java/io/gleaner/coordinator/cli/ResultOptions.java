@@ -128,6 +128,12 @@ final class ResultOptions {
             job.context().isOwnOutput()
                 ? OutputPlace.ofStandardOutput(job.files()::shown, again)
                 : OutputPlace.UNKNOWN;
+        if (!again && place.hasOther() && kept.bytes() > 0 && !job.files().haveEarlier()) {
+          job.context()
+              .say(
+                  "the file behind >> is not as this job has left it: all results are added to it,"
+                      + " also those of earlier runs. With > it would have each once.");
+        }
         kept.printTo(
             new OutputPrinter(job.context().out(), tag, job.screen(), place), keepOrder, again);
       } else if (table()) {

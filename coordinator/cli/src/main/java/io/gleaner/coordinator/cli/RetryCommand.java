@@ -6,7 +6,9 @@ import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.coordinator.runtime.Republisher;
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.Phase;
 import io.gleaner.queue.amqp.QueueType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,6 +103,10 @@ final class RetryCommand extends CommonOptions implements Runnable {
     }
     try (JobSession session = servers.attach("retry");
         QueueAccess queue = servers.queue(type, "retry")) {
+      JobSummary seen = session.summary();
+      if (seen.view().phase() == Phase.COMPLETE && seen.failed() == 0) {
+        return "job %s is complete, and no item has failed.".formatted(job);
+      }
       session.lead();
       String outcome = new Republisher(session, queue, session.calls().retry()).retry(indexes);
       if (servers.own()) {

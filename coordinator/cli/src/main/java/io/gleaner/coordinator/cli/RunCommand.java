@@ -81,7 +81,8 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
 
   @Option(
       names = "--new-command",
-      description = "Resume the job with another command: what is done stays done.")
+      description =
+          "Resume the job with another command, or in another folder: what is done stays done.")
   private boolean newCommand;
 
   @Option(names = "--dry-run", description = "Only print what would run, one item a line.")
@@ -233,6 +234,9 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
                 .open("run", options.job.spec(parameters, work.settings().chunk()), newCommand)) {
       ForegroundRun run = new ForegroundRun(options, servers, queue, session, interruption);
       StateFolder folder = run.files.folder();
+      if (!cluster.onKubernetes() && !session.summary().ended()) {
+        run.files.runIn(System.getProperty("user.dir"), newCommand);
+      }
       JobList.LastSeen.remove(folder);
       opened = run;
       vain = false;

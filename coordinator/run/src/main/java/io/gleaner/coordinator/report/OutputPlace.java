@@ -112,6 +112,11 @@ public final class OutputPlace implements AutoCloseable {
     return new OutputPlace(note, FileChannel.open(path, StandardOpenOption.READ), writer);
   }
 
+  /** Whether it is a file that has something, but is not known to have any results. */
+  public boolean hasOther() {
+    return length > 0 && compared < 0 && shown.equals(Shown.NOTHING);
+  }
+
   Shown shown() {
     return shown;
   }

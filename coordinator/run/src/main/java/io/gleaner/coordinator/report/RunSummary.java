@@ -27,6 +27,9 @@ public final class RunSummary {
     if (end.retries() > 0) {
       figures.add(end.retries() == 1 ? "1 retry" : Texts.number(end.retries()) + " retries");
     }
+    if (endedBefore > 0 && ended > endedBefore) {
+      figures.add(Texts.number(ended - endedBefore) + " in this run");
+    }
     figures.add(Texts.duration(durationMillis));
     if (ended > endedBefore && durationMillis > 0) {
       figures.add(Texts.rate((ended - endedBefore) * 1000.0 / durationMillis) + "/s");

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record JobFiles(StateFolder folder, String uid) {
   private static final Pattern OURS =
       Pattern.compile(
-          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next)-.*");
+          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder)-.*");
 
   /** Says that the next Job of the name takes over what another has left. */
   private static final String NEXT = "next-";
@@ -154,6 +154,19 @@ public record JobFiles(StateFolder folder, String uid) {
     } catch (IOException e) {
       throw FileErrors.opening(command(), e);
     }
+  }
+
+  /**
+   * Notes the folder that commands run in. Unless it {@code mayChange}, a configuration error if
+   * they have run in another: there the same command may mean other files.
+   */
+  public void runIn(String here, boolean mayChange) {
+    String before = read("folder").filter(it -> !it.isEmpty()).orElse(here);
+    GleanerException.refuseIf(
+        !mayChange && !before.equals(here),
+        "Job %s was begun in the folder %s, and here its command may mean other files. Resume it there, or add --new-command to do the rest here."
+            .formatted(folder.job(), before));
+    folder.write(named("folder"), here);
   }
 
   /** The note of which cluster the Job's workers were left to; need not be there. */

@@ -32,7 +32,8 @@ class RunSummaryTest {
 
   @Test
   void what_was_done_before_does_not_make_this_run_faster() {
-    assertThat(sentence("complete", 500, 500, 0, 400, 0, 10_000)).endsWith(" 10.0 s, 10.0/s.");
+    assertThat(sentence("complete", 500, 500, 0, 400, 0, 10_000))
+        .isEqualTo("complete: 500 items done, 100 in this run, 10.0 s, 10.0/s.");
     assertThat(sentence("not finished", 500, 400, 0, 400, 0, 10_000)).endsWith(" done, 10.0 s.");
   }
 

@@ -86,6 +86,36 @@ class RepeatedRunE2E extends ShellLines {
   }
 
   @Test
+  void aJobGoesOnInAnotherFolderOnlyWhenThatIsMeant() {
+    String run =
+        "gleaner run --job here --max-attempts 1 -p 1 -- sh -c 'cat $1' sh {} ::: a b 2>>said";
+    assertThat(exit(shell("mkdir other; echo 1 >a; echo 2 >other/b; " + run + " >out")))
+        .isEqualTo(3);
+    assertThat(exit(shell("gleaner retry here"))).isZero();
+
+    assertThat(exit(shell("cd other; " + run))).isEqualTo(2);
+    assertThat(lines("other/said")).singleElement().asString().contains("begun in the folder");
+
+    String meant = run.replace("--job", "--new-command --job");
+    assertThat(exit(shell("cd other; " + meant + " >>../out"))).isZero();
+    assertThat(lines("out")).containsExactly("1", "2");
+    assertThat(lines("other/said")).noneMatch(line -> line.contains("behind >>"));
+    assertThat(exit(shell("gleaner retry here 2>said"))).isZero();
+    assertThat(lines("said")).singleElement().asString().endsWith("no item has failed.");
+  }
+
+  @Test
+  void aFileThatWasEditedGetsAllResultsAgainWithANotice() {
+    String run = "gleaner run --job edited -- echo ::: a >>out 2>said";
+    assertThat(exit(shell("echo title >out; " + run))).isZero();
+    assertThat(lines("said")).noneMatch(line -> line.contains("behind >>"));
+
+    assertThat(exit(shell("sed -i s/title/head/ out; " + run))).isZero();
+    assertThat(lines("out")).containsExactly("head", "a", "a");
+    assertThat(lines("said")).anyMatch(line -> line.contains("behind >>"));
+  }
+
+  @Test
   void aJobThatIsNamedByItsDateIsKeptLikeAnyOther() {
     String run = "gleaner run --job run-20260131 -- sh -c 'echo $1 >>ran' sh {} ::: 1 2>said";
     assertThat(exit(shell(run))).isZero();
