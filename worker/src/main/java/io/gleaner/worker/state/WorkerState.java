@@ -1,9 +1,11 @@
 package io.gleaner.worker.state;
 
+import io.gleaner.item.Chunk;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.DeliveryId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PSet;
@@ -107,8 +109,13 @@ public final class WorkerState implements Cloneable {
 
   /** So long a worker collects what happens: a step for each short item costs more than that. */
   public long lingerMillis(WorkerSettings settings) {
-    return prefetch.lingerMillis(
-        items.count(InFlightItem.Step.RUNNING) - settings.slots(), settings);
+    int waiting = items.count(InFlightItem.Step.RUNNING) - settings.slots();
+    if (spec != null && items.haveChunk()) {
+      List<InFlightItem> granted = items.at(InFlightItem.Step.RUNNING);
+      granted.removeIf(item -> !Chunk.is(item.index()));
+      waiting = Math.max(waiting, (granted.size() - settings.slots()) * spec.chunk());
+    }
+    return prefetch.lingerMillis(waiting, settings);
   }
 
   /** When the first lease of a running handler ends, {@link #NEVER} when none runs. */

@@ -97,7 +97,7 @@ final class GleanerRates {
     return new Contender(
         "Gleaner, worker -c 2, chunks of 32 as in run",
         () -> {
-          int items = site.some(10_000);
+          int items = site.some(30_000);
           List<String> options = List.of("-c", "2", "--", "true");
           return drained(site.gleaner(), site.lines(items), items, 1, options, "--chunk=32");
         });

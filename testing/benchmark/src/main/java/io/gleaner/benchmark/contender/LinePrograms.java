@@ -30,7 +30,7 @@ final class LinePrograms {
   /** A command for each line. */
   List<Contender> commands() {
     return List.of(
-        program("xargs -P2 -n1 true", 10_000).times(0.97),
+        program("xargs -P2 -n1 true", 30_000).times(0.97),
         program("parallel -j2 true", 2_000).times(4));
   }
 

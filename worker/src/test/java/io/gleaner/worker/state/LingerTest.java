@@ -1,0 +1,41 @@
+package io.gleaner.worker.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.Grant;
+import io.gleaner.ledger.Specs;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.pcollections.TreePSet;
+
+/**
+ * For how long a worker with one slot collects events, by the items of 1 ms that it was granted.
+ */
+class LingerTest {
+  private static final int CHUNK = 32;
+
+  @Test
+  void aChunkThatWaitsIsAsMuchWorkAsItsItems() {
+    assertThat(linger(-1, -2))
+        .isPositive()
+        .isEqualTo(linger(LongStream.range(0, 1 + CHUNK).toArray()));
+  }
+
+  @Test
+  void singleItemsBehindAChunkAreNotTakenForChunks() {
+    assertThat(linger(-1, 100, 101, 102)).isZero();
+  }
+
+  private static long linger(long... granted) {
+    WorkerState state = WorkerState.START.copy();
+    state.spec = Specs.chunksOf(Specs.of("{}"), CHUNK);
+    state.prefetch = Prefetch.UNKNOWN.ended(1, 1_000, 64, 0);
+    for (long index : granted) {
+      InFlightItem item = new InFlightItem(new WorkItem(index, Bytes.EMPTY), TreePSet.empty());
+      state.items.put(item.granted(new Grant(index, 1), 1, WorkerState.NEVER));
+    }
+    return state.lingerMillis(MachineCase.settings(1));
+  }
+}
