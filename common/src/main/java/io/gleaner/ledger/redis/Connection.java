@@ -25,7 +25,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,10 +46,10 @@ final class Connection {
     this.wire = wire;
   }
 
-  /** Sends every script; none can be called before this has completed once. */
-  CompletableFuture<@Nullable Void> loadScripts() {
+  /** Sends scripts; none can be called before this has completed once. */
+  CompletableFuture<@Nullable Void> load(List<LuaScript> scripts) {
     return CompletableFuture.allOf(
-        Stream.of(LuaScript.values())
+        scripts.stream()
             .map(
                 script ->
                     wire.async()

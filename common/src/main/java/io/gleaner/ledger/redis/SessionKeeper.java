@@ -70,7 +70,7 @@ final class SessionKeeper implements AutoCloseable {
     CompletableFuture<Map<String, String>> info =
         connection.keeps(keys).thenCombine(connection.info(), (here, facts) -> facts);
     CompletableFuture<Map<String, String>> config = connection.config();
-    CompletableFuture<@Nullable Void> loaded = connection.loadScripts();
+    CompletableFuture<@Nullable Void> loaded = connection.load(keys.scripts());
     CompletableFuture<@Nullable Void> subscribed =
         connection.subscribe(keys.named("hints"), this::heard);
     // What the server is comes first: it may explain why the rest failed.

@@ -58,7 +58,7 @@ final class ProgressLine {
   /** The same for a program; the total is null until it is known. */
   static String json(JobSummary job, OptionalLong total, OptionalDouble perSecond) {
     return String.format(
-        Locale.ROOT,
+        Locale.US,
         "{\"total\":%s,\"filled\":%s,\"done\":%s,\"failed\":%s,\"running\":%s,\"perSecond\":%.3f}",
         total.isPresent() ? total.getAsLong() : "null",
         job.filled(),

@@ -4,7 +4,7 @@ import io.gleaner.item.OneLine;
 import io.gleaner.ledger.JobSummary;
 import java.util.Locale;
 
-/** Numbers and states as people read them. */
+/** Numbers and states as people read them; in the one locale for which Java loads no data. */
 public final class Texts {
   private static final int LONGEST_REASON = 200;
 
@@ -12,7 +12,7 @@ public final class Texts {
 
   /** "1,234". */
   public static String number(long number) {
-    return String.format(Locale.ROOT, "%,d", number);
+    return String.format(Locale.US, "%,d", number);
   }
 
   /** "1 item", "2,000 items". */
@@ -48,7 +48,7 @@ public final class Texts {
   static String rate(double perSecond) {
     String format =
         perSecond < 1 ? "%.3f" : perSecond < 10 ? "%.2f" : perSecond < 100 ? "%.1f" : "%.0f";
-    return String.format(Locale.ROOT, format, perSecond);
+    return String.format(Locale.US, format, perSecond);
   }
 
   /** The same of a forecast: "12 s", which is no better known. */
@@ -60,16 +60,16 @@ public final class Texts {
   static String duration(long millis) {
     long seconds = millis / 1000;
     if (seconds < 60) {
-      return String.format(Locale.ROOT, "%s.%s s", seconds, millis % 1000 / 100);
+      return String.format(Locale.US, "%s.%s s", seconds, millis % 1000 / 100);
     }
     if (seconds < 3600) {
-      return String.format(Locale.ROOT, "%s min %02d s", seconds / 60, seconds % 60);
+      return String.format(Locale.US, "%s min %02d s", seconds / 60, seconds % 60);
     }
     long minutes = seconds / 60;
     if (minutes < 24 * 60) {
-      return String.format(Locale.ROOT, "%s h %02d min", minutes / 60, minutes % 60);
+      return String.format(Locale.US, "%s h %02d min", minutes / 60, minutes % 60);
     }
     long hours = minutes / 60;
-    return String.format(Locale.ROOT, "%s d %02d h", hours / 24, hours % 24);
+    return String.format(Locale.US, "%s d %02d h", hours / 24, hours % 24);
   }
 }

@@ -73,7 +73,7 @@ final class GuardProcess {
     deadlines++;
     // First of all it is set: what is told of a group after this comes after it.
     write(GROUPS, "d " + deadlines);
-    write(TIMERS, String.format(Locale.ROOT, "%s %.3f", deadlines, seconds));
+    write(TIMERS, String.format(Locale.US, "%s %.3f", deadlines, seconds));
   }
 
   /** Ends the input: the guard kills what is left, then itself. Nothing can be sent any more. */
