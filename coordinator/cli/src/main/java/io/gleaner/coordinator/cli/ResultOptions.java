@@ -131,8 +131,8 @@ final class ResultOptions {
         if (!again && place.hasOther() && kept.bytes() > 0 && !job.files().haveEarlier()) {
           job.context()
               .say(
-                  "the file behind >> is not as this job has left it: all results are added to it,"
-                      + " also those of earlier runs. With > it would have each once.");
+                  "standard output is a file with other content, or was edited: it gets all results,"
+                      + " also those that earlier runs have shown.");
         }
         kept.printTo(
             new OutputPrinter(job.context().out(), tag, job.screen(), place), keepOrder, again);

@@ -99,7 +99,7 @@ class RepeatedRunE2E extends ShellLines {
     String meant = run.replace("--job", "--new-command --job");
     assertThat(exit(shell("cd other; " + meant + " >>../out"))).isZero();
     assertThat(lines("out")).containsExactly("1", "2");
-    assertThat(lines("other/said")).noneMatch(line -> line.contains("behind >>"));
+    assertThat(lines("other/said")).noneMatch(line -> line.contains("it gets all results"));
     assertThat(exit(shell("gleaner retry here 2>said"))).isZero();
     assertThat(lines("said")).singleElement().asString().endsWith("no item has failed.");
   }
@@ -108,11 +108,11 @@ class RepeatedRunE2E extends ShellLines {
   void aFileThatWasEditedGetsAllResultsAgainWithANotice() {
     String run = "gleaner run --job edited -- echo ::: a >>out 2>said";
     assertThat(exit(shell("echo title >out; " + run))).isZero();
-    assertThat(lines("said")).noneMatch(line -> line.contains("behind >>"));
+    assertThat(lines("said")).noneMatch(line -> line.contains("it gets all results"));
 
     assertThat(exit(shell("sed -i s/title/head/ out; " + run))).isZero();
     assertThat(lines("out")).containsExactly("head", "a", "a");
-    assertThat(lines("said")).anyMatch(line -> line.contains("behind >>"));
+    assertThat(lines("said")).anyMatch(line -> line.contains("it gets all results"));
   }
 
   @Test
