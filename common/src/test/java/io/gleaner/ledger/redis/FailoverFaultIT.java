@@ -141,7 +141,28 @@ class FailoverFaultIT {
       join(ledger.barrier());
     }
     RedisLedger moving = connect("redis://127.0.0.1:%d", "a", low);
-    workThroughAFailover(moving, () -> redis(replica).clusterFailover(false));
+    workThroughAFailover(moving, () -> promote(redis(replica)));
+  }
+
+  /**
+   * Redis gives up after 5 s if a primary, that has not heard of the replica yet, has not voted.
+   */
+  private static void promote(RedisCommands<String, String> replica) {
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .ignoreExceptions()
+        .until(
+            () -> {
+              if (!isPrimary(replica)) {
+                replica.clusterFailover(false);
+                await().atMost(Duration.ofSeconds(6)).until(() -> isPrimary(replica));
+              }
+              return true;
+            });
+  }
+
+  private static boolean isPrimary(RedisCommands<String, String> node) {
+    return node.info("replication").contains("role:master");
   }
 
   /** What was done behind a barrier stays done, and the rest goes on as after a restart. */
