@@ -5,6 +5,7 @@ import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
+import org.jspecify.annotations.Nullable;
 
 /** Turns a file system's exceptions into sentences for a person. */
 public final class FileErrors {
@@ -19,21 +20,23 @@ public final class FileErrors {
   /** Whether nobody reads any more. The text is the C library's; Java has no other sign of it. */
   public static boolean isBrokenPipe(IOException error) {
     String text = String.valueOf(error.getMessage());
-    try (Pipe.SinkChannel unread = unreadPipe()) {
-      unread.write(ByteBuffer.allocate(1));
-    } catch (IOException broken) {
-      // The C library may speak another language.
-      if (text.equals(broken.getMessage())) {
-        return true;
-      }
-    }
-    return text.contains("Broken pipe");
+    return text.contains("Broken pipe") || text.equals(ofBrokenPipe());
   }
 
-  private static Pipe.SinkChannel unreadPipe() throws IOException {
-    Pipe pipe = Pipe.open();
-    pipe.source().close();
-    return pipe.sink();
+  /** In the language that the C library speaks here. */
+  private static @Nullable String ofBrokenPipe() {
+    try {
+      Pipe pipe = Pipe.open();
+      try (Pipe.SinkChannel sink = pipe.sink()) {
+        pipe.source().close();
+        while (true) {
+          // A command that is just being started has the other end for a moment.
+          sink.write(ByteBuffer.allocate(1 << 16));
+        }
+      }
+    } catch (IOException broken) {
+      return broken.getMessage();
+    }
   }
 
   /** An error while reading {@code what}, after it could be opened. */
