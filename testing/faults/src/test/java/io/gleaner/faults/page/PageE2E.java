@@ -88,7 +88,7 @@ class PageE2E {
       browser.await("shown.status === 'Running' && shown.workers.length > 0");
       browser.evaluate("$('do-retry').click()");
       browser.await("/put back/.test($('notice').textContent)");
-      assertThat(errors(browser)).isEmpty();
+      assertThat(browser.errors()).isEmpty();
 
       run.destroyForcibly().waitFor();
       browser.await("/No answer since/.test($('notice').textContent)");
@@ -149,10 +149,12 @@ class PageE2E {
         .isZero();
   }
 
-  /** Between two runs nobody answers: that alone may be in the console. */
+  /**
+   * A run that ends cuts off a request, and then nobody answers: that alone may be in the console.
+   */
   private static List<String> errors(Browser browser) {
     return browser.errors().stream()
-        .filter(error -> !error.contains("ERR_CONNECTION_REFUSED"))
+        .filter(error -> !error.matches(".*ERR_(CONNECTION_(REFUSED|RESET)|EMPTY_RESPONSE).*"))
         .toList();
   }
 
