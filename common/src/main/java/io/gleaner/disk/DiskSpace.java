@@ -121,15 +121,17 @@ public final class DiskSpace {
 
   private static boolean isFull(IOException error) {
     String text = String.valueOf(error.getMessage());
+    return FULL.stream().anyMatch(text::contains) || isSaidOfFullDevice(text);
+  }
+
+  /** The C library may speak another language. */
+  private static boolean isSaidOfFullDevice(String text) {
     try {
       Files.write(Path.of("/dev/full"), new byte[1], WRITE);
+      return false;
     } catch (IOException full) {
-      // The C library may speak another language.
-      if (full.getClass() == IOException.class && text.contains(reason(full))) {
-        return true;
-      }
+      return full.getClass() == IOException.class && text.contains(reason(full));
     }
-    return FULL.stream().anyMatch(text::contains);
   }
 
   /** What a file system's error says, for a person. */
