@@ -51,6 +51,11 @@ public record LedgerSpec(
   /** The default limit on uncollected results: 64 MiB. */
   public static final long DEFAULT_MAX_WAITING_RESULT_BYTES = 64L << 20;
 
+  /** Returns a copy with other {@link #parameters}. */
+  public LedgerSpec withParameters(String other) {
+    return new LedgerSpec(other, leaseMillis, retry, maxFailedItems, tolerateFailedItems, activeDeadlineMillis, maxWaitingResultBytes, speculate, chunk, stepMicros);
+  }
+
   /**
    * Whether there may be a time at which nothing is to start: then items are published and taken
    * one by one, so that each start can be asked for.

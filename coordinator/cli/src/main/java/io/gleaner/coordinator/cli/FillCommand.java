@@ -71,6 +71,7 @@ final class FillCommand extends CommonOptions implements Callable<Integer> {
       require(GleanerMain.sweepBegins(sweep) == 0, "unexpected argument '%s'.".formatted(first));
     }
     ItemOptions items = options.items;
+    items.fitWorkers(cluster, 1);
     items.combine(sweep);
     options.check();
     require(

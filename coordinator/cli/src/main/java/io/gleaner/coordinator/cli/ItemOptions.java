@@ -28,10 +28,20 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Mixin;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.io.ByteArrayInputStream;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.coordinator.fill.InputRule;
+import io.gleaner.coordinator.fill.InputNotices;
+import io.gleaner.coordinator.fill.InputPreview;
+import io.gleaner.coordinator.fill.ValueSource;
+
 import picocli.CommandLine.Option;
 
-/** Options that say where the items are and how they are cut. */
+/** Options that say where the items are, and the input that they open. */
 final class ItemOptions {
   private static final String STANDARD_INPUT = "-";
   private static final String TYPING =
@@ -40,30 +50,20 @@ final class ItemOptions {
   @Option(
       names = {"-a", "--items"},
       paramLabel = "FILE",
-      description = "The items, one a line; - is standard input. Default: -.")
-  private @Nullable String items;
-
-  @ArgGroup private final FormatOptions format = new FormatOptions();
-
-  @Option(
-      names = "--colsep",
-      paramLabel = "REGEX",
       description =
-          "What stands between the columns of a line: {1} is the first. With --csv one character.")
-  private @Nullable String separator;
+          "Read the items from this file, one a line; - is standard input. Several files give all"
+              + " combinations of their lines. Default: -.")
+  private List<String> files = new ArrayList<>();
+
+  @Option(names = "--arg-file", paramLabel = "FILE", hidden = true)
+  private List<String> filesAlias = new ArrayList<>();
 
   @Option(
-      names = {"-N", "--max-args"},
-      paramLabel = "K",
-      description = "So many lines for one command, {1} to {K}; the last one may get fewer.")
-  private int together = 1;
+      names = {"--link", "--xapply"},
+      hidden = true)
+  private boolean link;
 
-  @Option(
-      names = "--max-item",
-      paramLabel = "BYTES",
-      converter = Converters.OfSize.class,
-      description = "The most that an item may have. Default: 1MiB.")
-  private long maxItem = SizeLimits.DEFAULT;
+  @Mixin private final CutOptions cutting = new CutOptions();
 
   @Option(
       names = "--update",
@@ -84,69 +84,113 @@ final class ItemOptions {
   /** Where an input is kept that can be read only once, when it is. */
   private volatile @Nullable Spool spool;
 
-  /** What stands behind the command, if that is more than one file. */
-  private List<String> combined = List.of();
+  /** The only input, unless there are {@link #combined} ones. */
+  private String input = STANDARD_INPUT;
 
+  /** The sources that are held in memory; empty if the items come from one file or pipe. */
+  private List<ValueSource> combined = List.of();
+
+  /** An input that can be read only once, after {@link #preview} has opened it. */
+  private @Nullable InputStream previewed;
+
+  /** The rule of the Job, once it is known to differ from the one that the options ask for. */
+  private @Nullable InputRule keptRule;
+
+  private InputNotices notices = new InputNotices();
   private Consumer<Bytes> firstCheck = first -> {};
 
+  /** Takes GNU parallel's {@code -n} and the number of items that run at once. Call it first. */
+  void fitWorkers(ClusterOptions cluster, int parallelism) {
+    cutting.fitWorkers(/*MAXARGS*/null, parallelism);
+  }
+
+  /** Fits the items and the command to each other. Call it before {@link #combine}. */
+  void fitCommand(WorkOptions work) {
+    cutting.fitCommand(work);
+  }
+
   /** Takes what stands behind the command, for {@link Sweep}, and checks whether all agrees. */
-  void combine(List<String> sweep) {
+  void combine(List<String> words) {
+    cutting.check();
     require(key == null || update, "--key tells what is new in a list: add --update.");
-    require(key == null || together == 1, "--key would stand for all lines of -N: leave one out.");
-    require(together >= 1, "-N must be at least 1, not " + together + ".");
     require(
-        together == 1 || (separator == null && format.csv == null),
-        "-N takes several lines for a command; with --csv and --colsep a line is one.");
-    require(separator == null || !format.jsonl, "--colsep is for lines, not for --jsonl.");
-    require(format.csv == null || items == null, "--csv names the file itself: leave -a out.");
+        key == null || !cutting.isBatched(),
+        "--key would stand for all lines of -N: leave one out.");
     require(
-        format.csv == null || separator == null || separator.matches("\\\\t|[^\"\r\n]"),
-        "With --csv one character stands between columns, as in --colsep ';'.");
-    if (sweep.isEmpty()) {
-      return;
+        files.isEmpty() || filesAlias.isEmpty(),
+        "-a and --arg-file are the same option: use one of the two for all files.");
+    Sweep sweep = Sweep.parse(files.isEmpty() ? filesAlias : files, words);
+    String table = cutting.csv();
+    if (table != null) {
+      require(
+          sweep.isEmpty(),
+          words.isEmpty()
+              ? "--csv names the file itself: leave -a out."
+              : "The items come from --csv or from what is behind :::, not from both.");
+      input = table;
+    } else if (sweep.onlyFile().isPresent()) {
+      input = sweep.onlyFile().get();
+    } else if (!sweep.isEmpty()) {
+      require(
+          format() != ItemFormat.BLOCKS,
+          "--pipe cuts one file or standard input into blocks: leave out ::: and further files.");
+      combined = sweep.read();
+      ItemSource unused = source();
     }
-    require(
-        items == null && format.csv == null,
-        "The items come from a file or from what is behind :::, not from both. :::: FILE adds the"
-            + " lines of a file.");
-    if (Sweep.isFile(sweep)) {
-      items = sweep.get(1);
-      return;
-    }
-    require(separator == null, "--colsep is for the lines of one file or of standard input.");
-    source = Sweep.read(sweep, cut());
-    combined = sweep;
   }
 
   boolean haveColumns() {
-    return source instanceof Combinations all ? all.hasColumns() : cut().hasColumns();
+    return combined.size() > 1 || cut().hasColumns();
   }
 
   ItemFormat format() {
-    return format.nul
-        ? ItemFormat.NUL
-        : format.jsonl ? ItemFormat.JSONL : format.csv == null ? ItemFormat.LINES : ItemFormat.CSV;
+    return cutting.format();
+  }
+
+  /** Returns the rule that the options ask for, which applies to a new Job. */
+  InputRule rule() {
+    return cutting.rule();
+  }
+
+  /** Reads the input by the Job's own rule from now on, whatever the options ask for. */
+  void follow(InputRule rule, CliContext context) {
+    if (rule.cleaned() == rule().cleaned() && rule.slots() == rule().slots()) {
+      return;
+    }
+    keptRule = rule;
+    notices = new InputNotices();
+    source = null;
+    if (rule.cleaned() && !rule().cleaned() && format().isText()) {
+      context.say(
+          "this job cleans its input, as it did when it was started, so --raw-items has no effect."
+              + " Use another --job to keep every byte.");
+    } else if (canReadAgain()) {
+      firstItem().ifPresent(this::warnIfNotCleaned);
+    }
   }
 
   private ItemCut cut() {
-    SizeLimits.require("--max-item", SizeLimits.wrongItem(maxItem));
-    boolean tab = format.csv != null && Objects.equals(separator, "\\t");
-    return new ItemCut(format(), tab ? "\t" : separator, together, (int) maxItem);
-  }
-
-  private String input() {
-    return items != null ? items : format.csv != null ? format.csv : STANDARD_INPUT;
+    boolean regularFile = format() == ItemFormat.BLOCKS && canReadAgain();
+    long bytes = regularFile ? Path.of(input).toFile().length() : -1;
+    return cutting.cut(keptRule == null ? rule() : keptRule, notices, bytes);
   }
 
   private boolean standardInput() {
-    return combined.isEmpty() && input().equals(STANDARD_INPUT);
+    return combined.isEmpty() && input.equals(STANDARD_INPUT);
   }
 
   /** Whether a file has items, be it by the shell's {@code <}, or is one behind {@code :::}. */
   boolean readFrom(Path file) {
-    List<String> names =
-        combined.isEmpty() ? List.of(standardInput() ? "/dev/stdin" : input()) : combined;
-    return Files.exists(file) && names.stream().anyMatch(name -> isSame(name, file));
+    Stream<String> names =
+        combined.isEmpty()
+            ? Stream.of(standardInput() ? "/dev/stdin" : input)
+            : combined.stream()
+                .flatMap(
+                    each ->
+                        each instanceof ValueSource.Arguments arguments
+                            ? arguments.values().stream().map(Bytes::text)
+                            : Stream.of(each.name()));
+    return Files.exists(file) && names.anyMatch(name -> isSame(name, file));
   }
 
   static boolean isSame(String name, Path file) {
@@ -161,49 +205,92 @@ final class ItemOptions {
   /** Whether the input can be read more than once, and so need not be spooled. */
   private boolean canReadAgain() {
     return !combined.isEmpty()
-        || (!standardInput() && FileItemSource.canReadAgain(Path.of(input())));
+        || (!standardInput() && FileItemSource.canReadAgain(Path.of(input)));
+  }
+
+  /**
+   * Shows items in order, without consuming them, until {@code wantsMore} returns false. Of a pipe
+   * it shows those that arrive promptly. A mistake in the input ends the preview silently.
+   */
+  void preview(CliContext context, Predicate<Bytes> wantsMore) {
+    if (typed()) {
+      return;
+    }
+    try (ItemCursor cursor = canReadAgain() ? source().items() : peek(context)) {
+      WorkItem item = cursor.next();
+      while (item != null && wantsMore.test(item.body())) {
+        item = cursor.next();
+      }
+    } catch (GleanerException e) {
+      // The real reading reports it. Here it may only be a line that has not arrived in full.
+    }
+  }
+
+  private ItemCursor peek(CliContext context) {
+    InputPreview stream = new InputPreview(stream(context));
+    previewed = stream;
+    ItemCut cut = cutting.cut(rule(), new InputNotices(), -1);
+    return cut.read(new ByteArrayInputStream(stream.peek()), input, first -> {});
   }
 
   /** Has this look at the first item, when it comes; now, if the input can be read again. */
   void check(CliContext context, Consumer<Bytes> first) {
-    firstCheck = first.andThen(item -> warnOfWindows(item, context));
+    firstCheck = first;
     if (canReadAgain()) {
-      try (ItemCursor cursor = source().items()) {
-        Stream.ofNullable(cursor.next()).forEach(this::checkFirst);
-      }
+      firstItem().ifPresent(this::checkFirst);
+    }
+  }
+
+  private Optional<WorkItem> firstItem() {
+    try (ItemCursor cursor = source().items()) {
+      return Optional.ofNullable(cursor.next());
     }
   }
 
   /** Nobody sees these bytes, and a command that gets them fails in ways that do not name them. */
-  private void warnOfWindows(Bytes first, CliContext context) {
-    String text = first.text();
-    if (format() == ItemFormat.LINES && (text.endsWith("\r") || text.startsWith("\uFEFF"))) {
-      context.say(
-          "the first item has a carriage return or a byte order mark, as in a file from Windows,"
-              + " and the command gets them too. dos2unix removes them.");
+  private void warnIfNotCleaned(WorkItem first) {
+    String text = first.body().text();
+    if (keptRule != null
+        && !keptRule.cleaned()
+        && rule().cleaned()
+        && (text.endsWith("\r") || text.startsWith("\uFEFF"))) {
+      notices.add(
+          "not cleaned",
+          "the first item has a carriage return or a byte order mark, and the command gets it too:"
+              + " this job keeps every byte, as it did when it was started. A new --job would clean"
+              + " the list.");
     }
   }
 
   /** The input, which {@link #canReadAgain}. */
   private ItemSource source() {
     if (source == null) {
-      source = FileItemSource.open(Path.of(input()), cut());
+      source =
+          combined.isEmpty()
+              ? FileItemSource.open(Path.of(input), cut())
+              : new Combinations(combined, cut(), link);
     }
     return source;
   }
 
   /** The input, to be read once. */
   ItemCursor read(CliContext context, LongConsumer endCheck) {
+    notices.deliverTo(context::say);
     if (canReadAgain()) {
       return source().items();
     }
-    InputStream in = standardInput() ? context.in() : FileItemSource.stream(Path.of(input()));
-    String name = standardInput() ? "standard input" : input();
+    InputStream in = previewed != null ? previewed : stream(context);
+    String name = standardInput() ? "standard input" : input;
     return cut().read(ItemCut.checked(in, endCheck), name, this::checkFirst);
+  }
+
+  private InputStream stream(CliContext context) {
+    return standardInput() ? context.in() : FileItemSource.stream(Path.of(input));
   }
 
   private void checkFirst(WorkItem item) {
     firstCheck.accept(item.body());
+    warnIfNotCleaned(item);
     if (key != null) {
       Bytes unused = key.require(item);
     }
@@ -228,6 +315,7 @@ final class ItemOptions {
    * must be the same. The check throws if the end of what can be read only once is none.
    */
   ItemSource open(JobFiles files, CliContext context, LongConsumer endCheck) {
+    notices.deliverTo(context::say);
     // With an update, what is not done of the list was written down when the Job was opened.
     boolean listed = update && files.haveEarlier();
     if (!listed && canReadAgain()) {
@@ -276,23 +364,5 @@ final class ItemOptions {
             : begun.count() == 1 ? "1 item was" : begun.count() + " items were";
     return "Of its input %s read: to go on, pipe the same input, from its beginning, into: "
         .formatted(read);
-  }
-
-  /** At most one of these. */
-  static final class FormatOptions {
-    @Option(
-        names = {"-0", "--null"},
-        description = "Items are separated by NUL bytes, as find -print0 writes them.")
-    private boolean nul;
-
-    @Option(names = "--jsonl", description = "Each line is a JSON text (JSON Lines).")
-    private boolean jsonl;
-
-    @Option(
-        names = "--csv",
-        paramLabel = "FILE",
-        description =
-            "The rows of a table, CSV or with tabs; its first line names the columns: {name}.")
-    private @Nullable String csv;
   }
 }

@@ -19,7 +19,14 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.OutputSettings;
+import io.gleaner.coordinator.durable.FileErrors;
+import io.gleaner.coordinator.fill.InputRule;
+import io.gleaner.coordinator.manifest.JobParameters;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 
 /**
@@ -47,20 +54,70 @@ record ListUpdate(
   /**
    * Opens the Job of a run or a fill: with {@code --update} the next one of its name. Where that is
    * refused, as for another command that is no {@code newCommand}, the one that is there stays.
+   * The input is read by the rule that the Job, or its first version, was started with.
    */
   JobSession open(String role, LedgerSpec asked, boolean newCommand) {
-    if (options.items.update) {
-      prepare(role, asked, newCommand);
+    Optional<JobSummary> existing = servers.summary(role, interruption.stop);
+    if (existing.isPresent() && neverHadItems(existing.get())) {
+      forget(role, existing.get());
+      existing = Optional.empty();
     }
-    return servers.open(role, asked, newCommand, interruption.stop, queue);
+    Optional<JobFiles> left = existing.isEmpty() ? leftByUpdate() : Optional.empty();
+    InputRule rule =
+        existing
+            .map(job -> JobParameters.inputRule(job.spec().parameters()))
+            .or(() -> left.map(ListUpdate::keptRule))
+            .orElseGet(options.items::rule);
+    options.items.follow(rule, servers.context());
+    if (options.items.update) {
+      left.ifPresent(this::again);
+      if (existing.isPresent() && replace(role, asked, newCommand)) {
+        rule = rule.forUpdate();
+      }
+    }
+    LedgerSpec spec = asked.withParameters(JobParameters.withInputRule(asked.parameters(), rule));
+    return servers.open(role, spec, newCommand, interruption.stop, queue);
   }
 
-  private void prepare(String role, LedgerSpec asked, boolean newCommand) {
-    JobName name = servers.job();
-    if (servers.summary(role, interruption.stop).isEmpty()) {
-      JobFiles.left(StateFolder.of(name, servers.context().env())).ifPresent(this::again);
-      return;
+  /** Returns the files of a Job that an update deleted, if it was killed before opening the next. */
+  private Optional<JobFiles> leftByUpdate() {
+    return JobFiles.left(StateFolder.of(servers.job(), servers.context().env()));
+  }
+
+  private static InputRule keptRule(JobFiles left) {
+    try {
+      return JobParameters.inputRule(Files.readString(left.parameters())).forUpdate();
+    } catch (NoSuchFileException e) {
+      return InputRule.RAW.forUpdate();
+    } catch (IOException e) {
+      throw FileErrors.reading(left.parameters(), e);
     }
+  }
+
+  /** Returns true for a Job whose first input was empty, which has no claim to its name. */
+  private boolean neverHadItems(JobSummary job) {
+    return job.total() == 0
+        && job.view().isOver()
+        && !JobParameters.inputRule(job.spec().parameters()).updated()
+        && !servers.files(job.uid()).haveEarlier()
+        && leftByUpdate().isEmpty()
+        && (servers.own() || !servers.haveApplied());
+  }
+
+  private void forget(String role, JobSummary empty) {
+    try (JobSession session = servers.attach(role, interruption.stop)) {
+      // Another run may have replaced the Job in the meantime.
+      if (session.uid().equals(empty.uid())) {
+        session.lead();
+        queue.admin().delete();
+        session.delete();
+      }
+    }
+  }
+
+  /** Deletes the Job in favour of the next one. Returns false if it is to be resumed instead. */
+  private boolean replace(String role, LedgerSpec asked, boolean newCommand) {
+    JobName name = servers.job();
     try (JobSession session = servers.attach(role, interruption.stop)) {
       require(
           servers.own() || !servers.haveApplied(),
@@ -72,7 +129,7 @@ record ListUpdate(
       JobFiles files = servers.files(session.uid()).prepare();
       if (options.items.typed() && Spool.hasEnd(files.items()) && !session.summary().ended()) {
         // Its list was piped in, and is kept: the command that was printed goes on with it.
-        return;
+        return false;
       }
       requireNoneFound(session);
       EndListener listener = options.endListener();
@@ -82,9 +139,11 @@ record ListUpdate(
             new EndNotice(listener, interruption.stop, servers.context()::say).tell(session);
       }
       end(session, role.equals("fill"));
+      files.keepParameters(session.spec().parameters());
       leave(session, files);
       queue.admin().delete();
       session.delete();
+      return true;
     }
   }
 

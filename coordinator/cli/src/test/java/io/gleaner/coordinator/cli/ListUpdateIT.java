@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class ListUpdateIT {
   @TempDir private Path home;
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream said = new ByteArrayOutputStream();
 
   @Test
@@ -31,15 +33,64 @@ class ListUpdateIT {
     assertThat(Files.readAllLines(home.resolve("out.csv"))).hasSize(1);
   }
 
+  @Test
+  void aJobThatKeepsEveryByteDoesSoInEveryUpdate() throws IOException {
+    String list = Files.writeString(home.resolve("list"), "a\r\nb\r\n").toString();
+    assertThat(run("", "--raw-items", "-a", list, "echo")).isZero();
+    assertThat(printed()).isEqualTo("a\r\nb\r\n");
+
+    assertThat(run("", "-a", list, "echo")).as(said::toString).isZero();
+    assertThat(said.toString(UTF_8)).contains("keeps every byte").doesNotContain("cleaning off");
+    out.reset();
+
+    assertThat(run("a\r\nb\r\nc\r\n", "--update", "echo")).isZero();
+    assertThat(run("a\r\nb\r\nc\r\nd\r\n", "--update", "echo")).isZero();
+    assertThat(printed()).isEqualTo("c\r\nd\r\n");
+  }
+
+  @Test
+  void aJobThatCleansItsListDoesSoInEveryUpdate() {
+    assertThat(run("a\r\n", "--update", "echo")).isZero();
+    assertThat(run("a\r\nb\r\n", "--update", "--raw-items", "echo")).isZero();
+    assertThat(printed()).isEqualTo("a\nb\n");
+    assertThat(said.toString(UTF_8)).containsOnlyOnce("--raw-items has no effect");
+  }
+
+  @Test
+  void anEmptyFirstInputDoesNotUseUpTheName() {
+    assertThat(run("", "cat")).isZero();
+    assertThat(run("a\n", "echo")).as(said::toString).isZero();
+    assertThat(printed()).isEqualTo("a\n");
+    assertThat(run("b\n", "echo")).isEqualTo(2);
+  }
+
+  @Test
+  void anUpdateWithNothingNewKeepsTheName() {
+    assertThat(run("a\n", "--update", "echo")).isZero();
+    assertThat(run("a\n", "--update", "echo")).isZero();
+    assertThat(run("a\nb\n", "--update", "echo")).isZero();
+    assertThat(printed()).isEqualTo("a\nb\n");
+  }
+
+  private String printed() {
+    String text = out.toString(UTF_8);
+    out.reset();
+    return text;
+  }
+
   private int update(String items, String piped) {
     String table = home.resolve("out.csv").toString();
+    return run(piped, "--update", "-a", items, "--results", table, "echo");
+  }
+
+  private int run(String piped, String... words) {
     return GleanerMain.run(
-        new String[] {"run", "--job=n", "--update", "-p1", "-a", items, "--results", table, "echo"},
+        Stream.concat(Stream.of("run", "--job=n", "-p1"), Stream.of(words)).toArray(String[]::new),
         new CliContext(
             Map.of(
                 "XDG_STATE_HOME", home.toString(), "PATH", String.valueOf(System.getenv("PATH"))),
             new ByteArrayInputStream(piped.getBytes(UTF_8)),
-            said,
+            out,
             new PrintStream(said, true, UTF_8)));
   }
 }

@@ -4,7 +4,6 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
 import io.gleaner.item.WorkItem;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -13,23 +12,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Items whose columns are parts of a line, or some lines. White space round a part is none of it,
- * as with GNU parallel; blank lines are no rows.
+ * Items whose columns are the parts of a line, optionally named by a header. As in GNU parallel,
+ * white space around a part is removed, and a header without a given separator is split at tabs.
+ * Blank lines are skipped wherever lines are split.
  */
 final class ColumnItems implements ItemCursor {
-  private final ItemCursor lines;
-  private final String name;
+  private final Records lines;
+  private final InputReport report;
   private final ItemCut cut;
-  private final @Nullable Pattern separator;
-  private long lineNumber;
+  private @Nullable Pattern separator;
+  private @Nullable TableHeader header;
   private long index;
   private int width;
 
-  ColumnItems(ItemCursor lines, String name, ItemCut cut) {
+  ColumnItems(Records lines, InputReport report, ItemCut cut) {
     this.lines = lines;
-    this.name = name;
+    this.report = report;
     this.cut = cut;
-    this.separator = cut.separator() == null ? null : pattern(cut.separator());
+    String expression = cut.table().separator();
+    this.separator = expression == null ? null : pattern(expression);
   }
 
   /** Lines are bytes, and so is the expression. */
@@ -50,44 +51,47 @@ final class ColumnItems implements ItemCursor {
 
   @Override
   public @Nullable WorkItem next() {
-    List<Bytes> values = separator == null ? together() : parts(separator);
-    return values.isEmpty()
-        ? null
-        : cut.item(
-            index++, new Columns(List.of(), values).item(), "line " + lineNumber + " of " + name);
-  }
-
-  private List<Bytes> together() {
-    List<Bytes> values = new ArrayList<>();
-    for (Bytes line = line(); line != null; ) {
-      values.add(line);
-      line = values.size() < cut.together() ? line() : null;
-    }
-    return values;
-  }
-
-  private List<Bytes> parts(Pattern between) {
-    Bytes line = line();
-    while (line != null && line.latin1().isBlank()) {
-      line = line();
+    Bytes line = nextLine();
+    if (line != null && cut.table().header() && header == null) {
+      if (separator == null && line.latin1().indexOf('\t') >= 0) {
+        separator = Pattern.compile("\t");
+      }
+      header = new TableHeader(split(line), lines.number(), cut.cleaning().automatic(), report);
+      line = nextLine();
     }
     if (line == null) {
-      return List.of();
+      return null;
     }
-    List<Bytes> parts =
-        Stream.of(between.split(line.latin1(), -1)).map(String::strip).map(Bytes::latin1).toList();
-    width = width == 0 ? parts.size() : width;
-    if (parts.size() != width) {
-      throw GleanerException.configuration(
-          "Line %s of %s has another number of columns than the lines before: %s, not %s."
-              .formatted(lineNumber, name, parts.size(), width));
-    }
-    return parts;
+    Bytes item = header == null ? unnamed(split(line)) : header.item(split(line), lines.number());
+    return cut.item(index++, item, "line " + lines.number() + " of " + report.name());
   }
 
-  private @Nullable Bytes line() {
-    WorkItem line = lines.next();
-    lineNumber = line == null ? lineNumber : line.index() + 1;
-    return line == null ? null : line.body();
+  private @Nullable Bytes nextLine() {
+    Bytes line = lines.next();
+    while (line != null && separator != null && Trim.isBlank(line)) {
+      line = lines.next();
+    }
+    return line;
+  }
+
+  private List<Bytes> split(Bytes line) {
+    if (separator == null) {
+      return List.of(cut.cleaning().trimOr(Trim.NONE).apply(line));
+    }
+    return Stream.of(separator.split(line.latin1(), -1))
+        .map(Bytes::latin1)
+        .map(cut.cleaning().trimOr(Trim.BOTH)::apply)
+        .toList();
+  }
+
+  private Bytes unnamed(List<Bytes> values) {
+    width = width == 0 ? values.size() : width;
+    if (values.size() != width) {
+      throw report.error(
+          lines.number(),
+          "has another number of columns than the lines before: %s, not %s"
+              .formatted(values.size(), width));
+    }
+    return new Columns(List.of(), values).item();
   }
 }

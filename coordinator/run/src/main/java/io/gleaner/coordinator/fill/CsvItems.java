@@ -2,133 +2,171 @@ package io.gleaner.coordinator.fill;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import de.siegmar.fastcsv.reader.AbstractBaseCsvCallbackHandler;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
-import io.gleaner.item.Columns;
 import io.gleaner.item.WorkItem;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a table with a header: CSV (RFC 4180), or the same with tabs, ; or |. Values are
- * bytes, so that none is lost where the file is not UTF-8; blank lines are no rows, nor are those
+ * bytes, so that none is lost where the file is not UTF-8. Blank lines are skipped, and so are rows
  * of nothing but separators, which spreadsheets write for them.
  */
 final class CsvItems implements ItemCursor {
-  private static final int LONGEST_FIRST_LINE = 1 << 16;
+  private static final Pattern TOTAL = Pattern.compile("(?i)\\s*(grand )?totals?:?\\s*");
+  private static final Pattern OTHER_SEPARATOR = Pattern.compile("[\t;|]");
 
-  private static final String BYTE_ORDER_MARK = Bytes.utf8("\uFEFF").latin1();
-
-  private final InputStream in;
-  private final String name;
+  private final ChunkedInput in;
+  private final InputReport report;
   private final ItemCut cut;
-  private final RowHandler row = new RowHandler();
+  private final boolean clean;
+  private final CsvRows row = new CsvRows();
   private @Nullable Iterator<List<Bytes>> rows;
-  private List<String> names = List.of();
+  private @Nullable TableHeader header;
+  private boolean spacedHeader;
   private long index;
 
-  CsvItems(InputStream in, String name, ItemCut cut) {
+  /** The line of the latest row if it begins with "Total", and otherwise 0. */
+  private long totalLine;
+
+  CsvItems(ChunkedInput in, InputReport report, ItemCut cut) {
     this.in = in;
-    this.name = name;
+    this.report = report;
     this.cut = cut;
+    this.clean = cut.cleaning().automatic();
   }
 
   @Override
   public @Nullable WorkItem next() {
     if (rows == null) {
       rows = open();
-      List<Bytes> header = nextRow(rows);
-      names = header == null ? List.of() : names(header);
+      List<Bytes> names = nextRow(rows);
+      header = names == null ? null : new TableHeader(names, row.line(), clean, report);
     }
     List<Bytes> values = nextRow(rows);
-    while (values != null && values.size() > 1 && values.stream().allMatch(Bytes.EMPTY::equals)) {
+    while (values != null && isEmpty(values)) {
       values = nextRow(rows);
     }
-    if (values == null) {
+    if (values == null || header == null) {
+      if (totalLine > 0) {
+        report.warn(totalLine, "looks like a row of totals, and counts as an item like any other");
+      }
       return null;
     }
-    if (values.size() != names.size()) {
-      throw wrong(
-          "has another number of columns than the header: %s, not %s"
-              .formatted(values.size(), names.size()));
+    List<Bytes> trimmed = trim(values);
+    Bytes item = header.item(trimmed, row.line());
+    if (clean) {
+      warnAbout(trimmed, header.names());
     }
-    return cut.item(index++, new Columns(names, values).item(), "line " + row.line + " of " + name);
+    return cut.item(index++, item, "line " + row.line() + " of " + report.name());
   }
 
   private Iterator<List<Bytes>> open() {
     try {
-      BufferedInputStream buffered = new BufferedInputStream(in, LONGEST_FIRST_LINE);
-      buffered.mark(LONGEST_FIRST_LINE);
-      StringBuilder first = new StringBuilder();
-      for (int c = buffered.read();
-          c >= 0 && c != '\n' && first.length() < LONGEST_FIRST_LINE - 1;
-          c = buffered.read()) {
-        first.append((char) c);
-      }
-      buffered.reset();
-      String header = first.toString();
-      if (header.startsWith("\u00ff\u00fe") || header.startsWith("\u00fe\u00ff")) {
-        throw GleanerException.configuration(name + " is UTF-16. Save it as UTF-8.");
-      }
-      if (header.startsWith(BYTE_ORDER_MARK)) {
-        buffered.skipNBytes(BYTE_ORDER_MARK.length());
-      }
+      CsvPreamble.Dialect dialect = new CsvPreamble(in, cut.table(), cut.cleaning(), report).skip();
+      spacedHeader = dialect.spaced();
+      boolean spaceBeforeQuotes = spacedHeader || cut.cleaning().trimOr(Trim.NONE) != Trim.NONE;
       return CsvReader.builder()
-          .fieldSeparator(separator(header))
+          .fieldSeparator(dialect.separator())
           .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
           .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
           .allowUnclosedQuote(false)
-          .build(row, buffered, ISO_8859_1)
+          .trimWhitespacesAroundQuotes(spaceBeforeQuotes && !dialect.separator().isBlank())
+          .build(row, in, ISO_8859_1)
           .iterator();
     } catch (IOException e) {
-      throw FileErrors.reading(name, e);
+      throw FileErrors.reading(report.name(), e);
     }
   }
 
-  private String separator(String firstLine) {
-    String given = cut.separator();
-    if (given != null) {
-      // The parser's characters are bytes, of UTF-8 or else of Latin-1.
-      String utf8 = Bytes.utf8(given).latin1();
-      return firstLine.contains(utf8) ? utf8 : given;
+  private boolean isEmpty(List<Bytes> values) {
+    if (values.size() > 1 && values.stream().allMatch(Bytes.EMPTY::equals)) {
+      return true;
     }
-    String unquoted = firstLine.replaceAll("\"[^\"]*\"?", "");
-    // The first that the header has: a tab is hardly part of a name, a comma more often.
-    return Stream.of("\t", ",", ";", "|").filter(unquoted::contains).findFirst().orElse(",");
+    if (!values.stream().allMatch(Trim::isBlank)) {
+      return false;
+    }
+    if (cut.cleaning().skipBlank()) {
+      return true;
+    }
+    boolean spaces = clean && IntStream.range(0, values.size()).noneMatch(row::isQuoted);
+    if (spaces) {
+      report.altered("skipped rows of spaces");
+    }
+    return spaces;
   }
 
-  private List<String> names(List<Bytes> header) {
-    List<String> found = new ArrayList<>();
-    for (Bytes cell : header) {
-      // Spreadsheets on Windows write other letters: whoever types a name types UTF-8.
-      String column = cell.textOrLatin1().strip();
-      if (column.isEmpty() && found.isEmpty() && header.size() > 1) {
-        // The names of the rows, as pandas and R write them.
-        column = "1";
-      }
-      if (column.isEmpty() || found.contains(column)) {
-        throw wrong(
-            column.isEmpty()
-                ? "is the header, and gives column %s no name".formatted(found.size() + 1)
-                : "is the header, and names columns %s and %s both %s"
-                    .formatted(found.indexOf(column) + 1, found.size() + 1, column));
-      }
-      found.add(column);
+  private List<Bytes> trim(List<Bytes> values) {
+    Trim asked = cut.cleaning().trim();
+    if (asked != null) {
+      return values.stream().map(asked::apply).toList();
     }
-    return found;
+    if (!clean || !(spacedHeader || hasSpaceAfterEachSeparator(values))) {
+      return values;
+    }
+    List<Bytes> trimmed =
+        IntStream.range(0, values.size())
+            .mapToObj(i -> row.isQuoted(i) ? values.get(i) : Trim.BOTH.apply(values.get(i)))
+            .toList();
+    if (spacedHeader || !trimmed.equals(values)) {
+      report.altered("removed spaces after separators");
+    }
+    return trimmed;
+  }
+
+  /** A single such space may be part of a value, so it takes at least two. */
+  private boolean hasSpaceAfterEachSeparator(List<Bytes> values) {
+    int spaces = 0;
+    for (int i = 1; i < values.size(); i++) {
+      Bytes value = values.get(i);
+      if (value.size() > 0) {
+        if (row.isQuoted(i)
+            || !Trim.startsWithSpace(value)
+            || value.latin1().stripLeading().startsWith("\"")) {
+          return false;
+        }
+        spaces++;
+      }
+    }
+    return spaces >= 2;
+  }
+
+  private void warnAbout(List<Bytes> values, List<String> names) {
+    String first = values.get(0).latin1();
+    totalLine = names.size() > 1 && TOTAL.matcher(first).matches() ? row.line() : 0;
+    if (index == 0
+        && names.size() == 1
+        && cut.table().separator() == null
+        && cut.table().usedNames().stream().noneMatch(names.get(0)::equalsIgnoreCase)
+        && !row.isQuoted(0)
+        && OTHER_SEPARATOR.matcher(first).find()) {
+      report.warn(
+          row.line(),
+          "seems to have several columns, but the header has one. If this line is the header, add --skip-rows %s"
+              .formatted(row.line() - 1));
+    }
+    for (int i = 0; i < names.size() && !report.hasWarned(); i++) {
+      Bytes value = values.get(i);
+      if (cut.cleaning().trim() == null
+          && !row.isQuoted(i)
+          && (Trim.startsWithSpace(value) || Trim.endsWithSpace(value))) {
+        report.warn(
+            row.line(),
+            "has spaces around the value in column %s, which stay part of it. --trim removes them"
+                .formatted(i + 1));
+      }
+    }
   }
 
   private @Nullable List<Bytes> nextRow(Iterator<List<Bytes>> from) {
@@ -138,36 +176,21 @@ final class CsvItems implements ItemCursor {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw cause instanceof GleanerException known
           ? known
-          : wrong(
-              "is no CSV in column %s: %s".formatted(row.values.size() + 1, cause.getMessage()));
+          : report.error(row.line(), "is not valid CSV: " + explain(cause));
     } catch (UncheckedIOException e) {
-      throw FileErrors.reading(name, Objects.requireNonNull(e.getCause()));
+      throw FileErrors.reading(report.name(), Objects.requireNonNull(e.getCause()));
     }
   }
 
-  private GleanerException wrong(String what) {
-    return GleanerException.configuration("Line %s of %s %s.".formatted(row.line, name, what));
-  }
-
-  /** Takes a row's values from the parser, whose characters are bytes. */
-  private static final class RowHandler extends AbstractBaseCsvCallbackHandler<List<Bytes>> {
-    private final List<Bytes> values = new ArrayList<>();
-    private long line;
-
-    @Override
-    protected void handleBegin(long startingLineNumber) {
-      line = startingLineNumber;
-      values.clear();
+  private String explain(Throwable parserError) {
+    String message = String.valueOf(parserError.getMessage());
+    if (message.contains("after closing quote")) {
+      return "text follows the quote that closes column %s. Write a quote within a value as \"\""
+          .formatted(row.column());
     }
-
-    @Override
-    protected void handleField(int index, char[] buffer, int offset, int length, boolean quoted) {
-      values.add(Bytes.latin1(new String(buffer, offset, length)));
-    }
-
-    @Override
-    protected List<Bytes> buildRecord() {
-      return List.copyOf(values);
-    }
+    return message.contains("Unclosed")
+        ? "the quote that opens column %s is never closed".formatted(row.column())
+        : "column %s opens a quote that is never closed, or is longer than 16 MiB"
+            .formatted(row.column());
   }
 }

@@ -8,31 +8,66 @@ import io.gleaner.item.WorkItem;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an input is cut into items of some lines each, or rows.
+ * How an input becomes items. It is split into records, which are cleaned, then split into columns,
+ * and then combined into batches.
  *
- * @param separator what stands between columns: of lines a regular expression, or null if they have
- *     none; of CSV one character, or null for the one that its header has
+ * @param delimiter what ends a record
+ * @param blocks set exactly if the format is {@link ItemFormat#BLOCKS}
  */
 public record ItemCut(
-    ItemFormat format, @Nullable String separator, int together, int maxItemBytes) {
-  /** Each piece is an item. */
+    ItemFormat format,
+    int maxItemBytes,
+    Bytes delimiter,
+    Cleaning cleaning,
+    TableRule table,
+    Batching batching,
+    @Nullable BlockRule blocks) {
+  /** Makes each record an item, and cleans the input without telling anybody. */
   public ItemCut(ItemFormat format, int maxItemBytes) {
-    this(format, null, 1, maxItemBytes);
+    this(
+        format,
+        maxItemBytes,
+        Bytes.latin1(format == ItemFormat.NUL ? "\0" : "\n"),
+        Cleaning.of(true, new InputNotices()),
+        TableRule.DEFAULT,
+        Batching.NONE,
+        null);
+  }
+
+  /** Returns a copy with another cleaning. */
+  public ItemCut with(Cleaning other) {
+    return new ItemCut(format, maxItemBytes, delimiter, other, table, batching, blocks);
+  }
+
+  /** Returns a copy with another rule for columns. */
+  public ItemCut with(TableRule other) {
+    return new ItemCut(format, maxItemBytes, delimiter, cleaning, other, batching, blocks);
+  }
+
+  /** Returns a copy with another batching. */
+  public ItemCut with(Batching other) {
+    return new ItemCut(format, maxItemBytes, delimiter, cleaning, table, other, blocks);
   }
 
   /** Whether items are {@link Columns}. */
   public boolean hasColumns() {
-    return format == ItemFormat.CSV || separator != null || together > 1;
+    return rowsHaveColumns() || !batching.isNone();
+  }
+
+  /** Whether a single row, before any batching, is {@link Columns}. */
+  boolean rowsHaveColumns() {
+    return format == ItemFormat.CSV || table.separator() != null || table.header();
   }
 
   /** Whether an input may be refused for what is in it, and not only for its size. */
   boolean canBeWrong() {
-    return format == ItemFormat.CSV || format == ItemFormat.JSONL || separator != null;
+    return format == ItemFormat.JSONL || rowsHaveColumns();
   }
 
   /**
@@ -58,14 +93,13 @@ public record ItemCut(
 
   /** Cuts a stream, which the cursor closes; {@code first} may refuse its first item. */
   public ItemCursor read(InputStream in, String name, Consumer<WorkItem> first) {
-    boolean csv = format == ItemFormat.CSV;
-    ItemCursor rows =
-        csv ? new CsvItems(in, name, this) : new ItemReader(in, name, format, maxItemBytes);
-    ItemCursor items = !csv && hasColumns() ? new ColumnItems(rows, name, this) : rows;
+    InputReport report = new InputReport(name, cleaning.notices());
+    ItemCursor items = batches(rows(in, report), rowsHaveColumns(), name);
     return new ItemCursor() {
       @Override
       public @Nullable WorkItem next() {
         WorkItem item = items.next();
+        report.flush();
         if (item != null && item.index() == 0) {
           first.accept(item);
         }
@@ -81,6 +115,54 @@ public record ItemCut(
         }
       }
     };
+  }
+
+  /** Returns the rows for values from the command line, which automatic cleaning leaves alone. */
+  ItemCursor rows(List<Bytes> values, String name) {
+    InputReport report = new InputReport(name, cleaning.notices());
+    Cleaning asked =
+        new Cleaning(false, 0, cleaning.skipBlank(), cleaning.trim(), cleaning.notices());
+    return split(
+        new ListCleaner(Records.of(values), asked, report, false, !rowsHaveColumns()), report);
+  }
+
+  private ItemCursor rows(InputStream in, InputReport report) {
+    if (blocks != null) {
+      return new BlockItems(ChunkedInput.of(in), report.name(), blocks, this);
+    }
+    boolean clean = cleaning.automatic() && format.isText();
+    if (format == ItemFormat.CSV) {
+      return new CsvItems(clean ? new UnicodeInput(in, report) : ChunkedInput.of(in), report, this);
+    }
+    boolean wholeItems = format != ItemFormat.JSONL && !rowsHaveColumns();
+    InputStream text =
+        clean ? new NewlineInput(new UnicodeInput(in, report), report, wholeItems || table.header()) : in;
+    Records records = new ItemReader(text, report.name(), delimiter, maxItemBytes);
+    // Blank lines are no rows of a table, even if it has only one column.
+    Cleaning applied = table.header() ? cleaning.skippingBlank() : cleaning;
+    records = new ListCleaner(records, applied, report, clean, wholeItems);
+    return split(
+        format == ItemFormat.JSONL ? new JsonLines(records, report.name()) : records, report);
+  }
+
+  private ItemCursor split(Records records, InputReport report) {
+    if (rowsHaveColumns()) {
+      return new ColumnItems(records, report, this);
+    }
+    return new ItemCursor() {
+      private long index;
+
+      @Override
+      public @Nullable WorkItem next() {
+        Bytes record = records.next();
+        return record == null ? null : new WorkItem(index++, record);
+      }
+    };
+  }
+
+  /** Combines rows into batches, if there are to be any. */
+  ItemCursor batches(ItemCursor rows, boolean haveColumns, String name) {
+    return batching.isNone() ? rows : new BatchItems(rows, haveColumns, name, this);
   }
 
   /** An item that was made of several values; messages say where they are. */

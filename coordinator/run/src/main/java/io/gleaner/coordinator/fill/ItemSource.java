@@ -20,7 +20,8 @@ public interface ItemSource extends AutoCloseable {
 
   /** Items that somebody has listed, each as it stands. */
   static ItemSource of(List<String> items) {
-    List<List<Bytes>> rows = items.stream().map(item -> List.of(Bytes.utf8(item))).toList();
-    return new Combinations(List.of(rows), new ItemCut(ItemFormat.LINES, Integer.MAX_VALUE), false);
+    List<Bytes> values = items.stream().map(Bytes::utf8).toList();
+    ItemCut cut = new ItemCut(ItemFormat.LINES, Integer.MAX_VALUE);
+    return new Combinations(List.of(new ValueSource.Arguments(values, false)), cut, false);
   }
 }

@@ -53,7 +53,7 @@ class ItemCutTest {
 
   @Test
   void anotherSeparatorCanBeSaid() {
-    assertThat(drain(new ItemCut(ItemFormat.CSV, "|", 1, LIMIT), "a,b|c\n1|2\n"))
+    assertThat(drain(new ItemCut(ItemFormat.CSV, LIMIT).with(TableRule.separatedBy("|")), "a,b|c\n1|2\n"))
         .containsExactly("{\"a,b\":\"1\",\"c\":\"2\"}");
   }
 
@@ -84,9 +84,9 @@ class ItemCutTest {
         "a,b;\"1;2\",3;4|Line 4 of t.csv has another number of columns than the header: 1, not 2.",
         "a,,b;1,2,3|Line 1 of t.csv is the header, and gives column 2 no name.",
         "a,b,a;1,2,3|Line 1 of t.csv is the header, and names columns 1 and 3 both a.",
-        "a,b;1,\"2;3,4;|Line 2 of t.csv is no CSV in column 2: Unclosed quoted field",
-        "a,b;1,\"2|Line 2 of t.csv is no CSV in column 2: Unclosed quoted field",
-        "a,b;1,2;\"3\"x,4|Line 3 of t.csv is no CSV in column 1: ",
+        "a,b;1,\"2;3,4;|Line 2 of t.csv is not valid CSV: the quote that opens column 2 is never closed.",
+        "a,b;1,\"2|Line 2 of t.csv is not valid CSV: the quote that opens column 2 is never closed.",
+        "a,b;1,2;\"3\"x,4|Line 3 of t.csv is not valid CSV: text follows the quote that closes column 1.",
       })
   void aMistakeInATableIsToldWithItsPlace(String table, String sentence) {
     assertThatThrownBy(() -> csv(table.replace(';', '\n')))
@@ -96,11 +96,11 @@ class ItemCutTest {
   }
 
   @Test
-  void aTableInUtf16IsRefused() {
+  void aTableInUtf16IsRefusedIfItIsNotCleaned() {
     byte[] table = "\u00ff\u00fea\0".getBytes(ISO_8859_1);
     assertThatThrownBy(
             () ->
-                new ItemCut(ItemFormat.CSV, LIMIT)
+                new ItemCut(ItemFormat.CSV, LIMIT).with(Cleaning.of(false, new InputNotices()))
                     .read(new ByteArrayInputStream(table), "t.csv", first -> {})
                     .next())
         .hasMessage("t.csv is UTF-16. Save it as UTF-8.");
@@ -114,29 +114,29 @@ class ItemCutTest {
 
   @Test
   void linesAreCutIntoColumnsWithoutTheSpaceRoundThem() {
-    ItemCut cut = new ItemCut(ItemFormat.LINES, ":|→", 1, LIMIT);
+    ItemCut cut = new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy(":|→"));
     assertThat(drain(cut, "a : b:\n\nc→ d e :f"))
         .containsExactly("[\"a\",\"b\",\"\"]", "[\"c\",\"d e\",\"f\"]");
     assertThatThrownBy(() -> drain(cut, "a:b\n\nc"))
         .hasMessage(
             "Line 3 of t.csv has another number of columns than the lines before: 1, not 2.");
-    assertThatThrownBy(() -> drain(new ItemCut(ItemFormat.LINES, "(", 1, LIMIT), "a"))
+    assertThatThrownBy(() -> drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("(")), "a"))
         .hasMessage("--colsep '(' is no regular expression: unclosed group.");
-    assertThatThrownBy(() -> drain(new ItemCut(ItemFormat.LINES, "|", 1, LIMIT), "a|b"))
+    assertThatThrownBy(() -> drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("|")), "a|b"))
         .hasMessageContaining("write | as '[|]'");
-    assertThat(drain(new ItemCut(ItemFormat.LINES, "[|]", 1, LIMIT), "a|b"))
+    assertThat(drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("[|]")), "a|b"))
         .containsExactly("[\"a\",\"b\"]");
   }
 
   @Test
   void someLinesAreOneItemAndTheLastOneMayHaveFewer() {
-    assertThat(drain(new ItemCut(ItemFormat.LINES, null, 2, LIMIT), "a\n\nb"))
+    assertThat(drain(new ItemCut(ItemFormat.LINES, LIMIT).with(Batching.of(2)), "a\n\nb"))
         .containsExactly("[\"a\",\"\"]", "[\"b\"]");
   }
 
   @Test
   void aSeparatorOfSeveralBytesLeavesNoneInTheValues() {
-    assertThat(drain(new ItemCut(ItemFormat.CSV, "§", 1, LIMIT), "a§b\n1°§2\n"))
+    assertThat(drain(new ItemCut(ItemFormat.CSV, LIMIT).with(TableRule.separatedBy("§")), "a§b\n1°§2\n"))
         .containsExactly("{\"a\":\"1°\",\"b\":\"2\"}");
   }
 

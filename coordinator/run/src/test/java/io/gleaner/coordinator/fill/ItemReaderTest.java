@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Splitting an input that is not cleaned. */
 @NullMarked
 class ItemReaderTest {
   private static final int LIMIT = 1 << 20;
@@ -125,6 +126,36 @@ class ItemReaderTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "{\"a\":NaN}|JSON has no NaN or Infinity",
+        "{\"a\":n/a}|text must stand in double quotes",
+        "// exported today|JSON has no comments",
+        "{'a':1}|need double quotes, not single ones",
+        "{a:1}|a key in double quotes is expected",
+        "{\"a\" 1}|a colon is expected",
+        "{\"a\":1 \"b\":2}|a comma or a closing bracket is expected",
+        "{\"a\":1,}|a comma stands before the closing bracket",
+        "[1,]|a comma stands before the closing bracket",
+        "[1}|the closing bracket matches no opening one",
+        "\"C:\\Users\"|a backslash in a string must be written as",
+        "[\"a\tb\"]|a control character must be escaped",
+        "007|the number is malformed",
+        "+1|the number is malformed",
+        "\"open|the line ends in the middle of a value",
+        "[|convert it with jq -c '.[]'",
+        "{\"a\":1},|convert it with jq -c '.[]'",
+        "{\"a\":}|this character cannot stand here"
+      })
+  void aJsonErrorNamesItsCauseWithoutTheParsersWords(String line, String cause) {
+    assertThatThrownBy(() -> read(ItemFormat.JSONL, line))
+        .hasMessageContaining(cause)
+        .hasMessageNotContainingAny("Feature", "code ", "token", "marker");
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {"\0001", "1\0", "\"\0\"", "\"\u00ff\"", "\"\u00c0\u0080\"", "\u00fe\u00ff\0001"})
   void jsonInAnotherEncodingIsRefused(String latin) {
@@ -158,7 +189,7 @@ class ItemReaderTest {
             .isInstanceOfSatisfying(
                 GleanerException.class,
                 e -> assertThat(e.kind()).isEqualTo(ErrorKind.CONFIGURATION))
-            .hasMessageContaining("Item 2 (line 2 of jobs.jsonl) has " + (limit + 1) + " bytes")
+            .hasMessageContaining("Line 2 of jobs.jsonl has " + (limit + 1) + " bytes")
             .hasMessageContaining("limit is " + limit + ".")
             .hasMessageContaining("--max-item");
       }
@@ -180,7 +211,7 @@ class ItemReaderTest {
             return count;
           }
         };
-    ItemReader reader = new ItemReader(endless, "standard input", ItemFormat.NUL, 1000);
+    ItemCursor reader = reader(endless, "standard input", ItemFormat.NUL, 1000);
     assertThatThrownBy(reader::next)
         .hasMessageContaining("has more than 67")
         .hasMessageContaining("separated by NUL");
@@ -192,7 +223,7 @@ class ItemReaderTest {
     try (PipedOutputStream out = new PipedOutputStream();
         PipedInputStream in = new PipedInputStream(out)) {
       out.write("first\nsec".getBytes(UTF_8));
-      ItemReader reader = new ItemReader(in, "standard input", ItemFormat.LINES, LIMIT);
+      ItemCursor reader = reader(in, "standard input", ItemFormat.LINES, LIMIT);
       // Would wait for ever if the reader wanted a full buffer, or a second item.
       assertThat(latin(reader.next())).isEqualTo("first");
       out.write("ond\n".getBytes(UTF_8));
@@ -215,7 +246,7 @@ class ItemReaderTest {
           }
         };
     assertThatThrownBy(
-            () -> new ItemReader(broken, "standard input", ItemFormat.LINES, LIMIT).next())
+            () -> reader(broken, "standard input", ItemFormat.LINES, LIMIT).next())
         .isInstanceOf(GleanerException.class)
         .hasMessage("Cannot read standard input: Input/output error.");
   }
@@ -226,6 +257,12 @@ class ItemReaderTest {
         .toList();
   }
 
+  private static ItemCursor reader(InputStream in, String name, ItemFormat format, int limit) {
+    return new ItemCut(format, limit)
+        .with(Cleaning.of(false, new InputNotices()))
+        .read(in, name, first -> {});
+  }
+
   private static String latin(@Nullable WorkItem item) {
     assertThat(item).isNotNull();
     return new String(item.body().array(), ISO_8859_1);
@@ -233,8 +270,8 @@ class ItemReaderTest {
 
   private static List<WorkItem> items(ItemFormat format, byte[] input, int limit) {
     List<WorkItem> items = new ArrayList<>();
-    try (ItemReader reader =
-        new ItemReader(new ByteArrayInputStream(input), "jobs.jsonl", format, limit)) {
+    try (ItemCursor reader =
+        reader(new ByteArrayInputStream(input), "jobs.jsonl", format, limit)) {
       for (WorkItem item = reader.next(); item != null; item = reader.next()) {
         items.add(item);
       }

@@ -1,6 +1,10 @@
 package io.gleaner.coordinator.manifest;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.coordinator.fill.InputRule;
 import io.gleaner.coordinator.fill.ItemFormat;
 import io.gleaner.item.Bytes;
 import io.gleaner.options.HandlerSettings;
@@ -48,6 +52,31 @@ public final class JobParameters {
       json.add(field("output", handler.output().file()));
     }
     return json.toString();
+  }
+
+  /** Adds a Job's input rule to its parameters. {@link InputRule#RAW} leaves them unchanged. */
+  public static String withInputRule(String parameters, InputRule rule) {
+    if (rule.equals(InputRule.RAW)) {
+      return parameters;
+    }
+    String members =
+        "\"cleaned\":%s,\"slots\":%s,\"updated\":%s"
+            .formatted(rule.cleaned(), rule.slots(), rule.updated());
+    return parameters.substring(0, parameters.length() - 1) + ",\"input\":{" + members + "}}";
+  }
+
+  /** Returns the input rule in a Job's parameters, which is the raw one if they have none. */
+  public static InputRule inputRule(String parameters) {
+    try {
+      JsonNode rule = new JsonMapper().readTree(parameters).path("input");
+      return new InputRule(
+          rule.path("cleaned").asBoolean(),
+          rule.path("slots").asInt(),
+          rule.path("updated").asBoolean());
+    } catch (JsonProcessingException e) {
+      // Another program has opened the Job. The comparison of the parameters will refuse it.
+      return InputRule.RAW;
+    }
   }
 
   private static StringJoiner items(ItemFormat format) {
