@@ -92,13 +92,19 @@ class ClusterOptions {
 
   /** Refuses options that mean nothing here. */
   void requireNone() {
-    boolean number = namespace != null && namespace.matches("[0-9]+");
     CommonOptions.require(
         !clusterGiven(),
-        number
-            ? "-n is a namespace, for --on kubernetes. So many lines for each command are -N %s."
-                .formatted(namespace)
-            : "Options of a cluster were given, but the workers run here: add --on kubernetes.");
+        "Options of a cluster were given, but the workers run here: add --on kubernetes.");
+  }
+
+  /** Takes a number given as {@code -n} without a cluster, where it means lines per command. */
+  @Nullable Integer takeMaxArgs() {
+    if (onKubernetes() || namespace == null || !namespace.matches("[0-9]{1,9}")) {
+      return null;
+    }
+    Integer count = Integer.valueOf(namespace);
+    namespace = null;
+    return count;
   }
 
   /** That of a Job; empty if it is not known to be in one. */

@@ -45,7 +45,6 @@ public final class GleanerMain {
           "--halt", "--max-failed-items",
           "--timeout", "--item-timeout",
           "--delay", "--rate",
-          "--header", "--csv",
           "--resume", "--job");
 
   private GleanerMain() {}

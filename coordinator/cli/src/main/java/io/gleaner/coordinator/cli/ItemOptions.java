@@ -101,7 +101,7 @@ final class ItemOptions {
 
   /** Takes GNU parallel's {@code -n} and the number of items that run at once. Call it first. */
   void fitWorkers(ClusterOptions cluster, int parallelism) {
-    cutting.fitWorkers(/*MAXARGS*/null, parallelism);
+    cutting.fitWorkers(cluster.takeMaxArgs(), parallelism);
   }
 
   /** Fits the items and the command to each other. Call it before {@link #combine}. */

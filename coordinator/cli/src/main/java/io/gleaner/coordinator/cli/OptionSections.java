@@ -16,12 +16,13 @@ final class OptionSections {
   private OptionSections(Help help) {
     this.help = help;
     this.left = new ArrayList<>(help.commandSpec().options());
+    left.removeIf(OptionSpec::hidden);
   }
 
   static String render(Help help) {
     OptionSections sections = new OptionSections(help);
     return sections.take("The job", RunCommand.class, FillCommand.class)
-        + sections.take("Items", ItemOptions.class)
+        + sections.take("Items", ItemOptions.class, CutOptions.class, BlockOptions.class)
         + sections.take("The command", WorkOptions.class, HandlerOptions.class)
         + sections.take("Results", ResultOptions.class)
         + sections.take("Failures and limits", JobOptions.class)

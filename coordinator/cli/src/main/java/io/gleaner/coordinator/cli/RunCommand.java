@@ -140,6 +140,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
   @Override
   public Integer call() {
     ItemOptions items = options.items;
+    items.fitWorkers(cluster, requestedParallelism());
     work.fit(items);
     options.check();
     if (cluster.onKubernetes()) {
@@ -332,15 +333,21 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
         !unlimited || shares(),
         "-j 0 does not go with -c, --speculate or a Java handler, where -j counts worker processes:"
             + " give a number.");
-    int processors = Runtime.getRuntime().availableProcessors();
-    int wanted =
-        parallelism != null
-            ? parallelism
-            : given.map(it -> it.resolve(processors)).orElse(processors);
+    int wanted = requestedParallelism();
     require(wanted >= 1 && wanted <= 10_000, "-p must be between 1 and 10000, not " + wanted + ".");
     return shares()
         ? new SlotPlan(work.workersFor(wanted), wanted, unlimited)
         : new SlotPlan(wanted, wanted * work.settings().concurrency(), false);
+  }
+
+  private int requestedParallelism() {
+    if (parallelism != null) {
+      return parallelism;
+    }
+    int processors = Runtime.getRuntime().availableProcessors();
+    return Optional.ofNullable(jobs != null ? jobs : jobsAlias)
+        .map(it -> new JobsOption(it).resolve(processors))
+        .orElse(processors);
   }
 
   /** Whether one worker may have several items: only another one starts an item a second time. */

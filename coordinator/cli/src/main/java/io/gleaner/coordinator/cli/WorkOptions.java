@@ -37,6 +37,7 @@ final class WorkOptions extends HandlerOptions {
   /** Gives the items what stands behind the command, and the command their columns. */
   void fit(ItemOptions items) {
     List<String> words = super.decodedCommand();
+    items.fitCommand(this);
     items.combine(words.subList(GleanerMain.sweepBegins(words), words.size()));
     if (items.haveColumns()) {
       readColumns();

@@ -35,18 +35,18 @@ class RunCommandTest {
         "run -p wc -l|'wc' is no number",
         "run --backoff-limit -1 -- cat|--backoff-limit must not be negative.",
         "run --ui-address 127.0.0.1:4577,other:1 -- cat|--ui-address wants HOST:PORT, as in",
-        "run -N 0 -- cat|-N must be at least 1, not 0.",
-        "run -n 2 -- cat|So many lines for each command are -N 2.",
+        "run -N -1 -- cat|-N must not be negative.",
+        "run -n batch -- cat|add --on kubernetes",
         "run -- cat :::|Behind ::: there is nothing",
         "run -- cat ::: a :::: /dev/null|/dev/null is empty",
         "run -- cat {2}|The command has {2}, but items are taken whole",
         "run -- cat {3} ::: a ::: b|There is no column {3}. The items have {1} to {2}.",
-        "run -a ids.txt -- cat ::: a|not from both",
+        "run --csv ids.csv -- cat ::: a|not from both",
         "run -a ids.txt --csv ids.csv -- cat|--csv names the file itself",
         "run --csv no/such/table -- cat|no/such/table",
         "run --csv ids.csv --colsep ab -- cat|With --csv one character stands between columns",
-        "run --csv ids.csv -N 2 -- cat|with --csv and --colsep a line is one",
-        "run -N 2 -- cat ::: a ::: b|here are several sources",
+        "run --csv ids.csv -N 2 -- cat|columns cannot keep their names",
+        "run --block 1M -- cat|add --pipe",
         "run -- no-such-command|There is no command no-such-command on the PATH.",
         "run -a no/such/file -- cat|no/such/file",
         "run --grace 5 -- cat|'5' is not a duration",
@@ -111,17 +111,36 @@ class RunCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a\r\nb\r\n", "\uFEFFa\nb\n"})
-  void a_list_from_windows_is_taken_as_it_is_with_one_warning(String list) {
+  void a_list_from_windows_is_cleaned_with_one_notice(String list) {
     assertThat(run(list, out, "run", "--dry-run", "--", "cat")).isZero();
-    assertThat(out.toString(StandardCharsets.UTF_8))
-        .contains(list.substring(0, list.indexOf('\n')));
-    assertThat(err.toString(StandardCharsets.UTF_8)).containsOnlyOnce("dos2unix");
+    assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("cat a\ncat b\n");
+    assertThat(err.toString(StandardCharsets.UTF_8)).containsOnlyOnce("--raw-items");
   }
 
   @Test
   void a_carriage_return_that_is_cut_off_with_the_columns_is_worth_no_warning() {
     assertThat(run("a,b\r\n", out, "run", "--dry-run", "--colsep", ",", "--", "cat")).isZero();
     assertThat(err.toString(StandardCharsets.UTF_8)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-n 2 cat, cat a b;cat c;",
+    "-N0 cat, cat;cat;cat;",
+    "-X -p 2 cat x{}, cat xa xb;cat xc;",
+    "--pipe -N 2 cat, cat;cat;",
+    "--trim cat, cat a;cat b;cat c;"
+  })
+  void options_of_gnu_parallel_decide_which_lines_a_command_gets(String line, String commands) {
+    assertThat(run("a\nb\nc\n", out, ("run --dry-run " + line).split(" ", -1))).isZero();
+    assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo(commands.replace(';', '\n'));
+  }
+
+  @Test
+  void a_title_above_the_header_is_skipped_when_a_placeholder_names_a_column() {
+    assertThat(run("Trees\nid;n\n7;1\n", out, "run", "--dry-run", "--csv", "-", "cat", "{id}"))
+        .isZero();
+    assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("cat 7\n");
   }
 
   @Test

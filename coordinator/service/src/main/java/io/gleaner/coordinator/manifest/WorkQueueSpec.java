@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.Quantities;
 import io.gleaner.config.SizeLimits;
+import io.gleaner.coordinator.fill.Cleaning;
+import io.gleaner.coordinator.fill.InputNotices;
 import io.gleaner.coordinator.fill.ItemCut;
 import io.gleaner.coordinator.fill.ItemFormat;
 import io.gleaner.coordinator.job.JobSpec;
@@ -61,6 +63,8 @@ public record WorkQueueSpec(
     String named = items.path("format").asText("lines");
     ItemFormat format = ItemFormat.valueOf(named.toUpperCase(Locale.ROOT));
     int most = (int) bytes(json.path("maxItemBytes"), SizeLimits.DEFAULT);
+    // A manifest cannot turn cleaning off, so its file is read as it is.
+    ItemCut cut = new ItemCut(format, most).with(Cleaning.of(false, new InputNotices()));
     HandlerSettings handler = handler(json);
     List<String> command = command(json);
     String parameters =
@@ -68,7 +72,7 @@ public record WorkQueueSpec(
     return new WorkQueueSpec(
         job,
         new Items(
-            items.path("file").textValue(), texts(items.path("list")), new ItemCut(format, most)),
+            items.path("file").textValue(), texts(items.path("list")), cut),
         command,
         handler,
         ledger(json, parameters, watched ? null : job.activeDeadlineSeconds()),
