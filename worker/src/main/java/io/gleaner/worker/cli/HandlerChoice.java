@@ -1,5 +1,6 @@
 package io.gleaner.worker.cli;
 
+import io.gleaner.item.TerminalText;
 import io.gleaner.config.Endpoints;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
@@ -61,7 +62,7 @@ public interface HandlerChoice {
   }
 
   private static ItemStderr.Sink printing(PrintStream err) {
-    return (item, line) -> err.println("[" + item + "] " + line);
+    return (item, line) -> err.println("[" + item + "] " + TerminalText.clean(line));
   }
 
   /** No thread can be killed, and the lease must not be outlived. */

@@ -1,5 +1,6 @@
 package io.gleaner.worker.cli;
 
+import io.gleaner.options.IneffectiveOptions;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.process.CallerEnvironment;
@@ -41,6 +42,13 @@ public final class WorkerMain {
         // A command's own words may begin with an @, or look like options.
         .setExpandAtFiles(false)
         .setStopAtPositional(true)
+        .setExecutionStrategy(
+            parsed -> {
+              for (String warning : IneffectiveOptions.warnings(parsed, env)) {
+                err.println("gleaner worker: " + warning);
+              }
+              return new CommandLine.RunLast().execute(parsed);
+            })
         .setExecutionExceptionHandler(
             (error, line, parsed) -> {
               line.getErr().println("gleaner worker: " + WorkerRun.sentence(error));

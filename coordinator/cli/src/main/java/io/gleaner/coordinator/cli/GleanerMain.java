@@ -1,5 +1,8 @@
 package io.gleaner.coordinator.cli;
 
+import picocli.CommandLine.ParseResult;
+import io.gleaner.options.IneffectiveOptions;
+import java.util.Optional;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.fill.KeyColumn;
@@ -15,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -34,18 +36,6 @@ public final class GleanerMain {
               .split(" "));
 
   private static final Set<String> SWEEP_SIGNS = Set.of(":::", ":::+", "::::", "::::+");
-
-  /** What options of GNU parallel and xargs are called here. */
-  private static final Map<String, String> OF_PARALLEL =
-      Map.of(
-          "--jobs", "-j",
-          "-P", "-p",
-          "-I", "{} in the command",
-          "--retries", "--max-attempts",
-          "--halt", "--max-failed-items",
-          "--timeout", "--item-timeout",
-          "--delay", "--rate",
-          "--resume", "--job");
 
   private GleanerMain() {}
 
@@ -112,10 +102,19 @@ public final class GleanerMain {
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8))
         .setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8))
+        .setExecutionStrategy(parsed -> execute(parsed, context))
         .setParameterExceptionHandler((e, args) -> refuse(e, context))
         .setExecutionExceptionHandler(
             (e, command, parsed) ->
                 context.tell(e, command.getParseResult().hasMatchedOption("--verbose")).code());
+  }
+
+  private static int execute(ParseResult parsed, CliContext context) {
+    ParseResult command = parsed.subcommand();
+    if (command != null && Set.of("run", "fill", "results").contains(command.commandSpec().name())) {
+      IneffectiveOptions.warnings(command, context.env()).forEach(context::say);
+    }
+    return new CommandLine.RunLast().execute(parsed);
   }
 
   private static Object subcommand(String name) {
@@ -171,8 +170,15 @@ public final class GleanerMain {
           first.startsWith("-")
               ? "unknown option"
               : inCommand ? "unexpected argument" : "unknown command";
-      String ours = OF_PARALLEL.get(first.replaceFirst("=.*|(?<=^-[PI]).*", ""));
-      String hint = ours == null ? nearestOption(first, e) : " Did you mean " + ours + "?";
+      if (!inCommand && first.equals("conformance")) {
+        return "conformance is a tool for developers, and is not part of this distribution. In a"
+            + " checkout of Gleaner's sources, run ./gleaner conformance DIR (or .ci/conformance DIR).";
+      }
+      Optional<String> refusal = UnsupportedOptions.refusal(first);
+      if (refusal.isPresent() && e.getCommandLine().getCommandName().equals("run")) {
+        return refusal.get();
+      }
+      String hint = nearestOption(first, e);
       if (!inCommand && first.matches("-[jp].*")) {
         hint = " It belongs behind a command: gleaner run " + first + " ...";
       } else if (!inCommand && !first.startsWith("-")) {

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.cli;
 
 import static io.gleaner.coordinator.cli.CommonOptions.require;
 
+import io.gleaner.coordinator.runtime.Halt;
 import io.gleaner.config.Quantities;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerSpec;
@@ -28,14 +29,14 @@ final class JobOptions {
   @Option(
       names = "--max-attempts",
       paramLabel = "N",
-      description = "How often an item is tried at most. Default: ${DEFAULT-VALUE}.")
-  private int maxAttempts = RetryPolicy.DEFAULT.maxAttempts();
+      description = "How often an item is tried at most. Default: 3.")
+  @Nullable Integer maxAttempts;
 
   @Option(
       names = "--retry-delay",
       paramLabel = "D",
       description = "The delay before the second attempt; it doubles. Default: 1s.")
-  private Duration retryDelay = Duration.ofMillis(RetryPolicy.DEFAULT.initialDelayMillis());
+  private @Nullable Duration retryDelay;
 
   @Option(
       names = "--max-retry-delay",
@@ -58,13 +59,13 @@ final class JobOptions {
       paramLabel = "N/s",
       description =
           "Start at most so many attempts a second (or /m, /h), all workers together, evenly.")
-  private @Nullable String rate;
+  @Nullable String rate;
 
   @Option(
       names = "--max-failed-items",
       paramLabel = "N",
       description = "End the job at once when more items than this have failed for good.")
-  private @Nullable Long maxFailedItems;
+  @Nullable Long maxFailedItems;
 
   @Option(
       names = "--tolerate-failed-items",
@@ -108,6 +109,19 @@ final class JobOptions {
       description = "quorum or classic, on RabbitMQ. Default: quorum.")
   QueueType queueType = QueueType.QUORUM;
 
+  /** The time between two starts unless {@code --rate} is given; 0 for none. */
+  long stepMicros;
+
+  /** The rule of {@code --halt}, which the run enforces as far as the ledger does not. */
+  @Nullable Halt halt;
+
+  /** Makes attempts follow each other without a delay, unless one was given. */
+  void retryAtOnce() {
+    if (retryDelay == null) {
+      retryDelay = Duration.ZERO;
+    }
+  }
+
   /** Refuses what makes no spec, before anything is begun. */
   void check() {
     LedgerSpec unused = spec("", 0);
@@ -118,8 +132,10 @@ final class JobOptions {
    */
   LedgerSpec spec(String parameters, int suitable) {
     int size = chunk == null ? suitable : chunk;
+    int attempts = maxAttempts == null ? RetryPolicy.DEFAULT.maxAttempts() : maxAttempts;
+    long firstDelay = retryDelay == null ? RetryPolicy.DEFAULT.initialDelayMillis() : retryDelay.toMillis();
     require(lease.compareTo(LedgerSpec.SHORTEST_LEASE) >= 0, "--lease must be at least 3s.");
-    require(maxAttempts >= 1, "--max-attempts must be at least 1, not " + maxAttempts + ".");
+    require(attempts >= 1, "--max-attempts must be at least 1, not " + attempts + ".");
     require(
         activeDeadline == null || !activeDeadline.isZero(),
         "--active-deadline must be more than 0.");
@@ -129,17 +145,16 @@ final class JobOptions {
         "--chunk must be a multiple of 8 up to 512, or 0 for none.");
     long longestDelay =
         maxRetryDelay == null
-            ? Math.max(RetryPolicy.DEFAULT.maxDelayMillis(), retryDelay.toMillis())
+            ? Math.max(RetryPolicy.DEFAULT.maxDelayMillis(), firstDelay)
             : maxRetryDelay.toMillis();
     require(
-        longestDelay >= retryDelay.toMillis(),
+        longestDelay >= firstDelay,
         "--max-retry-delay must not be shorter than --retry-delay.");
     return new LedgerSpec(
         parameters,
         lease.toMillis(),
         new RetryPolicy(
-            maxAttempts,
-            retryDelay.toMillis(),
+attempts, firstDelay,
             longestDelay,
             new FailurePolicy(onExit.stream().map(FailureRule::parse).toList())),
         count("--max-failed-items", maxFailedItems),
@@ -148,7 +163,7 @@ final class JobOptions {
         maxWaitingResults,
         speculate,
         speculate ? 0 : size,
-        rate == null ? 0 : Quantities.stepMicros(rate));
+        rate == null ? stepMicros : Quantities.stepMicros(rate));
   }
 
   private static long count(String option, @Nullable Long items) {

@@ -1,5 +1,11 @@
 package io.gleaner.coordinator.cli;
 
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.IParameterPreprocessor;
+import java.util.Stack;
+import java.util.Objects;
+import java.util.Map;
 import io.gleaner.coordinator.report.Progress;
 import picocli.CommandLine.Option;
 
@@ -12,10 +18,24 @@ final class ProgressOptions {
   @Option(
       names = "--progress",
       paramLabel = "FORMAT",
+      preprocessor = OptionalFormat.class,
       description =
           "How progress is told on standard error: line, or json, an object a second for programs."
               + " Default: line.")
   private ProgressFormat format = ProgressFormat.LINE;
+
+  /** Lets --progress stand alone, as in GNU parallel, without taking the command for its value. */
+  static final class OptionalFormat implements IParameterPreprocessor {
+    @Override
+    public boolean preprocess(
+        Stack<String> args, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+      boolean attached = Objects.equals(info.get("separator"), "=");
+      if (!attached && (args.isEmpty() || !args.peek().matches("(?i)line|json"))) {
+        args.push("line");
+      }
+      return false;
+    }
+  }
 
   Progress of(CliContext context) {
     return format == ProgressFormat.JSON ? context.progress().asJson() : context.progress();

@@ -2,6 +2,9 @@ package io.gleaner.coordinator.cli;
 
 import static io.gleaner.coordinator.cli.CommonOptions.require;
 
+import io.gleaner.coordinator.fill.ItemSource;
+import io.gleaner.coordinator.report.Texts;
+import io.gleaner.coordinator.report.SkippedItems;
 import io.gleaner.coordinator.report.OutputPlace;
 import io.gleaner.coordinator.report.OutputPrinter;
 import io.gleaner.coordinator.report.OutputPrinter.Screen;
@@ -36,7 +39,7 @@ final class ResultOptions {
   @Option(
       names = {"-k", "--keep-order"},
       description = "Print results in the order of the input.")
-  private boolean keepOrder;
+  boolean keepOrder;
 
   @Option(names = "--tag", description = "Put the item and a tab before each line of its output.")
   private boolean tag;
@@ -45,7 +48,25 @@ final class ResultOptions {
       names = "--joblog",
       paramLabel = "FILE",
       description = "Write a log of ended items, in GNU parallel's columns.")
-  private @Nullable Path jobLog;
+  @Nullable Path jobLog;
+
+  // ParallelOptions sets these.
+  @Nullable Function<ItemResult, Bytes> customTag;
+  boolean commandsToStandardError;
+  boolean commandsToStandardOutput;
+  boolean parallelExitValues;
+  @Nullable Resume resume;
+
+  /** What {@code --resume} leaves out of the Job whose results were opened last. */
+  private @Nullable SkippedItems skipped;
+
+  /**
+   * A request to skip the items that the job log lists.
+   *
+   * @param rerunFailed whether items that failed run again
+   * @param numbered whether the command uses the item's number
+   */
+  record Resume(boolean rerunFailed, boolean numbered) {}
 
   /** Refuses options that do not go together; to be called before anything is started. */
   void check() {
@@ -54,6 +75,9 @@ final class ResultOptions {
         results == null || !(tag || (keepOrder && !table())),
         "--keep-order and --tag are for results on standard output; with --results each line names"
             + " its item.");
+    require(
+        results == null || (customTag == null && !commandsToStandardOutput),
+        "--tagstring and -v are for results on standard output: leave them or --results out.");
     require(
         results == null || !results.equals(Path.of("-")),
         "--results names a file; without it, results go to standard output.");
@@ -108,7 +132,32 @@ final class ResultOptions {
   /** Opens where a run's results go: to its files, and once over all runs to a terminal. */
   Results openForRun(ShownJob job) {
     Path log = job.files().results();
+    if (resume != null && jobLog != null && !Files.exists(log) && !Files.exists(skipNote(job))) {
+      beginResumedJob(resume, jobLog, job);
+    }
     return shown(log, job.files().openResults(log), job, false);
+  }
+
+  private static void beginResumedJob(Resume resume, Path jobLog, ShownJob job) {
+    SkippedItems listed = SkippedItems.listedIn(jobLog, resume.rerunFailed());
+    if (listed.count() > 0) {
+      require(
+          !resume.numbered(),
+          "With --resume, {#} would begin at 1 again for the remaining items. Resume the earlier Job"
+              + " with --job NAME instead: gleaner status lists it.");
+      job.context()
+          .say("skipping %s listed in %s.".formatted(Texts.count(listed.count(), "item"), jobLog));
+    }
+    listed.save(skipNote(job));
+  }
+
+  private static Path skipNote(ShownJob job) {
+    return job.files().shown("job-log");
+  }
+
+  /** Returns the input without what {@code --resume} skips; the results must have been opened. */
+  ItemSource remaining(ItemSource input) {
+    return skipped == null ? input : skipped.removeFrom(input);
   }
 
   /** The same for a Job that runs elsewhere. */
@@ -130,6 +179,10 @@ final class ResultOptions {
 
   private Results shown(Path log, Results kept, ShownJob job, boolean again) {
     try {
+      skipped = SkippedItems.load(skipNote(job));
+      if (commandsToStandardError) {
+        kept.tell(outcome -> job.context().trace(job.command().apply(outcome).text()));
+      }
       if (results == null) {
         OutputPlace place =
             job.context().isOwnOutput()
@@ -141,21 +194,41 @@ final class ResultOptions {
                   "standard output is a file with other content, or was edited: it gets all results,"
                       + " also those that earlier runs have shown.");
         }
+        boolean decorated = customTag != null || commandsToStandardOutput;
         kept.printTo(
-            new OutputPrinter(job.context().out(), tag, job.screen(), place), keepOrder, again);
+            new OutputPrinter(job.context().out(), tag && !decorated, job.screen(), place), keepOrder, again);
+        if (decorated) {
+          kept.printAs(outcome -> decorate(outcome, job));
+        }
       } else if (table()) {
         kept.tabulateIn(new ResultTable(results, rawCells, job.files()::shown, job.context()::say));
       } else if (!log.equals(results)) {
         kept.copyTo(results);
       }
-      if (jobLog != null) {
-        kept.listIn(jobLog, job.command());
+      if (jobLog != null && skipped != null) {
+        kept.continueList(jobLog, job.command(), parallelExitValues, skipped);
+      } else if (jobLog != null) {
+        kept.listIn(jobLog, job.command(), parallelExitValues);
       }
       return kept;
     } catch (RuntimeException e) {
       kept.close();
       throw e;
     }
+  }
+
+  /** Returns an output with its tags, and after its command if that was asked for. */
+  private Bytes decorate(ItemResult outcome, ShownJob job) {
+    Bytes text = outcome.output();
+    if (customTag != null) {
+      ItemResult inWholeInput = outcome.moved(skipped == null ? 0 : skipped.before(outcome.index()));
+      text = OutputPrinter.tagged(customTag.apply(inWholeInput), text);
+    } else if (tag) {
+      text = OutputPrinter.tagged(OutputPrinter.name(outcome.item()), text);
+    }
+    return commandsToStandardOutput
+        ? Bytes.latin1(job.command().apply(outcome).latin1() + "\n" + text.latin1())
+        : text;
   }
 
   /** Whose results are to be shown, past what screen, and with which command line in the log. */

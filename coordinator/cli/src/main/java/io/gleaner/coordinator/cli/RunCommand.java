@@ -112,6 +112,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
   @Mixin private final FillOptions options = new FillOptions();
   @Mixin private final PodOptions cluster = new PodOptions();
   @Mixin private final WorkOptions work = new WorkOptions();
+  @Mixin private final ParallelOptions parallel = new ParallelOptions();
 
   /** Not as Java has it, for which +1 is 1: for GNU parallel it is one more than processors. */
   private static final class PlainNumber implements ITypeConverter<Integer> {
@@ -151,6 +152,8 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
       work.check(context.env());
     }
     SlotPlan plan = slotPlan();
+    parallel.applyTo(options, work, job != null, plan.slots());
+    dryRun |= parallel.dryRun;
     require(backoffLimit >= 0, "--backoff-limit must not be negative.");
     if (items.update) {
       ListUpdate.check(job != null, dryRun, work);
@@ -285,7 +288,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
       opened = run;
       vain = false;
       try {
-        if (job == null) {
+        if (job == null && !parallel.resumes()) {
           new JobList(context.env(), endpoints())
               .unfinishedTwin(folder, arguments())
               .ifPresent(twin -> context.say(TWIN.formatted(twin)));
@@ -370,7 +373,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
                   + resume(folder.job()));
     }
     return "interrupted; what is done is kept. "
-        + (job == null ? "The same command without --job would run all items anew. " : "")
+        + (job == null && !parallel.resumes() ? "The same command without --job would run all items anew. " : "")
         + (options.results.toPipe()
             ? "Repeat the pipe behind it, which gets all results anew. "
             : "")

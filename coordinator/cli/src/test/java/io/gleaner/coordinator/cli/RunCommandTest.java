@@ -57,7 +57,6 @@ class RunCommandTest {
         "run --output \uFFFD{} -- cat|--output has letters that this locale does not know",
         "run --output {%}.jpg -- cat|--output must not have {%}",
         "run --output {} --handler stream -- cat|--output is for a command that is started",
-        "run --retries 3 -- cat|unknown option '--retries'. Did you mean --max-attempts?",
         "run --keep-ordr -- cat|Did you mean --keep-order?",
         "run --max-att=3 -- cat|Did you mean --max-attempts?",
         "run -p +1 -- cat|'+1' is no number. For a value that depends on the processors",

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Exitval, Signal, Command (newlines as NUL bytes).
  *
  * <p>Exitval is 0 for done items only: -1 for one that failed although its command exited with 0.
- * For a command ended by a signal, Exitval is 128 + Signal, where parallel says 0.
+ * For a command ended by a signal, Exitval is 128 + Signal. With {@code parallelExitValues} it is 0 as in parallel, or -1 after a timeout.
  */
 final class JobLog implements Results.Sink {
-  private static final String HEADER =
+  static final String HEADER =
       "Seq\tHost\tStarttime\tJobRuntime\tSend\tReceive\tExitval\tSignal\tCommand";
 
   private static final Pattern LINE = Pattern.compile("[0-9]+\t[^\t]+\t[0-9]+\\.[0-9]{3}\t");
@@ -35,6 +35,7 @@ final class JobLog implements Results.Sink {
 
   private final AppendChannel lines;
   private final Function<ItemResult, Bytes> commands;
+  private final boolean parallelExitValues;
 
   /** Whether a line of this Job's was found: else the log is another one's, to be replaced. */
   private boolean ours;
@@ -46,9 +47,10 @@ final class JobLog implements Results.Sink {
   private @Nullable Set<String> listed;
 
   /** Opens or creates a log of items' command lines, which then has to {@link #goOn}. */
-  JobLog(Path file, Function<ItemResult, Bytes> commands) {
+  JobLog(Path file, Function<ItemResult, Bytes> commands, boolean parallelExitValues) {
     this.lines = new AppendChannel(file);
     this.commands = commands;
+    this.parallelExitValues = parallelExitValues;
     this.earlier = lines.lines(0);
   }
 
@@ -91,7 +93,7 @@ final class JobLog implements Results.Sink {
         listed != null
             && (outcome.startedAt() == DeliveredResults.UNKNOWN_START || listed.contains(identity));
     if (!kept && !isThere(identity)) {
-      lines.append(line(identity, outcome));
+      lines.append(line(outcome, commands.apply(outcome), parallelExitValues));
     }
   }
 
@@ -120,18 +122,24 @@ final class JobLog implements Results.Sink {
     return whole;
   }
 
-  private byte[] line(String identity, ItemResult outcome) {
+  /** Returns the line of an outcome, with its newline. */
+  static byte[] line(ItemResult outcome, Bytes command, boolean parallelExitValues) {
     int code = outcome.exitCode();
+    boolean timedOut = outcome.error().startsWith("timed out");
+    // A command that exits with 137 has the same code as one that SIGKILL ended.
+    boolean signalled = code > 128 && (timedOut || outcome.error().contains("killed by signal"));
     int exitValue = code == 0 && !outcome.done() ? -1 : code;
-    // There are 64 signals.
-    int signal = code > 128 && code <= 192 ? code - 128 : 0;
+    if (signalled && parallelExitValues) {
+      exitValue = timedOut ? -1 : 0;
+    }
+    int signal = signalled ? code - 128 : 0;
     String figures = "0\t" + outcome.output().size() + "\t" + exitValue + "\t" + signal + "\t";
-    String command = commands.apply(outcome).latin1().replace('\n', '\0');
-    return Bytes.latin1(Bytes.utf8(identity + figures).latin1() + command + "\n").array();
+    String text = command.latin1().replace('\n', '\0');
+    return Bytes.latin1(Bytes.utf8(identity(outcome) + figures).latin1() + text + "\n").array();
   }
 
   /** The first columns, which no two outcomes have in common. */
-  private static String identity(ItemResult outcome) {
+  static String identity(ItemResult outcome) {
     String runtime = seconds(outcome.durationMillis());
     String padded = " ".repeat(Math.max(0, 10 - runtime.length())) + runtime;
     String started = seconds(outcome.startedAt());

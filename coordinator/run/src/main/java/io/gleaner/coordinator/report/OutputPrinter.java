@@ -47,7 +47,7 @@ public final class OutputPrinter implements AutoCloseable {
 
   /** Prints an item's output, at the latest with the next flush: then {@code now} is shown. */
   void print(Bytes item, Bytes output, Shown now) {
-    byte[] bytes = tag ? tagged(item, output) : output.array();
+    byte[] bytes = (tag ? tagged(name(item), output) : output).array();
     if (waiting.size() + bytes.length > TOGETHER_BYTES) {
       flush();
     }
@@ -95,7 +95,7 @@ public final class OutputPrinter implements AutoCloseable {
   }
 
   /** The values of a combination with a space between them, as GNU parallel has it. */
-  private static Bytes name(Bytes item) {
+  public static Bytes name(Bytes item) {
     if (item.size() == 0 || item.array()[0] != '[') {
       return item;
     }
@@ -106,9 +106,10 @@ public final class OutputPrinter implements AutoCloseable {
         : item;
   }
 
-  private static byte[] tagged(Bytes item, Bytes output) {
-    String tag = Matcher.quoteReplacement(name(item).latin1() + "\t");
-    return Bytes.latin1(LINE.matcher(output.latin1()).replaceAll(tag + "$0")).array();
+  /** Returns an output with a label and a tab before each line. */
+  public static Bytes tagged(Bytes label, Bytes output) {
+    String tag = Matcher.quoteReplacement(label.latin1() + "\t");
+    return Bytes.latin1(LINE.matcher(output.latin1()).replaceAll(tag + "$0"));
   }
 
   /** Writes nothing more, not even what waits. */

@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.report;
 
+import io.gleaner.item.Bytes;
+import java.util.function.Function;
 import io.gleaner.coordinator.report.OutputPlace.Shown;
 import io.gleaner.ledger.ItemResult;
 import java.util.concurrent.locks.ReentrantLock;
@@ -19,6 +21,7 @@ final class PrintedResults implements AutoCloseable {
   private final boolean keepOrder;
   private final ItemOffsets held = new ItemOffsets();
   private final ReentrantLock printing = new ReentrantLock();
+  private Function<ItemResult, Bytes> text = ItemResult::output;
   private Shown shown;
   private long at;
   private boolean closed;
@@ -33,6 +36,11 @@ final class PrintedResults implements AutoCloseable {
     this.shown = new Shown(Math.max(before.all(), from), next, before.seen());
     // For the order of the input all is read again, to see which items wait.
     this.at = keepOrder ? from : shown.all();
+  }
+
+  /** Sets what is printed for an outcome, instead of its output. */
+  void printAs(Function<ItemResult, Bytes> other) {
+    text = other;
   }
 
   /** Prints what is new; at the end also all that waits for others, in order, over the gaps. */
@@ -105,7 +113,7 @@ final class PrintedResults implements AutoCloseable {
   }
 
   private void print(ItemResult outcome) {
-    printer.print(outcome.item(), outcome.output(), shown);
+    printer.print(outcome.item(), text.apply(outcome), shown);
   }
 
   @Override

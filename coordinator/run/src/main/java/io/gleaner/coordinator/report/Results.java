@@ -45,8 +45,8 @@ public final class Results implements AutoCloseable {
    * Has a log in GNU parallel's columns, with items' command lines, get what it has not; a
    * configuration error, if the file holds anything else.
    */
-  public void listIn(Path file, Function<ItemResult, Bytes> command) {
-    JobLog list = new JobLog(file, command);
+  public void listIn(Path file, Function<ItemResult, Bytes> command, boolean parallelExitValues) {
+    JobLog list = new JobLog(file, command, parallelExitValues);
     Copy copy = new Copy(list, 0);
     copies.add(copy);
     if (log.beganWithoutLog()) {
@@ -55,6 +55,14 @@ public final class Results implements AutoCloseable {
     } else {
       list.goOn(copy::update);
     }
+  }
+
+  /** Appends to a job log that earlier Jobs began; this Job has the items that they left. */
+  public void continueList(
+      Path file, Function<ItemResult, Bytes> command, boolean parallelExitValues, SkippedItems skipped) {
+    ContinuedJobLog list = new ContinuedJobLog(file, command, parallelExitValues, skipped);
+    copies.add(new Copy(list, 0));
+    list.readExistingLines();
   }
 
   /** Has a file replaced by a table of all when this is closed, if it was brought up to date. */
@@ -68,6 +76,13 @@ public final class Results implements AutoCloseable {
    */
   public void printTo(OutputPrinter printer, boolean keepOrder, boolean whole) {
     printed = new PrintedResults(log, printer, keepOrder, whole ? 0 : log.earlier().shown());
+  }
+
+  /** Has each outcome rewritten before it is printed; to be called after {@link #printTo}. */
+  public void printAs(Function<ItemResult, Bytes> text) {
+    if (printed != null) {
+      printed.printAs(text);
+    }
   }
 
   /** Has one more hear of each outcome that comes from the ledger, on the thread that collects. */

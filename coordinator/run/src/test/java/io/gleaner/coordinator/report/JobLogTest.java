@@ -47,7 +47,7 @@ class JobLogTest {
         ItemResults.failed(4, 255, ""));
     assertThat(Files.readAllLines(file()).stream().skip(1).map(line -> line.split("\t")))
         .extracting(columns -> columns[6] + " " + columns[7])
-        .containsExactly("7 0", "137 9", "-1 0", "-1 0", "255 0");
+        .containsExactly("7 0", "137 0", "-1 0", "-1 0", "255 0");
   }
 
   @Test
@@ -79,7 +79,8 @@ class JobLogTest {
               throw new IllegalStateException("stopped");
             }
             return outcome.item();
-          });
+          },
+          false);
       results.add(ItemResults.numbered(0, ItemResults.done(0, "")));
       results.add(ItemResults.numbered(1, ItemResults.done(1, "")));
       assertThatThrownBy(results::sync).hasMessage("stopped");
@@ -127,7 +128,7 @@ class JobLogTest {
 
   private void writeOfSameJob(ItemResult... outcomes) {
     try (Results results = results("results-" + jobs)) {
-      results.listIn(file(), outcome -> Bytes.utf8("echo " + outcome.item().text()));
+      results.listIn(file(), outcome -> Bytes.utf8("echo " + outcome.item().text()), false);
       for (ItemResult outcome : outcomes) {
         results.add(ItemResults.numbered(results.next(), outcome));
       }

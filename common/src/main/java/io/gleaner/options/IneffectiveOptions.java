@@ -1,0 +1,96 @@
+package io.gleaner.options;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** Finds the options of {@code run}, {@code fill} and {@code worker} that would do nothing. */
+public final class IneffectiveOptions {
+  private final ParseResult parsed;
+  private final List<String> warnings = new ArrayList<>();
+
+  private IneffectiveOptions(ParseResult parsed) {
+    this.parsed = parsed;
+  }
+
+  /** Returns a sentence for each option of a command line that has no effect. */
+  public static List<String> warnings(ParseResult parsed, Map<String, String> env) {
+    IneffectiveOptions options = new IneffectiveOptions(parsed);
+    options.checkServers(env);
+    options.checkAttempts();
+    options.checkOthers();
+    return List.copyOf(options.warnings);
+  }
+
+  private void checkServers(Map<String, String> env) {
+    boolean embedded =
+        !has("--broker")
+            && !has("--broker-file")
+            && Stream.of("GLEANER_BROKER", "GLEANER_BROKER_FILE")
+                .allMatch(name -> env.getOrDefault(name, "").isEmpty());
+    boolean run = parsed.commandSpec().name().equals("run");
+    warn("--queue-type", embedded, "without RabbitMQ (--broker)");
+    warn("--await-servers", embedded && run, "without --broker and --ledger");
+    warn("--broker-file", has("--broker"), "with --broker");
+    warn("--ledger-file", has("--ledger"), "with --ledger");
+    warn("--image-pull-policy", !value("--on").equals("kubernetes"), "without --on kubernetes");
+    warn("--keep", has("--ttl"), "with --ttl");
+  }
+
+  private void checkAttempts() {
+    String attempts = has("--retries") ? value("--retries") : value("--max-attempts");
+    boolean halts = has("--halt") && !value("--halt").matches("0|never.*");
+    boolean once = attempts.equals("1") || (attempts.isEmpty() && halts);
+    boolean pauses = value("--on-exit").contains("=wait");
+    boolean neverRetried = once && !pauses && !value("--on-exit").contains("=ignore");
+    warn("--retry-delay", neverRetried, "when each item has only one attempt");
+    warn("--max-retry-delay", neverRetried, "when each item has only one attempt");
+    warn("--speculate", once, "when each item has only one attempt");
+    boolean single = has("--speculate") || has("--rate") || has("--delay") || pauses;
+    warn(
+        "--chunk",
+        single && !value("--chunk").equals("0"),
+        "with --speculate, --rate, --delay or a Wait rule, which start items one by one");
+    Long tolerated = parsed.matchedOptionValue("--tolerate-failed-items", 0L);
+    Long limit = parsed.matchedOptionValue("--max-failed-items", Long.MAX_VALUE);
+    warn("--tolerate-failed-items", tolerated > limit, "above --max-failed-items");
+  }
+
+  private void checkOthers() {
+    warn(
+        "--raw-cells",
+        !value("--results").matches("(?s).*\\.[ct]sv"),
+        "unless --results names a .csv or .tsv file");
+    warn("--new-command", !has("--job"), "without --job, as every unnamed run is a new Job");
+    boolean dryRun = has("--dry-run") || has("--dryrun");
+    warn("--resume", dryRun, "with --dry-run, which prints all items");
+    warn("--resume-failed", dryRun, "with --dry-run, which prints all items");
+    // Workers that Gleaner starts have a --uid, and get --columns whenever the items have columns.
+    warn(
+        "--columns",
+        (has("--handler") || has("--handler-classpath")) && !has("--uid") && !has("--tagstring"),
+        "with a stream handler or a Java handler, which gets each item whole");
+  }
+
+  private void warn(String option, boolean ineffective, String when) {
+    if (ineffective && has(option)) {
+      warnings.add(option + " has no effect " + when + ".");
+    }
+  }
+
+  private boolean has(String option) {
+    return parsed.hasMatchedOption(option);
+  }
+
+  /** Returns what was given for an option, in lower case; empty if it was not given. */
+  private String value(String option) {
+    OptionSpec matched = parsed.matchedOption(option);
+    return matched == null
+        ? ""
+        : String.join(" ", matched.originalStringValues()).toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,76 @@
+package io.gleaner.coordinator.cli;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The options of GNU parallel that {@code run} refuses, and what to do instead. */
+final class UnsupportedOptions {
+  private record Group(String names, String advice) {}
+
+  private static final List<Group> GROUPS =
+      List.of(
+          new Group(
+              "-u --ungroup --line-buffer --line-buffered --linebuffer --linebuffered --lb"
+                  + " --latest-line --latestline --ll",
+              "Leave it out: an item's output is printed when the item ends."),
+          new Group(
+              "-S --sshlogin --sshloginfile --slf --ssh --ssh-delay --sshdelay -M --controlmaster"
+                  + " --onall --nonall --filter-hosts --transfer --transferfile --transfer-file --tf"
+                  + " --return --trc --cleanup --basefile --bf --rsync-opts --hostgroups --hgrp"
+                  + " --sql --sqlmaster --sqlworker --sqlandworker",
+              "To use other machines, start gleaner worker on them, or add --on kubernetes."),
+          new Group(
+              "--plus --rpl --parens --extensionreplace --er --basenamereplace --bnr"
+                  + " --dirnamereplace --dnr --basenameextensionreplace --bner --seqreplace"
+                  + " --slotreplace",
+              "The placeholders are {}, {.}, {/}, {//}, {/.}, {#}, {%} and columns."),
+          new Group("-i", "Use {} in the command, or name another placeholder with -I."),
+          new Group("--process-slot-var", "Write NAME={%} before the command."),
+          new Group(
+              "--env --record-env --recordenv --session",
+              "Leave it out: local commands inherit all exported variables and functions."),
+          new Group("--nice", "Start Gleaner with nice: commands inherit its priority."),
+          new Group(
+              "--load --noswap --memfree --memsuspend --limit", "Limit the load with -j or --rate."),
+          new Group(
+              "--tmpdir --tempdir --compress --compress-program --decompress-program",
+              "Leave it out: output is kept in the Job's state folder, under XDG_STATE_HOME."),
+          new Group("--retry-failed --retryfailed", "Repeat the command with --resume-failed."),
+          new Group("--term-seq --termseq", "--grace sets the time between SIGTERM and SIGKILL."),
+          new Group(
+              "--files --output-as-files --outputasfiles --result --res",
+              "Use --output for a file per item, or --results for a table."),
+          new Group("--ctag --ctagstring --ctag-string", "Use --tag or --tagstring."),
+          new Group("--shuf", "Shuffle the input with shuf."),
+          new Group("--filter -E -e --eof", "Filter the input before Gleaner reads it."),
+          new Group(
+              "--pipe --spreadstdin --pipepart --pipe-part --block --block-size --recstart --recend"
+                  + " --round-robin --roundrobin --round --tee --cat --fifo --regexp --regex --shard"
+                  + " --bin --group-by --groupby --remove-rec-sep --rrs --block-timeout --bt"
+                  + " --arg-sep --argsep --arg-file-sep --argfilesep -s --max-chars -x --exit -l"
+                  + " --show-limits --max-line-length-allowed --number-of-cpus --number-of-cores"
+                  + " --number-of-sockets --number-of-threads --use-cpus-instead-of-cores"
+                  + " --use-cores-instead-of-threads --use-sockets-instead-of-threads --semaphore"
+                  + " --semaphore-name --semaphorename --id --semaphore-timeout --st --fg --bg --wait"
+                  + " --tty -o --open-tty --tmux --tmuxpane --tmux-pane --interactive --color"
+                  + " --colour --color-failed --cf --silent --no-keep-order --total-jobs --total"
+                  + " --template --tmpl --shebang --hashbang --shebang-wrap --shell-quote"
+                  + " --shellquote --embed -J --profile --citation --bibtex --minversion"
+                  + " --min-version -D --debug",
+              ""));
+
+  private UnsupportedOptions() {}
+
+  /** Returns the sentence that refuses an argument that run does not know, if it is one of them. */
+  static Optional<String> refusal(String argument) {
+    String name =
+        argument.startsWith("--")
+            ? argument.replaceFirst("(?s)=.*", "")
+            : argument.substring(0, Math.min(2, argument.length()));
+    return GROUPS.stream()
+        .filter(group -> List.of(group.names().split(" ", -1)).contains(name))
+        .findFirst()
+        .map(group -> "GNU parallel's %s is not supported. %s".formatted(name, group.advice()))
+        .map(String::strip);
+  }
+}

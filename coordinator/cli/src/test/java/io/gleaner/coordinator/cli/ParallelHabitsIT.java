@@ -1,0 +1,95 @@
+package io.gleaner.coordinator.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class ParallelHabitsIT {
+  @TempDir private Path home;
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+  @Test
+  void resumeRunsWhatTheJobLogLacksAndResumeFailedRunsFailuresToo() throws IOException {
+    String log = "-j1 -k --retries 1 --joblog " + home.resolve("log");
+    assertThat(run(log, "echo {}; test {} != b", "a b c")).isEqualTo(3);
+    assertThat(run(log + " --resume", "echo {}", "a b c d")).isZero();
+    assertThat(out.toString(UTF_8)).isEqualTo("d\n");
+    assertThat(run(log + " --resume-failed", "echo {}", "a b c d")).isZero();
+    assertThat(out.toString(UTF_8)).isEqualTo("b\n");
+    assertThat(column(0)).containsExactly("1", "2", "3", "4", "2");
+  }
+
+  @Test
+  void theJobLogTellsASignalFromAnExitCode() throws IOException {
+    String log = "-j1 --retries 1 --joblog " + home.resolve("log");
+    assertThat(run(log, "test {} = a && exit 137; kill -9 $$", "a b")).isEqualTo(3);
+    assertThat(column(6)).containsExactly("137", "0");
+    assertThat(column(7)).containsExactly("0", "9");
+  }
+
+  @Test
+  void haltNowStopsAtTheFailedItem() {
+    assertThat(run("-j1 --halt now,fail=1", "echo {}; test {} != b", "a b c d")).isEqualTo(3);
+    assertThat(out.toString(UTF_8)).isEqualTo("a\nb\n");
+  }
+
+  @Test
+  void haltSoonLetsRunningItemsFinish() {
+    String started = home.resolve("started").toString();
+    String command =
+        ("if test {} = bad; then until test -e %1$s; do sleep 0.05; done; exit 1; fi;"
+                + " touch %1$s; sleep 3; echo {}")
+            .formatted(started);
+    assertThat(run("-j2 --halt soon,fail=1", command, "slow bad c d e f")).isEqualTo(3);
+    assertThat(out.toString(UTF_8)).contains("slow\n").doesNotContain("f\n");
+  }
+
+  @Test
+  void tagsAndCommandsArePrinted() {
+    assertThat(run("-k -t -v --tagstring {#}:{/.}", "echo {}", "d/a.x b")).isZero();
+    assertThat(out.toString(UTF_8)).isEqualTo("echo d/a.x\n1:a\td/a.x\necho b\n2:b\tb\n");
+    assertThat(err.toString(UTF_8).lines()).contains("echo d/a.x", "echo b");
+  }
+
+  @Test
+  void escapeSequencesOfAFailedItemDoNotReachTheTerminal() {
+    assertThat(run("--retries 1", "printf '\\033[2J%s\\n' {} >&2; false", "oops")).isEqualTo(3);
+    assertThat(err.toString(UTF_8)).contains("exited with 1: oops").doesNotContain("\033[2J");
+  }
+
+  private List<String> column(int index) throws IOException {
+    return Files.readAllLines(home.resolve("log")).stream()
+        .skip(1)
+        .map(line -> line.split("\t", -1)[index])
+        .toList();
+  }
+
+  private int run(String options, String command, String items) {
+    out.reset();
+    List<String> words = new ArrayList<>(List.of(("run --shell " + options).split(" ", -1)));
+    words.addAll(List.of(command, ":::"));
+    words.addAll(List.of(items.split(" ", -1)));
+    return GleanerMain.run(
+        words.toArray(String[]::new),
+        new CliContext(
+            Map.of(
+                "XDG_STATE_HOME", home.toString(), "PATH", String.valueOf(System.getenv("PATH"))),
+            InputStream.nullInputStream(),
+            out,
+            new PrintStream(err, true, UTF_8)));
+  }
+}
