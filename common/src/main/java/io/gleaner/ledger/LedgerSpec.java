@@ -53,7 +53,17 @@ public record LedgerSpec(
 
   /** Returns a copy with other {@link #parameters}. */
   public LedgerSpec withParameters(String other) {
-    return new LedgerSpec(other, leaseMillis, retry, maxFailedItems, tolerateFailedItems, activeDeadlineMillis, maxWaitingResultBytes, speculate, chunk, stepMicros);
+    return new LedgerSpec(
+        other,
+        leaseMillis,
+        retry,
+        maxFailedItems,
+        tolerateFailedItems,
+        activeDeadlineMillis,
+        maxWaitingResultBytes,
+        speculate,
+        chunk,
+        stepMicros);
   }
 
   /**

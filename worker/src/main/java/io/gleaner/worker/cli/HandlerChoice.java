@@ -1,9 +1,9 @@
 package io.gleaner.worker.cli;
 
-import io.gleaner.item.TerminalText;
 import io.gleaner.config.Endpoints;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.TerminalText;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.OutputSettings;
 import io.gleaner.worker.handler.Handler;

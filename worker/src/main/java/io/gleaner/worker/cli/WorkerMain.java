@@ -1,8 +1,8 @@
 package io.gleaner.worker.cli;
 
-import io.gleaner.options.IneffectiveOptions;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.options.IneffectiveOptions;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.ProgramLogging;
 import io.gleaner.process.Signals;

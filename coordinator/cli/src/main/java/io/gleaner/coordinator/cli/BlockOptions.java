@@ -16,7 +16,9 @@ import picocli.CommandLine.Option;
 final class BlockOptions {
   private static final int DEFAULT_BYTES = 1 << 20;
 
-  /** Into how many blocks for each slot {@code --pipepart} cuts a small file, as in GNU parallel. */
+  /**
+   * Into how many blocks for each slot {@code --pipepart} cuts a small file, as in GNU parallel.
+   */
   private static final int DEFAULT_BLOCKS_PER_SLOT = 10;
 
   private static final Pattern BLOCKS_PER_SLOT = Pattern.compile("-[1-9][0-9]{0,5}");
@@ -105,7 +107,8 @@ final class BlockOptions {
     require(
         !dependsOnSlots() || inputBytes >= 0,
         "--block %s divides a file among the slots: name a regular file with -a.".formatted(given));
-    long bytes = dependsOnSlots() ? share(inputBytes, slots * -Long.parseLong(given)) : parse(given);
+    long bytes =
+        dependsOnSlots() ? share(inputBytes, slots * -Long.parseLong(given)) : parse(given);
     if (bytes > limit && (inputBytes < 0 || inputBytes > limit)) {
       notices.add(
           "block size",

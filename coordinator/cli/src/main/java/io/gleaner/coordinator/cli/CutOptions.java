@@ -171,7 +171,8 @@ final class CutOptions {
       return;
     }
     require(
-        headerLines() <= 1, "Without --pipe, a header has one line: use --header : or --skip-rows.");
+        headerLines() <= 1,
+        "Without --pipe, a header has one line: use --header : or --skip-rows.");
     require(
         !isBatched() || (csv() == null && header == null),
         "-N, -X and -m give a command several rows, whose columns cannot keep their names: leave"

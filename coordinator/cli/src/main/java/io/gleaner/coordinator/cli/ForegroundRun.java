@@ -104,7 +104,8 @@ final class ForegroundRun {
   }
 
   ItemSource open() {
-    return options.results.remaining(options.items.open(files, servers.context(), bytes -> interruption.checkEnd()));
+    return options.results.remaining(
+        options.items.open(files, servers.context(), bytes -> interruption.checkEnd()));
   }
 
   Filler filler(ItemSource input) {
@@ -122,12 +123,15 @@ final class ForegroundRun {
     StopSignal stop = interruption.stop;
     JobRunner runner =
         new JobRunner(
-            session, stop, (job, total) -> {
- progress.update(job, total, filler.checked());
- if (options.job.halt != null) {
- options.job.halt.enforce(session, job, total);
- }
-}, notices);
+            session,
+            stop,
+            (job, total) -> {
+              progress.update(job, total, filler.checked());
+              if (options.job.halt != null) {
+                options.job.halt.enforce(session, job, total);
+              }
+            },
+            notices);
     JobMetrics text = new JobMetrics();
     try (RunPage page =
             options.page.wanted()

@@ -1,14 +1,12 @@
 package io.gleaner.coordinator.cli;
 
-import picocli.CommandLine.ParseResult;
-import io.gleaner.options.IneffectiveOptions;
-import java.util.Optional;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.fill.KeyColumn;
 import io.gleaner.coordinator.manifest.Spelling;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.options.Converters;
+import io.gleaner.options.IneffectiveOptions;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.ProgramLogging;
 import io.gleaner.process.Signals;
@@ -18,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -25,6 +24,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The program {@code gleaner}, but for its worker. */
@@ -111,7 +111,8 @@ public final class GleanerMain {
 
   private static int execute(ParseResult parsed, CliContext context) {
     ParseResult command = parsed.subcommand();
-    if (command != null && Set.of("run", "fill", "results").contains(command.commandSpec().name())) {
+    if (command != null
+        && Set.of("run", "fill", "results").contains(command.commandSpec().name())) {
       IneffectiveOptions.warnings(command, context.env()).forEach(context::say);
     }
     return new CommandLine.RunLast().execute(parsed);

@@ -2,43 +2,39 @@ package io.gleaner.coordinator.cli;
 
 import static io.gleaner.coordinator.cli.CommonOptions.require;
 
-import io.gleaner.config.SizeLimits;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.fill.Combinations;
 import io.gleaner.coordinator.fill.FileItemSource;
+import io.gleaner.coordinator.fill.InputNotices;
+import io.gleaner.coordinator.fill.InputPreview;
+import io.gleaner.coordinator.fill.InputRule;
 import io.gleaner.coordinator.fill.ItemCursor;
 import io.gleaner.coordinator.fill.ItemCut;
 import io.gleaner.coordinator.fill.ItemFormat;
 import io.gleaner.coordinator.fill.ItemSource;
 import io.gleaner.coordinator.fill.KeyColumn;
 import io.gleaner.coordinator.fill.Spool;
+import io.gleaner.coordinator.fill.ValueSource;
 import io.gleaner.coordinator.report.Terminal;
 import io.gleaner.coordinator.runtime.JobFiles;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
-import io.gleaner.options.Converters;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.function.Predicate;
-import java.io.ByteArrayInputStream;
-import io.gleaner.failure.GleanerException;
-import io.gleaner.coordinator.fill.InputRule;
-import io.gleaner.coordinator.fill.InputNotices;
-import io.gleaner.coordinator.fill.InputPreview;
-import io.gleaner.coordinator.fill.ValueSource;
-
 import picocli.CommandLine.Option;
 
 /** Options that say where the items are, and the input that they open. */
@@ -204,8 +200,7 @@ final class ItemOptions {
 
   /** Whether the input can be read more than once, and so need not be spooled. */
   private boolean canReadAgain() {
-    return !combined.isEmpty()
-        || (!standardInput() && FileItemSource.canReadAgain(Path.of(input)));
+    return !combined.isEmpty() || (!standardInput() && FileItemSource.canReadAgain(Path.of(input)));
   }
 
   /**

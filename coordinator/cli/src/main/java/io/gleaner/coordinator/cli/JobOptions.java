@@ -2,8 +2,8 @@ package io.gleaner.coordinator.cli;
 
 import static io.gleaner.coordinator.cli.CommonOptions.require;
 
-import io.gleaner.coordinator.runtime.Halt;
 import io.gleaner.config.Quantities;
+import io.gleaner.coordinator.runtime.Halt;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.Converters;
@@ -133,7 +133,8 @@ final class JobOptions {
   LedgerSpec spec(String parameters, int suitable) {
     int size = chunk == null ? suitable : chunk;
     int attempts = maxAttempts == null ? RetryPolicy.DEFAULT.maxAttempts() : maxAttempts;
-    long firstDelay = retryDelay == null ? RetryPolicy.DEFAULT.initialDelayMillis() : retryDelay.toMillis();
+    long firstDelay =
+        retryDelay == null ? RetryPolicy.DEFAULT.initialDelayMillis() : retryDelay.toMillis();
     require(lease.compareTo(LedgerSpec.SHORTEST_LEASE) >= 0, "--lease must be at least 3s.");
     require(attempts >= 1, "--max-attempts must be at least 1, not " + attempts + ".");
     require(
@@ -148,13 +149,13 @@ final class JobOptions {
             ? Math.max(RetryPolicy.DEFAULT.maxDelayMillis(), firstDelay)
             : maxRetryDelay.toMillis();
     require(
-        longestDelay >= firstDelay,
-        "--max-retry-delay must not be shorter than --retry-delay.");
+        longestDelay >= firstDelay, "--max-retry-delay must not be shorter than --retry-delay.");
     return new LedgerSpec(
         parameters,
         lease.toMillis(),
         new RetryPolicy(
-attempts, firstDelay,
+            attempts,
+            firstDelay,
             longestDelay,
             new FailurePolicy(onExit.stream().map(FailureRule::parse).toList())),
         count("--max-failed-items", maxFailedItems),

@@ -4,7 +4,10 @@ import static io.gleaner.coordinator.cli.CommonOptions.require;
 
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.durable.FileErrors;
+import io.gleaner.coordinator.fill.InputRule;
 import io.gleaner.coordinator.fill.Spool;
+import io.gleaner.coordinator.manifest.JobParameters;
 import io.gleaner.coordinator.report.Results;
 import io.gleaner.coordinator.runtime.Background;
 import io.gleaner.coordinator.runtime.Collector;
@@ -19,9 +22,6 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.OutputSettings;
-import io.gleaner.coordinator.durable.FileErrors;
-import io.gleaner.coordinator.fill.InputRule;
-import io.gleaner.coordinator.manifest.JobParameters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -53,8 +53,8 @@ record ListUpdate(
 
   /**
    * Opens the Job of a run or a fill: with {@code --update} the next one of its name. Where that is
-   * refused, as for another command that is no {@code newCommand}, the one that is there stays.
-   * The input is read by the rule that the Job, or its first version, was started with.
+   * refused, as for another command that is no {@code newCommand}, the one that is there stays. The
+   * input is read by the rule that the Job, or its first version, was started with.
    */
   JobSession open(String role, LedgerSpec asked, boolean newCommand) {
     Optional<JobSummary> existing = servers.summary(role, interruption.stop);
@@ -79,7 +79,9 @@ record ListUpdate(
     return servers.open(role, spec, newCommand, interruption.stop, queue);
   }
 
-  /** Returns the files of a Job that an update deleted, if it was killed before opening the next. */
+  /**
+   * Returns the files of a Job that an update deleted, if it was killed before opening the next.
+   */
   private Optional<JobFiles> leftByUpdate() {
     return JobFiles.left(StateFolder.of(servers.job(), servers.context().env()));
   }

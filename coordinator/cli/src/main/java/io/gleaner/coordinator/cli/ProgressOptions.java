@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.cli;
 
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.IParameterPreprocessor;
-import java.util.Stack;
-import java.util.Objects;
-import java.util.Map;
 import io.gleaner.coordinator.report.Progress;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Stack;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 final class ProgressOptions {

@@ -3,14 +3,14 @@ package io.gleaner.coordinator.cli;
 import static io.gleaner.coordinator.cli.CommonOptions.require;
 
 import io.gleaner.coordinator.fill.ItemSource;
-import io.gleaner.coordinator.report.Texts;
-import io.gleaner.coordinator.report.SkippedItems;
 import io.gleaner.coordinator.report.OutputPlace;
 import io.gleaner.coordinator.report.OutputPrinter;
 import io.gleaner.coordinator.report.OutputPrinter.Screen;
 import io.gleaner.coordinator.report.ResultTable;
 import io.gleaner.coordinator.report.Results;
+import io.gleaner.coordinator.report.SkippedItems;
 import io.gleaner.coordinator.report.Terminal;
+import io.gleaner.coordinator.report.Texts;
 import io.gleaner.coordinator.runtime.JobFiles;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
@@ -196,7 +196,9 @@ final class ResultOptions {
         }
         boolean decorated = customTag != null || commandsToStandardOutput;
         kept.printTo(
-            new OutputPrinter(job.context().out(), tag && !decorated, job.screen(), place), keepOrder, again);
+            new OutputPrinter(job.context().out(), tag && !decorated, job.screen(), place),
+            keepOrder,
+            again);
         if (decorated) {
           kept.printAs(outcome -> decorate(outcome, job));
         }
@@ -221,7 +223,8 @@ final class ResultOptions {
   private Bytes decorate(ItemResult outcome, ShownJob job) {
     Bytes text = outcome.output();
     if (customTag != null) {
-      ItemResult inWholeInput = outcome.moved(skipped == null ? 0 : skipped.before(outcome.index()));
+      ItemResult inWholeInput =
+          outcome.moved(skipped == null ? 0 : skipped.before(outcome.index()));
       text = OutputPrinter.tagged(customTag.apply(inWholeInput), text);
     } else if (tag) {
       text = OutputPrinter.tagged(OutputPrinter.name(outcome.item()), text);

@@ -373,7 +373,9 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
                   + resume(folder.job()));
     }
     return "interrupted; what is done is kept. "
-        + (job == null && !parallel.resumes() ? "The same command without --job would run all items anew. " : "")
+        + (job == null && !parallel.resumes()
+            ? "The same command without --job would run all items anew. "
+            : "")
         + (options.results.toPipe()
             ? "Repeat the pipe behind it, which gets all results anew. "
             : "")

@@ -31,7 +31,8 @@ final class UnsupportedOptions {
               "Leave it out: local commands inherit all exported variables and functions."),
           new Group("--nice", "Start Gleaner with nice: commands inherit its priority."),
           new Group(
-              "--load --noswap --memfree --memsuspend --limit", "Limit the load with -j or --rate."),
+              "--load --noswap --memfree --memsuspend --limit",
+              "Limit the load with -j or --rate."),
           new Group(
               "--tmpdir --tempdir --compress --compress-program --decompress-program",
               "Leave it out: output is kept in the Job's state folder, under XDG_STATE_HOME."),

@@ -69,7 +69,8 @@ abstract class SweepCases {
           "-m -N 2 -- ::: a b c = [a][b] [c]",
           "--xargs -- :::: digits = [1][2][3]");
 
-  private static final Set<String> FILES = Set.of("letters", "digits", "table", "tabs", "gaps", "commas");
+  private static final Set<String> FILES =
+      Set.of("letters", "digits", "table", "tabs", "gaps", "commas");
 
   @TempDir Path folder;
 

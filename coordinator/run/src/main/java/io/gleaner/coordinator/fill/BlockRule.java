@@ -15,4 +15,10 @@ import io.gleaner.item.Bytes;
  * @param headerLines how many lines at the beginning are repeated in every block
  */
 public record BlockRule(
-    int bytes, boolean cutAfterSize, int groups, int groupSize, Bytes recordEnd, Bytes recordStart, int headerLines) {}
+    int bytes,
+    boolean cutAfterSize,
+    int groups,
+    int groupSize,
+    Bytes recordEnd,
+    Bytes recordStart,
+    int headerLines) {}

@@ -189,7 +189,8 @@ final class CsvPreamble {
 
   private int nextRowWithText(int from) throws IOException {
     int index = from;
-    while (!row(index).isEmpty() && row(index).chars().allMatch(c -> c <= ' ' || c == ',' || c == ';')) {
+    while (!row(index).isEmpty()
+        && row(index).chars().allMatch(c -> c <= ' ' || c == ',' || c == ';')) {
       index++;
     }
     return index;

@@ -136,7 +136,9 @@ public record ItemCut(
     }
     boolean wholeItems = format != ItemFormat.JSONL && !rowsHaveColumns();
     InputStream text =
-        clean ? new NewlineInput(new UnicodeInput(in, report), report, wholeItems || table.header()) : in;
+        clean
+            ? new NewlineInput(new UnicodeInput(in, report), report, wholeItems || table.header())
+            : in;
     Records records = new ItemReader(text, report.name(), delimiter, maxItemBytes);
     // Blank lines are no rows of a table, even if it has only one column.
     Cleaning applied = table.header() ? cleaning.skippingBlank() : cleaning;

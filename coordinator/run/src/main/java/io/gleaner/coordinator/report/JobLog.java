@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Exitval, Signal, Command (newlines as NUL bytes).
  *
  * <p>Exitval is 0 for done items only: -1 for one that failed although its command exited with 0.
- * For a command ended by a signal, Exitval is 128 + Signal. With {@code parallelExitValues} it is 0 as in parallel, or -1 after a timeout.
+ * For a command ended by a signal, Exitval is 128 + Signal. With {@code parallelExitValues} it is 0
+ * as in parallel, or -1 after a timeout.
  */
 final class JobLog implements Results.Sink {
   static final String HEADER =

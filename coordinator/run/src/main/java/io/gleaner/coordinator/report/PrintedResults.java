@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.report;
 
-import io.gleaner.item.Bytes;
-import java.util.function.Function;
 import io.gleaner.coordinator.report.OutputPlace.Shown;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 
 /**
  * Prints the outputs of a log's outcomes, those of failed items too, in the order in which they

@@ -59,7 +59,10 @@ public final class Results implements AutoCloseable {
 
   /** Appends to a job log that earlier Jobs began; this Job has the items that they left. */
   public void continueList(
-      Path file, Function<ItemResult, Bytes> command, boolean parallelExitValues, SkippedItems skipped) {
+      Path file,
+      Function<ItemResult, Bytes> command,
+      boolean parallelExitValues,
+      SkippedItems skipped) {
     ContinuedJobLog list = new ContinuedJobLog(file, command, parallelExitValues, skipped);
     copies.add(new Copy(list, 0));
     list.readExistingLines();

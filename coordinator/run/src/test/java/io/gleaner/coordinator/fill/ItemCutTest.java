@@ -53,7 +53,10 @@ class ItemCutTest {
 
   @Test
   void anotherSeparatorCanBeSaid() {
-    assertThat(drain(new ItemCut(ItemFormat.CSV, LIMIT).with(TableRule.separatedBy("|")), "a,b|c\n1|2\n"))
+    assertThat(
+            drain(
+                new ItemCut(ItemFormat.CSV, LIMIT).with(TableRule.separatedBy("|")),
+                "a,b|c\n1|2\n"))
         .containsExactly("{\"a,b\":\"1\",\"c\":\"2\"}");
   }
 
@@ -100,7 +103,8 @@ class ItemCutTest {
     byte[] table = "\u00ff\u00fea\0".getBytes(ISO_8859_1);
     assertThatThrownBy(
             () ->
-                new ItemCut(ItemFormat.CSV, LIMIT).with(Cleaning.of(false, new InputNotices()))
+                new ItemCut(ItemFormat.CSV, LIMIT)
+                    .with(Cleaning.of(false, new InputNotices()))
                     .read(new ByteArrayInputStream(table), "t.csv", first -> {})
                     .next())
         .hasMessage("t.csv is UTF-16. Save it as UTF-8.");
@@ -120,11 +124,15 @@ class ItemCutTest {
     assertThatThrownBy(() -> drain(cut, "a:b\n\nc"))
         .hasMessage(
             "Line 3 of t.csv has another number of columns than the lines before: 1, not 2.");
-    assertThatThrownBy(() -> drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("(")), "a"))
+    assertThatThrownBy(
+            () -> drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("(")), "a"))
         .hasMessage("--colsep '(' is no regular expression: unclosed group.");
-    assertThatThrownBy(() -> drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("|")), "a|b"))
+    assertThatThrownBy(
+            () ->
+                drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("|")), "a|b"))
         .hasMessageContaining("write | as '[|]'");
-    assertThat(drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("[|]")), "a|b"))
+    assertThat(
+            drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("[|]")), "a|b"))
         .containsExactly("[\"a\",\"b\"]");
   }
 
@@ -136,7 +144,9 @@ class ItemCutTest {
 
   @Test
   void aSeparatorOfSeveralBytesLeavesNoneInTheValues() {
-    assertThat(drain(new ItemCut(ItemFormat.CSV, LIMIT).with(TableRule.separatedBy("§")), "a§b\n1°§2\n"))
+    assertThat(
+            drain(
+                new ItemCut(ItemFormat.CSV, LIMIT).with(TableRule.separatedBy("§")), "a§b\n1°§2\n"))
         .containsExactly("{\"a\":\"1°\",\"b\":\"2\"}");
   }
 

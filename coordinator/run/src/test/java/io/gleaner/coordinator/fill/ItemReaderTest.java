@@ -245,8 +245,7 @@ class ItemReaderTest {
             return read();
           }
         };
-    assertThatThrownBy(
-            () -> reader(broken, "standard input", ItemFormat.LINES, LIMIT).next())
+    assertThatThrownBy(() -> reader(broken, "standard input", ItemFormat.LINES, LIMIT).next())
         .isInstanceOf(GleanerException.class)
         .hasMessage("Cannot read standard input: Input/output error.");
   }
@@ -270,8 +269,7 @@ class ItemReaderTest {
 
   private static List<WorkItem> items(ItemFormat format, byte[] input, int limit) {
     List<WorkItem> items = new ArrayList<>();
-    try (ItemCursor reader =
-        reader(new ByteArrayInputStream(input), "jobs.jsonl", format, limit)) {
+    try (ItemCursor reader = reader(new ByteArrayInputStream(input), "jobs.jsonl", format, limit)) {
       for (WorkItem item = reader.next(); item != null; item = reader.next()) {
         items.add(item);
       }

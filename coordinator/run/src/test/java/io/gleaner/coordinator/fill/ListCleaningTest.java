@@ -77,7 +77,10 @@ class ListCleaningTest {
   void blankLinesInTheMiddleStayWithOneWarningThatNamesTheLine() {
     Reading reading = Reading.of(LINES, "a\n\n \nb \n");
     assertThat(reading.items()).containsExactly("a", "", " ", "b ");
-    assertThat(reading.notices()).singleElement().asString().contains("line 2 of in is blank", "-r");
+    assertThat(reading.notices())
+        .singleElement()
+        .asString()
+        .contains("line 2 of in is blank", "-r");
     assertThat(Reading.of(LINES, "a\r\r\rb\r").items()).containsExactly("a", "", "", "b");
   }
 

@@ -91,7 +91,8 @@ class TableCleaningTest {
 
   @Test
   void aValueThatEqualsTheBracesOfAProgramIsNotTakenForTheHeader() {
-    assertThat(Reading.of(using("next"), "step,rank\nfirst,1\nnext,2\nlast,3\n").items()).hasSize(3);
+    assertThat(Reading.of(using("next"), "step,rank\nfirst,1\nnext,2\nlast,3\n").items())
+        .hasSize(3);
     assertThat(Reading.of(using("step", "next"), "step,to\na,b\nstep,next\n").items()).hasSize(2);
   }
 
@@ -106,7 +107,10 @@ class TableCleaningTest {
     Reading reading = Reading.of(CSV, "a,b\n\" x \",y\nx, y\n");
     assertThat(reading.items())
         .containsExactly("{\"a\":\" x \",\"b\":\"y\"}", "{\"a\":\"x\",\"b\":\" y\"}");
-    assertThat(reading.notices()).singleElement().asString().contains("line 3", "column 2", "--trim");
+    assertThat(reading.notices())
+        .singleElement()
+        .asString()
+        .contains("line 3", "column 2", "--trim");
     Cleaning trimming = new Cleaning(true, 0, false, Trim.BOTH, new InputNotices());
     assertThat(Reading.of(CSV.with(trimming), "name,rate\n elm , \"1\"\n").items())
         .containsExactly(ELM);

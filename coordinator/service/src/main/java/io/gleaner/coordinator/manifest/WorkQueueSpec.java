@@ -71,8 +71,7 @@ public record WorkQueueSpec(
         JobParameters.text(format, handler, command.stream().map(Bytes::utf8).toList());
     return new WorkQueueSpec(
         job,
-        new Items(
-            items.path("file").textValue(), texts(items.path("list")), cut),
+        new Items(items.path("file").textValue(), texts(items.path("list")), cut),
         command,
         handler,
         ledger(json, parameters, watched ? null : job.activeDeadlineSeconds()),
