@@ -102,7 +102,7 @@ class ClusterOptions {
     if (onKubernetes() || namespace == null || !namespace.matches("[0-9]{1,9}")) {
       return null;
     }
-    Integer count = Integer.valueOf(namespace);
+    int count = Integer.parseInt(namespace);
     namespace = null;
     return count;
   }

@@ -43,7 +43,8 @@ final class UnicodeInput extends ChunkedInput {
       throw GleanerException.configuration(
           ("%s begins as %s but does not continue so: it was cut off, or text in another encoding"
                   + " was appended to it. Save it again as UTF-8.")
-              .formatted(report.name(), encoding));
+              .formatted(report.name(), encoding),
+          e);
     }
   }
 
