@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "apply",
     description = {
-      "Create or change Jobs, CronJobs and WorkQueueJobs as files say.",
+      "Create or update the Jobs, CronJobs, WorkQueueJobs, ConfigMaps and Secrets in files.",
       "Nothing is applied if there is a mistake in any of them."
     },
     footer = {
@@ -41,9 +41,7 @@ import picocli.CommandLine.Option;
 final class ApplyCommand extends CommonOptions implements Runnable {
   @Mixin private final ManifestFiles files = new ManifestFiles();
   @Mixin private final PodOptions cluster = new PodOptions();
-
-  @Option(names = "--dry-run", description = "Only say what would be done.")
-  private boolean dryRun;
+  @Mixin private final Submission submission = new Submission();
 
   @Override
   public void run() {
@@ -55,23 +53,24 @@ final class ApplyCommand extends CommonOptions implements Runnable {
       return;
     }
     cluster.requireNone();
-    try (ControlPlane open = ControlPlane.open(this)) {
-      new Applier(open.objects(), ControlPlane.items(context.env()))
-          .apply(manifests, dryRun, Instant.now())
-          .forEach(context::println);
-    }
+    submission.apply(manifests, this);
   }
 
   private record Wanted(WorkQueueSpec spec, ItemSource items, ClusterJob job) {}
 
   /** Fills WorkQueueJobs from here, and leaves their workers to the cluster. May be repeated. */
   private void applyToCluster(List<Manifest> manifests) {
+    require(!submission.hasFormat(), "-o cannot be used with --on kubernetes.");
+    if (submission.isClientDryRun()) {
+      submission.apply(manifests, this);
+      return;
+    }
     Endpoints inside = cluster.servers(this);
     List<Wanted> all = manifests.stream().map(manifest -> wanted(manifest, inside)).toList();
     try (Cluster there = cluster.connect(context)) {
       all.forEach(wanted -> there.check(wanted.job()));
       for (Wanted wanted : all) {
-        String done = dryRun ? "not applied (dry run)" : apply(wanted, there);
+        String done = submission.isDryRun() ? "not applied (dry run)" : apply(wanted, there);
         context.println("workqueuejob.gleaner.io/" + wanted.job().name() + " " + done);
       }
     }

@@ -45,6 +45,13 @@ record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable closing)
     return at(servers, "cli");
   }
 
+  /** Returns whether servers are configured or a coordinator runs on this machine. */
+  static boolean isKnown(CommonOptions options) {
+    return options.context.control() != null
+        || options.endpoints().isPresent()
+        || EmbeddedServers.find(folder(options.context.env())).isPresent();
+  }
+
   static ControlPlane at(Endpoints servers, String role) {
     RedisStore store = RedisStore.connect(servers.ledger(), RedisStore.DEFAULT, "gleaner-" + role);
     return new ControlPlane(store, store, store::close);

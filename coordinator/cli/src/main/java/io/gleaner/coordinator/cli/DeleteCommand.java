@@ -1,5 +1,8 @@
 package io.gleaner.coordinator.cli;
 
+import java.time.Duration;
+import java.util.Set;
+import io.gleaner.coordinator.control.client.WaitCondition;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
@@ -49,6 +52,20 @@ final class DeleteCommand extends CommonOptions implements Callable<Integer> {
   @Option(names = "--force", description = "Delete a run's job although workers are registered.")
   private boolean force;
 
+  @Mixin private final SelectorOption selector = new SelectorOption();
+
+  @Option(names = "--all", description = "Delete all applied objects of the given types.")
+  private boolean all;
+
+  @Option(names = "--ignore-not-found", description = "Exit 0 even if an object does not exist.")
+  private boolean ignoreNotFound;
+
+  @Option(names = "--wait", description = "Return only when the applied objects are gone.")
+  private boolean wait;
+
+  @Option(names = "--timeout", paramLabel = "D", description = "How long --wait waits for each object. Default: 5m.")
+  private Duration timeout = Duration.ofMinutes(5);
+
   @Override
   public Integer call() {
     if (!nameRuns()) {
@@ -57,6 +74,9 @@ final class DeleteCommand extends CommonOptions implements Callable<Integer> {
     }
     ExitCode code = ExitCode.COMPLETE;
     for (JobName name : words.stream().map(JobName::new).toList()) {
+      if (ignoreNotFound && !folder(name).exists() && !ControlPlane.isKnown(this)) {
+        continue;
+      }
       try {
         JobServers.use(name, this, this::deleteRun);
         EmbeddedServers.forget(folder(name));
@@ -70,27 +90,52 @@ final class DeleteCommand extends CommonOptions implements Callable<Integer> {
 
   /** One word without a slash has always been a run's job, whatever the word. */
   private boolean nameRuns() {
-    return files.names.isEmpty()
+    return files.names.isEmpty() && !selectsByType()
         && !words.isEmpty()
         && words.stream().noneMatch(word -> word.matches(".*[/,].*"))
         && (words.size() == 1 || Kind.named(words.get(0)).isEmpty());
   }
 
-  /** Asks the coordinator to. All must be there before the first is deleted. */
+  /** Without --ignore-not-found, all named objects must exist before the first is deleted. */
   private void deleteApplied() {
     require(files.names.isEmpty() || words.isEmpty(), "Give names or -f FILE, not both.");
-    List<ObjectKey> keys =
-        files.names.isEmpty()
-            ? ObjectNames.applied(words)
-            : files.read(context, false).stream().map(Manifest::key).toList();
+    require(
+        !selectsByType() || ObjectSelection.namesTypes(words),
+        "-l and --all take a type and no names, as in: gleaner delete jobs -l app=report.");
+    List<ObjectKey> named =
+        selectsByType() ? List.of() : files.names.isEmpty() ? ObjectNames.applied(words) : files.keys(context);
     try (ControlPlane open = ControlPlane.open(this)) {
-      keys.forEach(open::object);
+      List<ObjectKey> keys = selectsByType() ? selected(open) : named;
+      if (!ignoreNotFound) {
+        named.forEach(open::object);
+      }
       for (ObjectKey key : keys) {
-        open.editor().delete(key, cascade, Instant.now());
-        String type = key.kind().inGroup(key.kind().singular());
-        context.println("%s \"%s\" deleted".formatted(type, key.name()));
+        if (open.editor().deleteIfPresent(key, cascade, Instant.now())) {
+          String type = key.kind().inGroup(key.kind().singular());
+          context.println("%s \"%s\" deleted".formatted(type, key.name()));
+        }
+      }
+      if (wait) {
+        new ObjectWaiter(open, new WaitCondition.Existence(false), timeout).awaitAll(keys, gone -> {});
       }
     }
+  }
+
+  private boolean selectsByType() {
+    return all || selector.isGiven();
+  }
+
+  /** Workers are left out, because they go with their Jobs. */
+  private List<ObjectKey> selected(ControlPlane open) {
+    ObjectSelection selection = ObjectSelection.parse(words, selector.parse());
+    require(
+        !selection.wanted().keySet().equals(Set.of(Kind.WORKER)),
+        "A worker cannot be deleted by itself: delete its Job.");
+    List<ObjectKey> keys = selection.keys(open).stream().filter(key -> key.kind() != Kind.WORKER).toList();
+    if (keys.isEmpty()) {
+      context.err().println("No resources found");
+    }
+    return keys;
   }
 
   private void deleteRun(JobServers servers) {
@@ -111,7 +156,10 @@ final class DeleteCommand extends CommonOptions implements Callable<Integer> {
     } else {
       servers.requireNotApplied("delete", Kind.JOB, Kind.CRON_JOB);
       // Else these are the coordinator's servers, where no run can have left queues.
-      require(endpoints().isPresent() || folder(name).exists(), "There is no job " + name + ".");
+      if (endpoints().isEmpty() && !folder(name).exists()) {
+        require(ignoreNotFound, "There is no job " + name + ".");
+        return;
+      }
     }
     try (QueueAccess queue = servers.queue("delete")) {
       queue.admin().delete();

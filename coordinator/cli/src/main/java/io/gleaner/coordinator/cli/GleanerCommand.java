@@ -128,15 +128,16 @@ final class GleanerCommand {
 
   @Command(
       name = "describe",
-      description = "Show a job, cronjob, workqueuejob or worker at length.",
+      description = "Show the details of a job, cronjob, workqueuejob, worker, configmap or secret.",
       footer = {"  gleaner describe job/pi", "  gleaner describe cronjob hello"})
   void describe(
+      @Mixin SelectorOption selector,
       @Mixin CommonOptions common,
       @Parameters(paramLabel = "TYPE/NAME", arity = "1..*", description = "What to describe.")
           List<String> words) {
     List<String> texts = new ArrayList<>();
     try (ControlPlane open = ControlPlane.open(common)) {
-      for (GetCommand.Listed listed : GetCommand.Selection.parse(words).read(open)) {
+      for (ListedObjects listed : ObjectSelection.parse(words, selector.parse()).read(open, false)) {
         listed.objects().forEach(object -> texts.add(open.describe(object)));
         for (WorkerRecord worker : listed.workers()) {
           texts.add(Description.of(worker, ZoneId.systemDefault()));
@@ -204,29 +205,16 @@ final class GleanerCommand {
 
   @Command(
       name = "create",
-      description = "Create a job from a cronjob's template, now.",
-      footer = "  gleaner create job hello-now --from=cronjob/hello")
-  void create(
-      @Mixin CommonOptions common,
-      @Parameters(index = "0", paramLabel = "job", description = "The word job.") String type,
-      @Parameters(index = "1", paramLabel = "NAME", description = "The new job's name.")
-          String name,
-      @Option(
-              names = "--from",
-              paramLabel = "cronjob/NAME",
-              required = true,
-              description = "The cronjob whose template is taken.")
-          String from) {
-    try (ControlPlane open = ControlPlane.open(common)) {
-      ObjectKey source = ObjectNames.keys(List.of(from)).get(0);
-      CommonOptions.require(
-          Kind.named(type).equals(Optional.of(Kind.JOB)) && source.kind() == Kind.CRON_JOB,
-          "Only a job can be created, and only from a cronjob: gleaner create job NAME"
-              + " --from=cronjob/NAME.");
-      new Applier(open.objects(), ControlPlane.items(context.env()))
-          .createFrom(source.name(), name, Instant.now());
-      context.println("job.batch/" + name + " created");
-    }
+      description = {
+        "Create the objects in files, a Job from a CronJob's template, a ConfigMap or a Secret.",
+        "Unlike apply, it accepts generateName and fails if an object exists already."
+      },
+      footer = {
+        "  gleaner create job hello-now --from=cronjob/hello",
+        "  gleaner create configmap settings --from-literal=REGION=north --dry-run -o yaml"
+      })
+  void create(@Mixin CreateCommand command) {
+    command.run();
   }
 
   /** What {@code suspend} and {@code resume} take: what was applied, or the Job of a run. */

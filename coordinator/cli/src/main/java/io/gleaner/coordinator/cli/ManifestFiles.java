@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.coordinator.control.ObjectKey;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.control.Kind;
@@ -27,16 +28,30 @@ final class ManifestFiles {
   @Option(
       names = {"-f", "--filename"},
       paramLabel = "FILE",
-      description = "A file of YAML or JSON; - is standard input. May be given several times.")
+      description = "A YAML or JSON file, or a folder of such files; - is standard input. May be given several times.")
   final List<String> names = new ArrayList<>();
 
   List<Manifest> read(CliContext context, boolean inCluster) {
+    return read(new ManifestReader(), context, inCluster);
+  }
+
+  /** Reads the files, and makes up a name for each object that has only a generateName. */
+  List<Manifest> readForCreate(CliContext context) {
+    return read(ManifestReader.generatingNames(), context, false);
+  }
+
+  /** Returns the keys of the objects in the files. */
+  List<ObjectKey> keys(CliContext context) {
+    return read(context, false).stream().map(Manifest::key).toList();
+  }
+
+  private List<Manifest> read(ManifestReader reader, CliContext context, boolean inCluster) {
     List<Manifest> manifests = new ArrayList<>();
     List<String> problems = new ArrayList<>();
     Consumer<String> warnings = warning -> context.err().println("Warning: " + warning);
-    for (String name : names) {
+    for (String name : names.stream().flatMap(ManifestFiles::filesOf).toList()) {
       String called = name.equals("-") ? "standard input" : name;
-      ManifestFile file = new ManifestReader().read(called, bytes(name, context));
+      ManifestFile file = reader.read(called, bytes(name, context));
       file.warnings().forEach(warnings);
       problems.addAll(file.problems());
       RelativePaths place = new RelativePaths(name, inCluster, warnings);
@@ -48,7 +63,20 @@ final class ManifestFiles {
     return manifests;
   }
 
-  private static byte[] bytes(String name, CliContext context) {
+  /** Returns a folder's manifests in the order of their names, and any other name as it is. */
+  private static Stream<String> filesOf(String name) {
+    String[] entries = name.equals("-") ? null : new File(name).list();
+    if (entries == null) {
+      return Stream.of(name);
+    }
+    List<String> manifests =
+        Stream.of(entries).filter(entry -> entry.matches(".*\\.(yaml|yml|json)")).sorted().map(entry -> Path.of(name, entry).toString()).toList();
+    CommonOptions.require(!manifests.isEmpty(), "The folder " + name + " has no .yaml, .yml or .json file.");
+    return manifests.stream();
+  }
+
+  /** Reads a file, or standard input for "-", up to just beyond the largest size of a manifest. */
+  static byte[] bytes(String name, CliContext context) {
     try (InputStream in = name.equals("-") ? context.in() : Files.newInputStream(Path.of(name))) {
       // One byte more than may be there is enough to know that it is too much. Buffered, because a
       // file's own stream asks for its position, which a pipe has not.

@@ -40,16 +40,20 @@ import picocli.CommandLine.Parameters;
 final class WaitCommand extends CommonOptions implements Callable<Integer> {
   @Mixin private final ProgressOptions told = new ProgressOptions();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final ManifestFiles files = new ManifestFiles();
+  @Mixin private final SelectorOption selector = new SelectorOption();
 
-  @Parameters(paramLabel = "NAME", arity = "1..*", description = "What to wait for.")
+  @Option(names = "--all", description = "Wait for all applied objects of the given types.")
+  private boolean all;
+
+  @Parameters(paramLabel = "NAME", arity = "0..*", description = "What to wait for.")
   private final List<String> words = new ArrayList<>();
 
   @Option(
       names = "--for",
       paramLabel = "WHAT",
       description =
-          "condition=NAME (or =NAME=VALUE), create or delete; of what was applied. --timeout is"
-              + " then 30s if not given.")
+          "For applied objects: condition=NAME[=VALUE], jsonpath={PATH}[=VALUE], create or delete. --timeout then defaults to 30s. Waiting for complete exits 1 as soon as a Job has failed.")
   private @Nullable String wanted;
 
   @Option(
@@ -62,7 +66,8 @@ final class WaitCommand extends CommonOptions implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    boolean applied = words.size() > 1 || words.get(0).contains("/");
+    require(!words.isEmpty() || !files.names.isEmpty(), "Name what to wait for: a run's Job, TYPE/NAME or -f FILE.");
+    boolean applied = !files.names.isEmpty() || selectsByType() || words.size() > 1 || words.get(0).contains("/");
     require(
         wanted != null || !applied, "Say what to wait for: --for=condition=complete, for example.");
     if (wanted != null) {
@@ -76,16 +81,39 @@ final class WaitCommand extends CommonOptions implements Callable<Integer> {
 
   private void awaitObjects(WaitCondition waiting) {
     Duration limit = timeout == null ? Duration.ofSeconds(30) : timeout;
+    require(files.names.isEmpty() || words.isEmpty(), "Give names or -f FILE, not both.");
+    require(
+        !selectsByType() || ObjectSelection.namesTypes(words),
+        "-l and --all take a type and no names, as in: gleaner wait jobs -l app=report.");
+    List<ObjectKey> named =
+        selectsByType() ? List.of() : files.names.isEmpty() ? ObjectNames.keys(words) : keysOfFiles(waiting);
     try (ControlPlane open = ControlPlane.open(this)) {
-      for (ObjectKey key : ObjectNames.applied(words)) {
-        if (!waiting.await(open.objects(), key, limit)) {
-          throw GleanerException.permanent(
-              "timed out waiting for the condition on %s/%s"
-                  .formatted(key.kind().plural(), key.name()));
-        }
-        context.println(key + " condition met");
-      }
+      ObjectWaiter waiter = new ObjectWaiter(open, waiting, limit);
+      waiter.awaitAll(selectsByType() ? selected(waiter) : named, key -> context.println(key + " condition met"));
     }
+  }
+
+  private boolean selectsByType() {
+    return all || selector.isGiven();
+  }
+
+  /** A file's ConfigMaps and Secrets have no conditions to wait for. */
+  private List<ObjectKey> keysOfFiles(WaitCondition waiting) {
+    return files.keys(context).stream()
+        .filter(key -> !(waiting instanceof WaitCondition.Condition && key.kind().holdsData()))
+        .toList();
+  }
+
+  private List<ObjectKey> selected(ObjectWaiter waiter) {
+    ObjectSelection selection = ObjectSelection.parse(words, selector.parse());
+    if (waiter.condition().equals(new WaitCondition.Existence(true))) {
+      var unused = waiter.poll(() -> !selection.keys(waiter.plane()).isEmpty(), waiter.timeout());
+    }
+    List<ObjectKey> keys = selection.keys(waiter.plane());
+    if (keys.isEmpty() && !waiter.condition().equals(new WaitCondition.Existence(false))) {
+      throw GleanerException.permanent("no matching resources found");
+    }
+    return keys;
   }
 
   private void awaitRun(JobServers servers, StopSignal stop) {

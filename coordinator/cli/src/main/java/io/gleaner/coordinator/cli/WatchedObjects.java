@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.coordinator.control.client.LabelSelector;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.control.Kind;
@@ -33,7 +34,7 @@ record WatchedObjects(
   }
 
   private Everything everything() {
-    GetCommand.Selection all = GetCommand.Selection.parse(List.of("all"));
+    ObjectSelection all = ObjectSelection.parse(List.of("all"), LabelSelector.EVERYTHING);
     List<Row> rows = new ArrayList<>();
     for (Kind kind : List.of(Kind.WORK_QUEUE_JOB, Kind.JOB, Kind.CRON_JOB)) {
       Table table = all.readIfThere(objects, kind).table(Instant.now());
@@ -53,7 +54,7 @@ record WatchedObjects(
 
   private String status(StoredObject object) {
     Table table =
-        new GetCommand.Listed(object.key().kind(), List.of(object), List.of()).table(Instant.now());
+        ListedObjects.of(object.key().kind(), List.of(object)).table(Instant.now());
     int column = table.headers().indexOf("STATUS");
     return column < 0 ? "" : table.rows().get(0).get(column);
   }

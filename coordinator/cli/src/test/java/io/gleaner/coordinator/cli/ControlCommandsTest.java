@@ -161,7 +161,7 @@ class ControlCommandsTest {
         "get job x|1|Error from server (NotFound): jobs.batch \"x\" not found",
         "describe cronjob/x|1|cronjobs.batch \"x\" not found",
         "get frogs|2|There is no type 'frogs'",
-        "get jobs -o xml|2|'xml' is not wide, json, yaml or name",
+        "get jobs -o xml|2|'xml' is not wide, json, yaml, name or jsonpath",
         "suspend job|2|Which of the job?",
         "scale job/pi --parallelism -1|2|must not be negative",
         "delete job/x|1|not found",

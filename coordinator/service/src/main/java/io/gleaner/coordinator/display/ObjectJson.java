@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.display;
 
+import org.jspecify.annotations.Nullable;
+import io.gleaner.coordinator.control.PodMetadata;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.control.StoredObject;
@@ -38,8 +40,36 @@ public final class ObjectJson {
     return json;
   }
 
-  /** A worker. */
-  public static ObjectNode of(WorkerRecord worker) {
+  /** Returns a worker with the labels that its Job gives it. The Job is null if it is gone. */
+  public static ObjectNode of(WorkerRecord worker, @Nullable StoredObject job) {
+    ObjectNode json = of(worker);
+    PodMetadata.labels(worker, job).forEach(json.withObject("/metadata/labels")::put);
+    boolean ready = worker.phase() == WorkerRecord.PodPhase.RUNNING;
+    ObjectNode status = json.withObjectProperty("status");
+    status.putArray("conditions").addObject().put("type", "Ready").put("status", Description.truth(ready));
+    ObjectNode container = status.putArray("containerStatuses").addObject();
+    container.put("name", job == null ? "worker" : job.container().path("name").asText());
+    container.put("ready", ready).put("restartCount", worker.restarts());
+    containerState(worker, status, container.putObject("state"));
+    return json;
+  }
+
+  /** Repeats a worker's status in the fields where scripts look for that of a pod's container. */
+  private static void containerState(WorkerRecord worker, ObjectNode status, ObjectNode state) {
+    if (worker.phase().isEnd()) {
+      ObjectNode terminated = state.putObject("terminated").put("reason", worker.phase().text());
+      terminated.setAll(status.deepCopy().retain("exitCode", "startedAt", "finishedAt"));
+    } else if (worker.phase() == WorkerRecord.PodPhase.RUNNING) {
+      state.set("running", status.deepCopy().retain("startedAt"));
+    } else if (worker.configError() != null) {
+      state.putObject("waiting").put("reason", WorkerRecord.CONFIG_ERROR).put("message", worker.configError());
+    } else {
+      boolean first = worker.phase() == WorkerRecord.PodPhase.PENDING;
+      state.putObject("waiting").put("reason", first ? "ContainerCreating" : worker.phase().text());
+    }
+  }
+
+  private static ObjectNode of(WorkerRecord worker) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("apiVersion", "gleaner.io/v1").put("kind", "Worker");
     ObjectNode metadata = json.putObject("metadata");

@@ -25,6 +25,7 @@ import org.snakeyaml.engine.v2.exceptions.ConstructorException;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ParserException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -91,22 +92,27 @@ public final class YamlDocuments {
       findings.problem(Position.START, "", large.formatted(MOST_BYTES >> 20));
       return List.of();
     }
+    String text = TextEncoding.decode(file).orElse(null);
+    if (text == null) {
+      findings.problem(Position.START, "", "the file is not in UTF-8. Save it as UTF-8.");
+      return List.of();
+    }
     YamlDocuments reader = new YamlDocuments(findings);
     try {
-      String rest = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(file)).toString();
+      String rest = text;
       while (!rest.isEmpty()) {
         rest = reader.read(rest);
       }
-    } catch (CharacterCodingException e) {
-      findings.problem(Position.START, "", "the file is not in UTF-8.");
+    } catch (ConstructorException e) {
+      findings.problem(reader.position(e.getProblemMark()), "", e.getProblem());
     } catch (MarkedYamlEngineException e) {
       Position at = reader.position(e.getProblemMark().or(e::getContextMark));
-      String problem = e.getProblem();
-      boolean ours = e instanceof ConstructorException;
-      findings.problem(at, "", ours ? problem : "this is no YAML: " + problem + ".");
+      Position begun = reader.position(e.getContextMark().or(e::getProblemMark));
+      findings.problem(at, "", SyntaxErrors.explain(e, text, at, begun));
+    } catch (ReaderException e) {
+      findings.problem(SyntaxErrors.positionOf(e.getCodePoint(), text), "", SyntaxErrors.forbiddenCharacter(e.getCodePoint()));
     } catch (YamlEngineException e) {
-      String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-      findings.problem(Position.START, "", "this is no YAML: " + reason + ".");
+      findings.problem(Position.START, "", SyntaxErrors.explain(e));
     }
     return reader.documents;
   }
@@ -178,6 +184,10 @@ public final class YamlDocuments {
     Map<String, ManifestField> parts = new LinkedHashMap<>();
     JsonNode json;
     if (node instanceof ScalarNode scalar) {
+      if (ManifestField.isData(path) && !scalar.getTag().equals(PLAIN) && !scalar.getTag().getValue().startsWith(Tag.PREFIX)) {
+        // A password that begins with ! is read as a tag, which must not be quoted in a message.
+        throw unreadable(start, path + ": a value that begins with ! needs quotation marks.");
+      }
       json = scalar(scalar);
     } else if (node instanceof SequenceNode list) {
       requireTag(node, Tag.SEQ);

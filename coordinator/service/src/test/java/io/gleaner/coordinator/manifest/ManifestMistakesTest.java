@@ -50,7 +50,7 @@ class ManifestMistakesTest {
         "      command: [sleep, \"1\"]\\n|      image: perl\\n"
             + "|f.yaml:10:9: spec.template.spec.containers[0].command: Required value: there is no"
             + " image here",
-        "kind: Job|kind: [Job|f.yaml:3:9: this is no YAML",
+        "kind: Job|kind: [Job|f.yaml:3:9: invalid YAML: the list that begins with [ in line 2",
         "kind: Job|kind: !!java.net.URL [x]|f.yaml:2:7: the tag tag:yaml.org,2002:java.net.URL"
       })
   void is_told_with_line_and_field(String old, String mistake, String message) {
@@ -138,7 +138,7 @@ class ManifestMistakesTest {
   @Test
   void what_is_no_text_is_refused() {
     assertThat(new ManifestReader().read("f.yaml", new byte[] {(byte) 0xff}).problems())
-        .containsExactly("f.yaml:1:1: the file is not in UTF-8.");
+        .containsExactly("f.yaml:1:1: the file is not in UTF-8. Save it as UTF-8.");
   }
 
   @Test

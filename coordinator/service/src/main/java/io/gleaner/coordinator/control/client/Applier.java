@@ -41,86 +41,133 @@ public record Applier(ObjectStore store, KeptItems items) {
   private static final String CREATED = "created";
   private static final ObjectReader OBJECTS = new ObjectMapper().readerFor(ObjectNode.class);
 
-  /** Applies objects, and says what was done to each. If a change is refused, nothing was kept. */
-  public List<String> apply(List<Manifest> manifests, boolean dryRun, Instant now) {
+  /**
+   * What happened to an object, or would happen to it in a dry run.
+   *
+   * @param action created, configured or unchanged
+   */
+  public record Outcome(StoredObject object, String action) {}
+
+  /** Creates or updates objects. If any change is refused, nothing is stored. */
+  public List<Outcome> apply(List<Manifest> manifests, boolean dryRun, Instant now) {
+    return submit(manifests, true, dryRun, now);
+  }
+
+  /** Creates objects. If any of them exists already, nothing is stored. */
+  public List<Outcome> create(List<Manifest> manifests, boolean dryRun, Instant now) {
+    return submit(manifests, false, dryRun, now);
+  }
+
+  /** Makes a dry run without a store: checks the item files, and reports each object as new. */
+  public static List<Outcome> checkOffline(List<Manifest> manifests, KeptItems items, Instant now) {
+    List<Outcome> outcomes = new ArrayList<>();
+    for (Manifest manifest : manifests) {
+      String uid = keepItems(manifest, items);
+      items.drop(uid);
+      outcomes.add(new Outcome(newObject(manifest, uid, now), CREATED));
+    }
+    return outcomes;
+  }
+
+  /** Chooses a new object's uid, and copies a WorkQueueJob's items under it. */
+  private static String keepItems(Manifest manifest, KeptItems items) {
+    String uid = UUID.randomUUID().toString();
+    if (manifest.key().kind() == Kind.WORK_QUEUE_JOB) {
+      items.keep(new JobName(manifest.key().name()), uid, WorkQueueSpec.read(manifest.spec(), true));
+    }
+    return uid;
+  }
+
+  private List<Outcome> submit(List<Manifest> manifests, boolean mayUpdate, boolean dryRun, Instant now) {
     // Of those that are to be created, until that is tried.
     Map<ObjectKey, String> uids = new HashMap<>();
     try {
       for (Manifest manifest : manifests) {
         Optional<StoredObject> there = store.get(manifest.key());
-        if (there.isPresent()) {
-          check(there.get(), merged(there.get(), manifest));
-          continue;
-        }
-        String uid = UUID.randomUUID().toString();
-        if (manifest.key().kind() == Kind.WORK_QUEUE_JOB) {
+        if (there.isEmpty()) {
           // Before the first is kept: a mistake in the items is one in the file.
-          JobName name = new JobName(manifest.key().name());
-          items.keep(name, uid, WorkQueueSpec.read(manifest.spec(), true));
+          uids.put(manifest.key(), keepItems(manifest, items));
+        } else if (mayUpdate) {
+          check(there.get(), merged(there.get(), manifest));
+        } else {
+          throw alreadyExists(manifest.key());
         }
-        uids.put(manifest.key(), uid);
       }
-      Map<ObjectKey, String> lines = new HashMap<>();
+      Map<ObjectKey, Outcome> outcomes = new HashMap<>();
       // ConfigMaps and Secrets go first, so that no worker starts without its new values.
       List<Manifest> ordered = new ArrayList<>(manifests);
       ordered.sort(Comparator.comparing(manifest -> !manifest.key().kind().holdsData()));
       for (Manifest manifest : ordered) {
-        ObjectKey key = manifest.key();
         // After an error nobody knows whether it was created: its items stay.
-        String uid = uids.remove(key);
-        String done = one(manifest, uid, dryRun, now);
-        if (uid != null && (dryRun || !done.equals(CREATED))) {
+        String uid = uids.remove(manifest.key());
+        Outcome outcome = one(manifest, uid, mayUpdate, dryRun, now);
+        if (uid != null && (dryRun || !outcome.action().equals(CREATED))) {
           items.drop(uid);
         }
-        lines.putIfAbsent(key, key + " " + done + (dryRun ? " (dry run)" : ""));
+        outcomes.putIfAbsent(manifest.key(), outcome);
       }
-      return manifests.stream().map(manifest -> lines.get(manifest.key())).toList();
+      return manifests.stream().map(manifest -> outcomes.get(manifest.key())).toList();
     } finally {
       uids.values().forEach(items::drop);
     }
   }
 
-  private String one(Manifest manifest, @Nullable String uid, boolean dryRun, Instant now) {
+  private Outcome one(Manifest manifest, @Nullable String uid, boolean mayUpdate, boolean dryRun, Instant now) {
     while (true) {
       Optional<StoredObject> there = store.get(manifest.key());
       if (there.isEmpty()) {
         if (uid == null) {
           throw GleanerException.permanent(manifest.key() + " was just deleted: apply it again.");
         }
-        if (dryRun || create(manifest, uid, now).isPresent()) {
-          return CREATED;
+        StoredObject object = newObject(manifest, uid, now);
+        Optional<StoredObject> created = dryRun ? Optional.of(object) : store.create(object);
+        if (created.isPresent()) {
+          return new Outcome(created.get(), CREATED);
         }
         continue;
+      }
+      if (!mayUpdate) {
+        throw alreadyExists(manifest.key());
       }
       StoredObject before = there.get();
       ObjectNode wanted = merged(before, manifest);
       if (withoutLast(wanted).equals(withoutLast(before.manifest()))) {
-        return "unchanged";
+        return new Outcome(before, "unchanged");
       }
       check(before, wanted);
-      if (dryRun || store.replace(before.withManifest(wanted)).isPresent()) {
-        return "configured";
+      StoredObject changed = before.withManifest(wanted);
+      Optional<StoredObject> stored = dryRun ? Optional.of(changed) : store.replace(changed);
+      if (stored.isPresent()) {
+        return new Outcome(stored.get(), "configured");
       }
     }
   }
 
-  private Optional<StoredObject> create(Manifest manifest, String uid, Instant now) {
+  private static StoredObject newObject(Manifest manifest, String uid, Instant now) {
     ObjectNode json = withLast(manifest.document().deepCopy(), manifest);
     if (manifest.key().kind() == Kind.JOB) {
       JobSpecJson.fillCounts(json.withObjectProperty("spec"));
     }
-    return store.create(StoredObject.created(manifest.key(), uid, now, json, null));
+    return StoredObject.created(manifest.key(), uid, now, json, null);
+  }
+
+  private static GleanerException alreadyExists(ObjectKey key) {
+    return GleanerException.permanent(
+        "Error from server (AlreadyExists): %s \"%s\" already exists".formatted(key.kind().inGroup(key.kind().plural()), key.name()));
   }
 
   /** As {@code kubectl create job --from} does. A name that is unknown, or taken, is refused. */
-  public void createFrom(String cronJob, String name, Instant now) {
+  public Outcome createFrom(String cronJob, String name, boolean dryRun, Instant now) {
     StoredObject from = ObjectNames.object(store, new ObjectKey(Kind.CRON_JOB, cronJob));
     refuse(Kind.JOB, name, JobValidation.ofNew(name, from.jobSpec()));
     Map<String, String> byHand = Map.of("cronjob.kubernetes.io/instantiate", "manual");
-    if (store.create(instance(from, name, byHand, now)).isEmpty()) {
+    StoredObject job = instance(from, name, byHand, now);
+    Optional<StoredObject> created = dryRun ? Optional.of(job) : store.create(job);
+    if (created.isEmpty()) {
       throw GleanerException.permanent(
           "failed to create job: jobs.batch \"%s\" already exists".formatted(name));
     }
+    return new Outcome(created.get(), CREATED);
   }
 
   /** A Job of a CronJob's template, to be created, with these annotations beside its own. */

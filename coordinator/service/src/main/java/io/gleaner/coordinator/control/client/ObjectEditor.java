@@ -40,10 +40,25 @@ public record ObjectEditor(ObjectStore store) {
 
   /** Removes a ConfigMap or Secret at once, or asks the coordinator to delete another object. */
   public void delete(ObjectKey key, Deletion.Policy policy, Instant now) {
-    if (key.kind().holdsData()) {
-      store.remove(key, ObjectNames.object(store, key).uid());
-    } else {
-      change(key, object -> object.deleting(policy, now));
+    if (!deleteIfPresent(key, policy, now)) {
+      throw ObjectNames.notFound(key);
+    }
+  }
+
+  /** Like {@link #delete}, but returns false if there is no such object. */
+  public boolean deleteIfPresent(ObjectKey key, Deletion.Policy policy, Instant now) {
+    while (true) {
+      StoredObject there = store.get(key).orElse(null);
+      if (there == null) {
+        return false;
+      }
+      if (key.kind().holdsData()) {
+        store.remove(key, there.uid());
+        return true;
+      }
+      if (store.replace(there.deleting(policy, now)).isPresent()) {
+        return true;
+      }
     }
   }
 

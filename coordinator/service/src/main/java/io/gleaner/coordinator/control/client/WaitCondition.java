@@ -1,59 +1,64 @@
 package io.gleaner.coordinator.control.client;
 
-import io.gleaner.coordinator.control.ObjectKey;
-import io.gleaner.coordinator.control.ObjectStore;
-import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.failure.GleanerException;
-import java.time.Duration;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-
-/** What {@code wait --for} waits for: delete, create, or a condition and its value. */
-public record WaitCondition(String what, String condition, String value) {
-  private static final Duration LONGEST_LOOK = Duration.ofSeconds(5);
-
-  /** Reads {@code create}, {@code delete} or {@code condition=complete=false}; refuses others. */
-  public static WaitCondition parse(String text) {
+import java.util.regex.Pattern;
+/** What {@code wait --for} waits for. It is tested on an object as {@code get -o json} shows it. */
+public sealed interface WaitCondition {
+  /** Parses {@code create}, {@code delete}, {@code condition=NAME[=VALUE]} or a JSONPath test. */
+  static WaitCondition parse(String text) {
+    Matcher path = Pattern.compile("jsonpath=(\\{.*}|[^={]+)(?:=(.*))?").matcher(text);
+    if (path.matches()) {
+      return new FieldValue(JsonPathTemplate.parseExpression(path.group(1)), path.group(2));
+    }
     String[] parts = text.toLowerCase(Locale.ROOT).split("=", -1);
     if (parts.length == 1 && (parts[0].equals("delete") || parts[0].equals("create"))) {
-      return new WaitCondition(parts[0], "", "");
+      return new Existence(parts[0].equals("create"));
     }
     if (parts[0].equals("condition") && (parts.length == 2 || parts.length == 3)) {
-      return new WaitCondition(parts[0], parts[1], parts.length == 3 ? parts[2] : "true");
+      return new Condition(parts[1], parts.length == 3 ? parts[2] : "true");
     }
     throw GleanerException.configuration(
-        "--for must be condition=NAME, condition=NAME=VALUE, create or delete, not " + text + ".");
+        "--for must be condition=NAME, condition=NAME=VALUE, jsonpath={PATH}=VALUE, create or delete, not " + text + ".");
   }
 
-  /** Waits; false if it did not come in time. A condition of what is not there is refused. */
-  public boolean await(ObjectStore store, ObjectKey key, Duration timeout) {
-    long end = System.nanoTime() + timeout.toNanos();
-    long version = 0;
-    while (true) {
-      Optional<StoredObject> object = store.get(key);
-      if (object.isEmpty() && what.equals("condition")) {
-        throw ObjectNames.notFound(key);
-      }
-      if (isMet(object)) {
-        return true;
-      }
-      Duration left = Duration.ofNanos(end - System.nanoTime());
-      if (left.isNegative()) {
-        return false;
-      }
-      version = store.awaitChange(version, left.compareTo(LONGEST_LOOK) < 0 ? left : LONGEST_LOOK);
+  /** Returns whether the wait is over. The object is a missing node if it does not exist. */
+  boolean isMet(JsonNode object);
+
+  /** Waits until the object exists, or until it does not. */
+  record Existence(boolean exists) implements WaitCondition {
+    @Override
+    public boolean isMet(JsonNode object) {
+      return object.isMissingNode() != exists;
     }
   }
 
-  private boolean isMet(Optional<StoredObject> object) {
-    return switch (what) {
-      case "delete" -> object.isEmpty();
-      case "create" -> object.isPresent();
-      default ->
-          object.stream()
-              .flatMap(there -> there.status().path("conditions").valueStream())
-              .filter(there -> there.path("type").asText().equalsIgnoreCase(condition))
-              .anyMatch(there -> there.path("status").asText().equalsIgnoreCase(value));
-    };
+  /** Waits for an entry of {@code status.conditions}. Type and status are in lower case. */
+  record Condition(String type, String status) implements WaitCondition {
+    @Override
+    public boolean isMet(JsonNode object) {
+      return find(object).isPresent();
+    }
+
+    /** Returns the entry, if the object has it. */
+    public Optional<JsonNode> find(JsonNode object) {
+      return object.at("/status/conditions").valueStream()
+          .filter(entry -> entry.path("type").asText().equalsIgnoreCase(type))
+          .filter(entry -> entry.path("status").asText().equalsIgnoreCase(status))
+          .findFirst();
+    }
+  }
+
+  /** Waits until a field has this value, or any value if that is null. */
+  record FieldValue(JsonPathTemplate path, @Nullable String value) implements WaitCondition {
+    @Override
+    public boolean isMet(JsonNode object) {
+      String found = path.render(object);
+      return value == null ? !found.isEmpty() : found.equals(value);
+    }
   }
 }

@@ -1,0 +1,73 @@
+package io.gleaner.coordinator.manifest;
+
+import java.util.List;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import io.gleaner.coordinator.manifest.Findings.Position;
+
+/**
+ * Explains the YAML parser's errors in Gleaner's words. The parser's own messages speak of its
+ * tokens and quote the file, which may hold a password, so they are only used to pick a sentence.
+ */
+final class SyntaxErrors {
+  private static final String QUOTE_IT = "Put the value in quotation marks.";
+
+  /** A part of the parser's message, and its explanation. LINE is where the construct begins. */
+  private record Rule(String symptom, String explanation) {}
+
+  private static final List<Rule> RULES =
+      List.of(
+          new Rule("(TAB)", "a tab cannot be used for indentation. Indent with spaces."),
+          new Rule("double-quoted scalar", "a backslash in double quotation marks must begin an escape such as \\n. Write \\\\ for a backslash."),
+          new Rule("quoted scalar", "the quotation mark in line LINE is never closed."),
+          new Rule("flow sequence", "the list that begins with [ in line LINE lacks a comma or its closing ]."),
+          new Rule("flow mapping", "the object that begins with { in line LINE lacks a comma or its closing }."),
+          new Rule("flow node", "a value is missing here, or a bracket is never closed."),
+          new Rule("mapping values are not allowed", "a colon is not expected here. Check the indentation, and put a value that contains ': ' in quotation marks."),
+          new Rule("sequence entries are not allowed", "a list entry (-) must begin on a line of its own."),
+          new Rule("simple key", "line LINE has no colon followed by a space. Check its indentation too."),
+          new Rule("alias", "a value that begins with * refers to an anchor, but there is no such anchor. " + QUOTE_IT),
+          new Rule("anchor", "a value cannot begin with &. " + QUOTE_IT),
+          new Rule(" tag", "a value cannot begin with !. " + QUOTE_IT),
+          new Rule("cannot start any token", "a value cannot begin with this character. " + QUOTE_IT),
+          new Rule("block scalar", "the text after | or > must begin on the next line, and all of its lines must be indented alike."),
+          new Rule("while parsing a block", "this does not fit the block that begins in line LINE. Check the indentation and the quotation marks."),
+          new Rule("<document start>", "there is more text after the end of the object. Separate objects with a line of ---."));
+
+  private SyntaxErrors() {}
+
+  /** Explains an error found at a position, inside a construct that began at another. */
+  static String explain(MarkedYamlEngineException error, String text, Position at, Position begun) {
+    String line = text.lines().skip(at.line() - 1L).findFirst().orElse("");
+    String symptom = error.getContext() + " " + error.getProblem();
+    String explanation =
+        line.contains("{{")
+            ? "this line seems to be part of a template ({{ ... }}). Render the template first."
+            : RULES.stream()
+                .filter(rule -> symptom.contains(rule.symptom()))
+                .map(rule -> rule.explanation().replace("LINE", String.valueOf(begun.line())))
+                .findFirst()
+                .orElse("check the indentation and the punctuation here.");
+    return (text.stripLeading().startsWith("{\"") || text.stripLeading().matches("(?s)\\{\\s+\".*") ? "invalid JSON: " : "invalid YAML: ") + explanation;
+  }
+
+  /** Explains an error that has no position. */
+  static String explain(YamlEngineException error) {
+    return String.valueOf(error.getMessage()).contains("aliases")
+        ? "the file has too many aliases. Write their values out."
+        : "the file cannot be read as YAML or JSON. Check its directives (%) and merge keys (<<).";
+  }
+
+  static String forbiddenCharacter(int codePoint) {
+    return codePoint == 0
+        ? "the file contains NUL bytes, as UTF-16 without a byte order mark does. Save it as UTF-8."
+        : "the control character U+%04X is not allowed in a manifest. Remove it.".formatted(codePoint);
+  }
+
+  /** Returns where a character first occurs. */
+  static Position positionOf(int codePoint, String text) {
+    String before = text.substring(0, Math.max(0, text.indexOf(codePoint)));
+    int line = 1 + (int) before.chars().filter(c -> c == '\n').count();
+    return new Position(line, before.length() - before.lastIndexOf('\n'));
+  }
+}
