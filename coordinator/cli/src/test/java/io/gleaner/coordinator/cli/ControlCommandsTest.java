@@ -109,6 +109,71 @@ class ControlCommandsTest {
   }
 
   @Test
+  void create_makes_up_names_and_refuses_one_that_is_taken() {
+    String unnamed = PI.replace("{name: pi}", "{generateName: pi-}");
+    assertThat(run(unnamed, "create", "-f", "-", "-o", "name")).isZero();
+    assertThat(text(out)).matches("job.batch/pi-[a-z0-9]{5}\n");
+
+    assertThat(run(PI, "create", "-f", "-")).isZero();
+    assertThat(run(PI, "create", "-f", "-")).isEqualTo(1);
+    assertThat(text(err)).contains("\"pi\" already exists");
+  }
+
+  @Test
+  void a_client_dry_run_does_not_look_at_stored_objects() {
+    run(PI, "apply", "-f", "-");
+    out.reset();
+
+    assertThat(run(PI, "apply", "-f", "-", "--dry-run=client")).isZero();
+    assertThat(run(PI, "apply", "-f", "-", "--dry-run=server")).isZero();
+    assertThat(text(out)).isEqualTo("job.batch/pi created (dry run)\njob.batch/pi unchanged (dry run)\n");
+  }
+
+  @Test
+  void a_secret_shows_its_values_only_when_they_are_asked_for() {
+    String secret = "{apiVersion: v1, kind: Secret, metadata: {name: s}, stringData: {word: made-up}}";
+    assertThat(run(secret, "apply", "-f", "-")).isZero();
+    assertThat(run("", "get", "secrets")).isZero();
+    assertThat(run("", "describe", "secret/s")).isZero();
+    assertThat(run(secret.replace("made-up", "987654"), "apply", "-f", "-")).isEqualTo(2);
+    assertThat(text(out) + text(err)).contains("7 bytes").doesNotContain("made-up", "bWFkZS11cA", "987654");
+
+    out.reset();
+    assertThat(run("", "get", "secret/s", "-o", "jsonpath={.data.word}")).isZero();
+    assertThat(text(out)).isEqualTo("bWFkZS11cA==");
+  }
+
+  @Test
+  void a_selector_limits_get_and_delete() {
+    run(PI + "---\n" + PI.replace("{name: pi}", "{name: e, labels: {app: math}}"), "apply", "-f", "-");
+    out.reset();
+
+    assertThat(run("", "get", "jobs", "-l", "app in (math,art)", "-o", "jsonpath={.items[*].metadata.name}")).isZero();
+    assertThat(text(out)).isEqualTo("e");
+    assertThat(run("", "delete", "jobs", "-l", "app=math")).isZero();
+    assertThat(object(Kind.JOB, "e").deletion()).isNotNull();
+    assertThat(object(Kind.JOB, "pi").deletion()).isNull();
+  }
+
+  @Test
+  void missing_objects_can_be_ignored() {
+    assertThat(run("", "delete", "job", "x", "--ignore-not-found")).isZero();
+    assertThat(run("", "get", "job", "x", "--ignore-not-found=true")).isZero();
+    assertThat(text(out) + text(err)).isEmpty();
+  }
+
+  @Test
+  @Timeout(60)
+  void waiting_for_a_failed_job_to_complete_ends_at_once() {
+    run(PI, "apply", "-f", "-");
+    String failed = "{\"conditions\":[{\"type\":\"Failed\",\"status\":\"True\",\"reason\":\"DeadlineExceeded\"}]}";
+    store.replace(object(Kind.JOB, "pi").withStatus(Json.of(failed)));
+
+    assertThat(run("", "wait", "job/pi", "--for=condition=complete", "--timeout", "1h")).isEqualTo(1);
+    assertThat(text(err)).contains("job.batch/pi has failed", "DeadlineExceeded");
+  }
+
+  @Test
   void a_dry_run_keeps_nothing() {
     assertThat(run(PI, "apply", "-f", "-", "--dry-run")).isZero();
     assertThat(text(out)).isEqualTo("job.batch/pi created (dry run)\n");
@@ -250,6 +315,9 @@ class ControlCommandsTest {
             null));
     assertThat(run("", "logs", "-f", "job/pi")).isZero();
     assertThat(text(out)).isEqualTo(Files.readString(log));
+    out.reset();
+    assertThat(run("", "logs", "-l", "job-name=pi", "--tail=1")).isZero();
+    assertThat(text(out)).isEqualTo("[item 70 \"b\"] no\n");
     out.reset();
     assertThat(run("", "logs", "pi-aaaaa", "--item", "7")).isZero();
     assertThat(text(out)).isEqualTo("[item 7 \"a\"] seven\n");
