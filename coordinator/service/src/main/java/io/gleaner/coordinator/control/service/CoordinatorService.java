@@ -4,6 +4,7 @@ import io.gleaner.coordinator.control.ObjectStore;
 import io.gleaner.coordinator.control.ProgramRunner;
 import io.gleaner.coordinator.control.WorkerStore;
 import io.gleaner.coordinator.control.WorkerStore.LeadReply;
+import io.gleaner.coordinator.runtime.Outage;
 import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.coordinator.runtime.StoppedException;
 import io.gleaner.failure.ErrorKind;
@@ -43,6 +44,7 @@ public final class CoordinatorService {
   private long version;
   private boolean told;
   private boolean failing;
+  private @Nullable Outage outage;
 
   /** A service that does nothing yet. The clock counts whole milliseconds. */
   public CoordinatorService(
@@ -68,9 +70,10 @@ public final class CoordinatorService {
       // Known before the round: what changes during it is not waited for.
       version = leader.objects().awaitChange(0, Duration.ZERO);
       Duration wait = leading.round(clock.instant());
-      if (failing) {
-        failing = false;
-        leader.say("It works again.");
+      failing = false;
+      if (outage != null) {
+        outage.end(leader::say);
+        outage = null;
       }
       return wait.compareTo(LONGEST_PAUSE) < 0 ? wait : LONGEST_PAUSE;
     } catch (StoppedException e) {
@@ -80,9 +83,9 @@ public final class CoordinatorService {
       if (e.kind() != ErrorKind.TRANSIENT) {
         throw e;
       }
-      if (!failing) {
-        failing = true;
-        leader.say(e.getMessage() + ". Trying again until it works.");
+      failing = true;
+      if (outage == null) {
+        outage = Outage.join(e, leader::say);
       }
       return LONGEST_PAUSE;
     }
@@ -111,6 +114,10 @@ public final class CoordinatorService {
   public void stepDown() {
     if (loop != null) {
       close();
+      if (outage != null) {
+        outage.leave();
+        outage = null;
+      }
       try {
         leader.workers().stepDown(token);
       } catch (GleanerException e) {
