@@ -8,6 +8,12 @@ import java.util.List;
  * token. As durable as an {@link ObjectStore}, but for the latest events.
  */
 public interface WorkerStore {
+  /**
+   * How long the lead lasts unless it is renewed. Every holder must ask for this duration, because a
+   * request for a shorter one would shorten the current lead.
+   */
+  Duration LEAD_TIME = Duration.ofSeconds(10);
+
   /** Takes or renews the lead, for so long on the store's clock. A holder is one process. */
   LeadReply lead(String holder, Duration ttl);
 

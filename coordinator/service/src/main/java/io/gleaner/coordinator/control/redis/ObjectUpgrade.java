@@ -19,9 +19,6 @@ import java.util.stream.Stream;
  * lead while an object is still in the old format must therefore be an old coordinator.
  */
 final class ObjectUpgrade {
-  /** Must equal a coordinator's lead time, or a request would shorten the current lead. */
-  private static final Duration LEAD = Duration.ofSeconds(10);
-
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final WorkerStore store;
@@ -59,7 +56,7 @@ final class ObjectUpgrade {
     String holder = "an upgrade (" + UUID.randomUUID() + ")";
     long leadLeft = Long.MAX_VALUE;
     while (!done && !oldObjects().isEmpty()) {
-      LeadReply reply = store.lead(holder, LEAD);
+      LeadReply reply = store.lead(holder, WorkerStore.LEAD_TIME);
       if (reply instanceof LeadReply.Leading leading) {
         whileLeading();
         store.stepDown(leading.token());

@@ -25,9 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class CoordinatorService {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorService.class);
 
-  /** How long a lead lasts that is not renewed: so late another coordinator takes over. */
-  static final Duration LEAD = Duration.ofSeconds(10);
-
   private static final Duration RENEW_EVERY = Duration.ofSeconds(3);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
@@ -65,16 +62,13 @@ public final class CoordinatorService {
     try {
       ControlLoop leading = lead();
       if (leading == null) {
+        endOutage();
         return LONGEST_PAUSE;
       }
       // Known before the round: what changes during it is not waited for.
       version = leader.objects().awaitChange(0, Duration.ZERO);
       Duration wait = leading.round(clock.instant());
-      failing = false;
-      if (outage != null) {
-        outage.end(leader::say);
-        outage = null;
-      }
+      endOutage();
       return wait.compareTo(LONGEST_PAUSE) < 0 ? wait : LONGEST_PAUSE;
     } catch (StoppedException e) {
       close();
@@ -112,18 +106,26 @@ public final class CoordinatorService {
 
   /** Gives the lead back. The workers run on. */
   public void stepDown() {
+    if (outage != null) {
+      outage.leave();
+      outage = null;
+    }
     if (loop != null) {
       close();
-      if (outage != null) {
-        outage.leave();
-        outage = null;
-      }
       try {
         leader.workers().stepDown(token);
       } catch (GleanerException e) {
         // The lead ends with its time.
         LOG.debug("The lead was not given back", e);
       }
+    }
+  }
+
+  private void endOutage() {
+    failing = false;
+    if (outage != null) {
+      outage.end(leader::say);
+      outage = null;
     }
   }
 
@@ -138,7 +140,7 @@ public final class CoordinatorService {
     if (loop != null && now - renewedAt < RENEW_EVERY.toNanos()) {
       return loop;
     }
-    LeadReply reply = leader.workers().lead(holder, LEAD);
+    LeadReply reply = leader.workers().lead(holder, WorkerStore.LEAD_TIME);
     if (reply instanceof LeadReply.Leading leading) {
       renewedAt = now;
       told = false;
