@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.control.Kind;
-import io.gleaner.coordinator.control.client.Applier;
 import io.gleaner.coordinator.fill.FileItemSource;
 import io.gleaner.coordinator.fill.ItemCursor;
 import io.gleaner.coordinator.fill.ItemSource;
@@ -21,11 +20,9 @@ import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.item.WorkItem;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 @Command(
     name = "apply",

@@ -1,33 +1,45 @@
 package io.gleaner.coordinator.cli;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.control.ConfigData;
+import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.ObjectKey;
+import io.gleaner.coordinator.manifest.Manifest;
+import io.gleaner.coordinator.manifest.ManifestReader;
+import io.gleaner.coordinator.manifest.ManifestReader.ManifestFile;
 import io.gleaner.coordinator.manifest.TextEncoding;
+import java.io.File;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.stream.Collectors;
-import io.gleaner.coordinator.control.ConfigData;
-import java.io.File;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.gleaner.coordinator.control.Kind;
 import java.util.List;
-import io.gleaner.coordinator.manifest.Manifest;
-import io.gleaner.coordinator.manifest.ManifestReader.ManifestFile;
-import io.gleaner.coordinator.manifest.ManifestReader;
 import java.util.Map;
-import io.gleaner.coordinator.control.ObjectKey;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import picocli.CommandLine.Option;
 import java.util.Optional;
-import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+
 /** The options that give {@code create configmap} and {@code create secret} their entries. */
 final class ConfigEntries {
-  @Option(names = "--from-literal", paramLabel = "KEY=VALUE", description = "Add an entry. Other users can see a command line, so take a password from a file.")
+  @Option(
+      names = "--from-literal",
+      paramLabel = "KEY=VALUE",
+      description =
+          "Add an entry. Other users can see a command line, so take a password from a file.")
   private final List<String> literals = new ArrayList<>();
 
-  @Option(names = "--from-file", paramLabel = "[KEY=]FILE", description = "Add a file's contents; - is standard input. The default key is the file's name.")
+  @Option(
+      names = "--from-file",
+      paramLabel = "[KEY=]FILE",
+      description =
+          "Add a file's contents; - is standard input. The default key is the file's name.")
   private final List<String> files = new ArrayList<>();
 
-  @Option(names = "--from-env-file", paramLabel = "FILE", description = "Add an entry for each KEY=VALUE line of a file.")
+  @Option(
+      names = "--from-env-file",
+      paramLabel = "FILE",
+      description = "Add an entry for each KEY=VALUE line of a file.")
   private final List<String> envFiles = new ArrayList<>();
 
   boolean isEmpty() {
@@ -49,11 +61,14 @@ final class ConfigEntries {
                   .put(name, text.orElseGet(() -> Base64.getEncoder().encodeToString(value)));
             });
     String json = document.toString();
-    ManifestFile checked = new ManifestReader().read(key.toString(), json.getBytes(StandardCharsets.UTF_8));
+    ManifestFile checked =
+        new ManifestReader().read(key.toString(), json.getBytes(StandardCharsets.UTF_8));
     // Lines and columns would point into a text that the user has never seen.
     CommonOptions.require(
         checked.problems().isEmpty(),
-        checked.problems().stream().map(problem -> problem.replaceFirst(":\\d+:\\d+:", ":")).collect(Collectors.joining("\n")));
+        checked.problems().stream()
+            .map(problem -> problem.replaceFirst(":\\d+:\\d+:", ":"))
+            .collect(Collectors.joining("\n")));
     return checked.manifests();
   }
 
@@ -85,7 +100,10 @@ final class ConfigEntries {
   private static void addPair(Map<String, byte[]> entries, String pair, String origin) {
     int equals = pair.indexOf('=');
     CommonOptions.require(equals > 0, origin + " must have the form KEY=VALUE.");
-    add(entries, pair.substring(0, equals), pair.substring(equals + 1).getBytes(StandardCharsets.UTF_8));
+    add(
+        entries,
+        pair.substring(0, equals),
+        pair.substring(equals + 1).getBytes(StandardCharsets.UTF_8));
   }
 
   private static void add(Map<String, byte[]> entries, String key, byte[] value) {

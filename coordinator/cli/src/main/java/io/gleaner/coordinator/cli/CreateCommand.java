@@ -1,24 +1,31 @@
 package io.gleaner.coordinator.cli;
 
-import java.util.ArrayList;
-import io.gleaner.failure.GleanerException;
 import io.gleaner.coordinator.control.Kind;
-import java.util.List;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.client.ObjectNames;
+import io.gleaner.failure.GleanerException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
 /** The arguments and the work of {@code gleaner create}. */
 final class CreateCommand extends CommonOptions {
   private static final String USAGE =
       "Give -f FILE, job NAME --from=cronjob/NAME, configmap NAME or secret generic NAME.";
 
-  @Parameters(paramLabel = "TYPE NAME", arity = "0..*", description = "job NAME, configmap NAME or secret generic NAME.")
+  @Parameters(
+      paramLabel = "TYPE NAME",
+      arity = "0..*",
+      description = "job NAME, configmap NAME or secret generic NAME.")
   private final List<String> words = new ArrayList<>();
 
-  @Option(names = "--from", paramLabel = "cronjob/NAME", description = "The CronJob whose template the new Job gets.")
+  @Option(
+      names = "--from",
+      paramLabel = "cronjob/NAME",
+      description = "The CronJob whose template the new Job gets.")
   private @Nullable String from;
 
   @Mixin private final ManifestFiles files = new ManifestFiles();
@@ -29,7 +36,9 @@ final class CreateCommand extends CommonOptions {
     Kind kind = words.isEmpty() ? null : Kind.named(words.get(0)).orElse(null);
     boolean holdsData = kind != null && kind.holdsData();
     require(files.names.isEmpty() != words.isEmpty(), USAGE);
-    require(holdsData || entries.isEmpty(), "--from-literal, --from-file and --from-env-file are for a configmap or a secret.");
+    require(
+        holdsData || entries.isEmpty(),
+        "--from-literal, --from-file and --from-env-file are for a configmap or a secret.");
     if (from != null) {
       createFromCronJob(kind, ObjectNames.keys(List.of(from)).get(0));
     } else if (words.isEmpty()) {

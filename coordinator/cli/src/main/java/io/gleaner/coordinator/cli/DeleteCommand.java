@@ -1,23 +1,22 @@
 package io.gleaner.coordinator.cli;
 
-import java.time.Duration;
-import java.util.Set;
-import io.gleaner.coordinator.control.client.WaitCondition;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject.Deletion;
 import io.gleaner.coordinator.control.client.ObjectNames;
+import io.gleaner.coordinator.control.client.WaitCondition;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
-import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.coordinator.runtime.StopSignal;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,7 +62,10 @@ final class DeleteCommand extends CommonOptions implements Callable<Integer> {
   @Option(names = "--wait", description = "Return only when the applied objects are gone.")
   private boolean wait;
 
-  @Option(names = "--timeout", paramLabel = "D", description = "How long --wait waits for each object. Default: 5m.")
+  @Option(
+      names = "--timeout",
+      paramLabel = "D",
+      description = "How long --wait waits for each object. Default: 5m.")
   private Duration timeout = Duration.ofMinutes(5);
 
   @Override
@@ -90,7 +92,8 @@ final class DeleteCommand extends CommonOptions implements Callable<Integer> {
 
   /** One word without a slash has always been a run's job, whatever the word. */
   private boolean nameRuns() {
-    return files.names.isEmpty() && !selectsByType()
+    return files.names.isEmpty()
+        && !selectsByType()
         && !words.isEmpty()
         && words.stream().noneMatch(word -> word.matches(".*[/,].*"))
         && (words.size() == 1 || Kind.named(words.get(0)).isEmpty());
@@ -103,7 +106,9 @@ final class DeleteCommand extends CommonOptions implements Callable<Integer> {
         !selectsByType() || ObjectSelection.namesTypes(words),
         "-l and --all take a type and no names, as in: gleaner delete jobs -l app=report.");
     List<ObjectKey> named =
-        selectsByType() ? List.of() : files.names.isEmpty() ? ObjectNames.applied(words) : files.keys(context);
+        selectsByType()
+            ? List.of()
+            : files.names.isEmpty() ? ObjectNames.applied(words) : files.keys(context);
     try (ControlPlane open = ControlPlane.open(this)) {
       List<ObjectKey> keys = selectsByType() ? selected(open) : named;
       if (!ignoreNotFound) {
@@ -116,7 +121,8 @@ final class DeleteCommand extends CommonOptions implements Callable<Integer> {
         }
       }
       if (wait) {
-        new ObjectWaiter(open, new WaitCondition.Existence(false), timeout).awaitAll(keys, gone -> {});
+        new ObjectWaiter(open, new WaitCondition.Existence(false), timeout)
+            .awaitAll(keys, gone -> {});
       }
     }
   }
@@ -131,7 +137,8 @@ final class DeleteCommand extends CommonOptions implements Callable<Integer> {
     require(
         !selection.wanted().keySet().equals(Set.of(Kind.WORKER)),
         "A worker cannot be deleted by itself: delete its Job.");
-    List<ObjectKey> keys = selection.keys(open).stream().filter(key -> key.kind() != Kind.WORKER).toList();
+    List<ObjectKey> keys =
+        selection.keys(open).stream().filter(key -> key.kind() != Kind.WORKER).toList();
     if (keys.isEmpty()) {
       context.err().println("No resources found");
     }

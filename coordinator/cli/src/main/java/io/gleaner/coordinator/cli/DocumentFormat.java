@@ -1,13 +1,14 @@
 package io.gleaner.coordinator.cli;
 
-import java.util.function.Function;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.gleaner.coordinator.control.client.JsonPathTemplate;
-import java.util.List;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Optional;
+import io.gleaner.coordinator.control.client.JsonPathTemplate;
 import io.gleaner.coordinator.display.YamlText;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
 /** The values of {@code -o} that print whole objects: json, yaml and jsonpath=TEMPLATE. */
 record DocumentFormat(Function<JsonNode, String> printer) {
   private static final String JSONPATH = "jsonpath=";
@@ -15,7 +16,8 @@ record DocumentFormat(Function<JsonNode, String> printer) {
   /** Returns empty if the value is none of these formats. */
   static Optional<DocumentFormat> parse(String format) {
     if (format.startsWith(JSONPATH)) {
-      return Optional.of(new DocumentFormat(JsonPathTemplate.parse(format.substring(JSONPATH.length()))::render));
+      return Optional.of(
+          new DocumentFormat(JsonPathTemplate.parse(format.substring(JSONPATH.length()))::render));
     }
     return switch (format) {
       case "json" -> Optional.of(new DocumentFormat(json -> json.toPrettyString() + "\n"));

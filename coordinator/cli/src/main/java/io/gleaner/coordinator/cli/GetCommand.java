@@ -1,21 +1,11 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.control.client.JsonPathTemplate;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
-import io.gleaner.coordinator.control.StoredObject;
-import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.client.ObjectNames;
-import io.gleaner.coordinator.display.ObjectJson;
+import io.gleaner.coordinator.control.client.JsonPathTemplate;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.display.Tables;
-import io.gleaner.coordinator.display.YamlText;
 import io.gleaner.coordinator.launch.cluster.Cluster;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,10 +13,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,7 +23,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "get",
-    description = "List jobs, cronjobs, workqueuejobs, workers (pods), configmaps, secrets, or all.",
+    description =
+        "List jobs, cronjobs, workqueuejobs, workers (pods), configmaps, secrets, or all.",
     footer = {
       "  gleaner get jobs -w",
       "  gleaner get cronjob hello -o yaml",
@@ -58,13 +48,18 @@ final class GetCommand extends CommonOptions implements Runnable {
       description = "Show changes as they come, until interrupted.")
   private boolean watch;
 
-  @Option(names = "--ignore-not-found", description = "Print nothing and exit 0 if an object does not exist.")
+  @Option(
+      names = "--ignore-not-found",
+      description = "Print nothing and exit 0 if an object does not exist.")
   private boolean ignoreNotFound;
 
   @Option(names = "--no-headers", description = "Leave out the table's first line.")
   private boolean noHeaders;
 
-  @Option(names = "--sort-by", paramLabel = "JSONPATH", description = "Sort by a field, such as .metadata.creationTimestamp.")
+  @Option(
+      names = "--sort-by",
+      paramLabel = "JSONPATH",
+      description = "Sort by a field, such as .metadata.creationTimestamp.")
   private @Nullable String sortBy;
 
   @Mixin private final SelectorOption selector = new SelectorOption();
@@ -77,7 +72,9 @@ final class GetCommand extends CommonOptions implements Runnable {
       require(
           selection.wanted().keySet().equals(Set.of(Kind.WORKER))
               && words.size() == 1
-              && !watch && !selector.isGiven() && sortBy == null
+              && !watch
+              && !selector.isGiven()
+              && sortBy == null
               && List.of("", "wide", "name").contains(format),
           "Of a cluster, get lists workers, as a table or by name; kubectl shows the rest.");
       try (Cluster there = cluster.connect(context)) {
@@ -95,9 +92,11 @@ final class GetCommand extends CommonOptions implements Runnable {
         "-w shows one type, as a table.");
     try (ControlPlane open = ControlPlane.open(this)) {
       long version = open.objects().awaitChange(0, Duration.ZERO);
-      List<ListedObjects> there = selection.read(open, ignoreNotFound).stream().map(this::sorted).toList();
+      List<ListedObjects> there =
+          selection.read(open, ignoreNotFound).stream().map(this::sorted).toList();
       if (document.isPresent()) {
-        List<ObjectNode> objects = there.stream().flatMap(listed -> listed.json().stream()).toList();
+        List<ObjectNode> objects =
+            there.stream().flatMap(listed -> listed.json().stream()).toList();
         if (!objects.isEmpty() || !ignoreNotFound) {
           context.print(document.get().text(objects, selection.single()));
         }
@@ -133,7 +132,8 @@ final class GetCommand extends CommonOptions implements Runnable {
     }
   }
 
-  private void follow(ControlPlane open, ObjectSelection selection, ListedObjects first, long from) {
+  private void follow(
+      ControlPlane open, ObjectSelection selection, ListedObjects first, long from) {
     boolean wide = format.equals("wide");
     ListedObjects before = first;
     Table shown = before.table(Instant.now());
@@ -146,11 +146,11 @@ final class GetCommand extends CommonOptions implements Runnable {
       if (!changed.rows().isEmpty()) {
         boolean headers = shown.rows().isEmpty();
         read =
-            context.print(headers ? changed.text(!noHeaders, wide, "") : changed.textAfter(shown, wide));
+            context.print(
+                headers ? changed.text(!noHeaders, wide, "") : changed.textAfter(shown, wide));
         shown = headers ? changed : shown;
       }
       before = now;
     }
   }
-
 }

@@ -6,8 +6,6 @@ import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerRecord;
-import io.gleaner.coordinator.control.client.Applier;
-import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.display.Description;
 import io.gleaner.coordinator.display.Tree;
 import io.gleaner.coordinator.durable.FileErrors;
@@ -128,7 +126,8 @@ final class GleanerCommand {
 
   @Command(
       name = "describe",
-      description = "Show the details of a job, cronjob, workqueuejob, worker, configmap or secret.",
+      description =
+          "Show the details of a job, cronjob, workqueuejob, worker, configmap or secret.",
       footer = {"  gleaner describe job/pi", "  gleaner describe cronjob hello"})
   void describe(
       @Mixin SelectorOption selector,
@@ -137,7 +136,8 @@ final class GleanerCommand {
           List<String> words) {
     List<String> texts = new ArrayList<>();
     try (ControlPlane open = ControlPlane.open(common)) {
-      for (ListedObjects listed : ObjectSelection.parse(words, selector.parse()).read(open, false)) {
+      for (ListedObjects listed :
+          ObjectSelection.parse(words, selector.parse()).read(open, false)) {
         listed.objects().forEach(object -> texts.add(open.describe(object)));
         for (WorkerRecord worker : listed.workers()) {
           texts.add(Description.of(worker, ZoneId.systemDefault()));

@@ -1,45 +1,49 @@
 package io.gleaner.coordinator.cli;
 
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.util.function.Function;
-import java.time.Instant;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gleaner.coordinator.control.client.JsonPathTemplate;
-import io.gleaner.coordinator.control.Kind;
-import java.util.List;
-import java.util.Map;
-import io.gleaner.coordinator.display.ObjectJson;
-import io.gleaner.coordinator.control.ObjectKey;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gleaner.coordinator.control.StoredObject.Owner;
-import java.util.Set;
+import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
-import java.util.stream.Stream;
+import io.gleaner.coordinator.control.StoredObject.Owner;
+import io.gleaner.coordinator.control.WorkerRecord;
+import io.gleaner.coordinator.control.client.JsonPathTemplate;
+import io.gleaner.coordinator.display.ObjectJson;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.display.Tables;
-import io.gleaner.coordinator.control.WorkerRecord;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /**
  * The objects or the workers of one kind, as they were read.
  *
  * @param jobs the owners of the workers, whose templates supply the workers' labels
  */
-record ListedObjects(Kind type, List<StoredObject> objects, List<WorkerRecord> workers, Map<Owner, StoredObject> jobs) {
+record ListedObjects(
+    Kind type,
+    List<StoredObject> objects,
+    List<WorkerRecord> workers,
+    Map<Owner, StoredObject> jobs) {
   static ListedObjects of(Kind type, List<StoredObject> objects) {
     return new ListedObjects(type, objects, List.of(), Map.of());
   }
 
-    Table table(Instant now) {
-      return switch (type) {
-        case JOB -> Tables.jobs(objects, now);
-        case CRON_JOB -> Tables.cronJobs(objects, now);
-        case WORK_QUEUE_JOB -> Tables.workQueueJobs(objects, now);
-        case WORKER -> Tables.workers(workers, now);
-        case CONFIG_MAP -> Tables.configMaps(objects, now);
-        case SECRET -> Tables.secrets(objects, now);
-      };
-    }
-
+  Table table(Instant now) {
+    return switch (type) {
+      case JOB -> Tables.jobs(objects, now);
+      case CRON_JOB -> Tables.cronJobs(objects, now);
+      case WORK_QUEUE_JOB -> Tables.workQueueJobs(objects, now);
+      case WORKER -> Tables.workers(workers, now);
+      case CONFIG_MAP -> Tables.configMaps(objects, now);
+      case SECRET -> Tables.secrets(objects, now);
+    };
+  }
 
   List<ObjectKey> keys() {
     return Stream.concat(
@@ -49,7 +53,8 @@ record ListedObjects(Kind type, List<StoredObject> objects, List<WorkerRecord> w
   }
 
   List<ObjectNode> json() {
-    return Stream.concat(objects.stream().map(ObjectJson::of), workers.stream().map(this::json)).toList();
+    return Stream.concat(objects.stream().map(ObjectJson::of), workers.stream().map(this::json))
+        .toList();
   }
 
   private ObjectNode json(WorkerRecord worker) {
@@ -61,12 +66,17 @@ record ListedObjects(Kind type, List<StoredObject> objects, List<WorkerRecord> w
     Comparator<JsonNode> order =
         Comparator.comparing(
             field::render,
-            Comparator.comparingInt((String value) -> value.matches("[0-9]*") ? value.length() : Integer.MAX_VALUE)
+            Comparator.comparingInt(
+                    (String value) -> value.matches("[0-9]*") ? value.length() : Integer.MAX_VALUE)
                 .thenComparing(Comparator.naturalOrder()));
     return new ListedObjects(
         type,
-        objects.stream().sorted(Comparator.comparing((StoredObject it) -> ObjectJson.of(it), order)).toList(),
-        workers.stream().sorted(Comparator.comparing((WorkerRecord it) -> json(it), order)).toList(),
+        objects.stream()
+            .sorted(Comparator.comparing((StoredObject it) -> ObjectJson.of(it), order))
+            .toList(),
+        workers.stream()
+            .sorted(Comparator.comparing((WorkerRecord it) -> json(it), order))
+            .toList(),
         jobs);
   }
 
@@ -79,11 +89,11 @@ record ListedObjects(Kind type, List<StoredObject> objects, List<WorkerRecord> w
         jobs);
   }
 
-    private static <T> List<T> events(List<T> before, List<T> now, Function<T, String> id) {
-      Set<String> there = now.stream().map(id).collect(Collectors.toSet());
-      return Stream.concat(
-              now.stream().filter(one -> !before.contains(one)),
-              before.stream().filter(gone -> !there.contains(id.apply(gone))))
-          .toList();
-    }
+  private static <T> List<T> events(List<T> before, List<T> now, Function<T, String> id) {
+    Set<String> there = now.stream().map(id).collect(Collectors.toSet());
+    return Stream.concat(
+            now.stream().filter(one -> !before.contains(one)),
+            before.stream().filter(gone -> !there.contains(id.apply(gone))))
+        .toList();
+  }
 }

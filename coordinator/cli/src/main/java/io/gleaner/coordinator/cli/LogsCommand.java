@@ -1,10 +1,5 @@
 package io.gleaner.coordinator.cli;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashSet;
-import picocli.CommandLine.Mixin;
-import java.util.Set;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject.Owner;
@@ -18,12 +13,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -56,17 +56,25 @@ final class LogsCommand extends CommonOptions implements Runnable {
       description = "Only the lines of this item: those that begin with [item N …].")
   private @Nullable Long item;
 
-  @Option(names = "--tail", paramLabel = "N", description = "Show only the last N lines of each worker. Default: -1, which is all.")
+  @Option(
+      names = "--tail",
+      paramLabel = "N",
+      description = "Show only the last N lines of each worker. Default: -1, which is all.")
   private long tail = -1;
 
-  @Option(names = "--prefix", description = "Begin each line with its worker's name. This is the default for a Job with several workers.")
+  @Option(
+      names = "--prefix",
+      description =
+          "Begin each line with its worker's name. This is the default for a Job with several workers.")
   private boolean prefixed;
 
   // A worker has exactly one container, so these two options of kubectl select nothing else.
   @Option(names = "--all-containers", hidden = true)
   boolean allContainers;
 
-  @Option(names = {"-c", "--container"}, hidden = true)
+  @Option(
+      names = {"-c", "--container"},
+      hidden = true)
   @Nullable String container;
 
   @Mixin private final SelectorOption selector = new SelectorOption();
@@ -79,9 +87,14 @@ final class LogsCommand extends CommonOptions implements Runnable {
 
   @Override
   public void run() {
-    require((word == null) == selector.isGiven(), "Give either a worker, TYPE/NAME or -l SELECTOR.");
+    require(
+        (word == null) == selector.isGiven(), "Give either a worker, TYPE/NAME or -l SELECTOR.");
     ObjectKey target =
-        word == null ? null : word.contains("/") ? ObjectNames.keys(List.of(word)).get(0) : new ObjectKey(Kind.WORKER, word);
+        word == null
+            ? null
+            : word.contains("/")
+                ? ObjectNames.keys(List.of(word)).get(0)
+                : new ObjectKey(Kind.WORKER, word);
     try (ControlPlane open = ControlPlane.open(this)) {
       Predicate<WorkerRecord> wanted = target == null ? selected(open) : wanted(open, target);
       for (boolean first = true; ; first = false) {
@@ -91,7 +104,7 @@ final class LogsCommand extends CommonOptions implements Runnable {
         }
         // Asked before reading: what a worker wrote before its end is there once its end is known.
         boolean ended =
-            workers.isEmpty() && target != null
+            (workers.isEmpty() && target != null)
                 ? open.object(target).end().isPresent()
                 : workers.stream().allMatch(it -> it.phase().isEnd());
         boolean last = ended || !follow;
@@ -109,7 +122,8 @@ final class LogsCommand extends CommonOptions implements Runnable {
 
   /** Accepts the workers that match the selector now. */
   private Predicate<WorkerRecord> selected(ControlPlane open) {
-    Set<ObjectKey> keys = Set.copyOf(ObjectSelection.parse(List.of("workers"), selector.parse()).keys(open));
+    Set<ObjectKey> keys =
+        Set.copyOf(ObjectSelection.parse(List.of("workers"), selector.parse()).keys(open));
     if (keys.isEmpty()) {
       context.err().println("No resources found");
     }
@@ -124,14 +138,16 @@ final class LogsCommand extends CommonOptions implements Runnable {
     GleanerException.refuseIf(
         owner.key().kind() == Kind.CRON_JOB,
         "A cronjob writes nothing itself: give one of its jobs (gleaner tree " + target + ").");
-    GleanerException.refuseIf(owner.key().kind().holdsData(), target + " runs nothing, so it has no logs.");
+    GleanerException.refuseIf(
+        owner.key().kind().holdsData(), target + " runs nothing, so it has no logs.");
     return worker -> worker.owner().equals(owner);
   }
 
   /** Shows what is new in a worker's log, and the last time also an unfinished line. */
   private void showWorker(WorkerRecord worker, String prefix, boolean first, boolean last) {
     if (worker.configError() != null && reportedWaiting.add(worker.uid())) {
-      context.say("worker %s is waiting to start: %s.".formatted(worker.name(), worker.configError()));
+      context.say(
+          "worker %s is waiting to start: %s.".formatted(worker.name(), worker.configError()));
     }
     Path file = Path.of(worker.logFile());
     // A worker that was stopped before its first start has a run without a process.
@@ -140,7 +156,10 @@ final class LogsCommand extends CommonOptions implements Runnable {
       return;
     }
     try (FileChannel log = FileChannel.open(file)) {
-      long from = first && tail >= 0 ? startOfTail(new LineReader(file, log, 0)) : offsets.getOrDefault(worker.uid(), 0L);
+      long from =
+          first && tail >= 0
+              ? startOfTail(new LineReader(file, log, 0))
+              : offsets.getOrDefault(worker.uid(), 0L);
       LineReader lines = new LineReader(file, log, from);
       while (read && lines.next()) {
         show(lines.line(), prefix, "\n");
@@ -161,7 +180,8 @@ final class LogsCommand extends CommonOptions implements Runnable {
     boolean whole = true;
     while (whole) {
       whole = lines.next();
-      if ((whole || lines.line().length > 0) && isWanted(new String(lines.line(), StandardCharsets.ISO_8859_1))) {
+      if ((whole || lines.line().length > 0)
+          && isWanted(new String(lines.line(), StandardCharsets.ISO_8859_1))) {
         starts.addLast(lines.offset());
       }
       if (starts.size() > tail) {

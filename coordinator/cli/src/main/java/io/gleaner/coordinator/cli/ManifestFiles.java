@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.control.ObjectKey;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.coordinator.manifest.ManifestReader;
@@ -28,7 +28,8 @@ final class ManifestFiles {
   @Option(
       names = {"-f", "--filename"},
       paramLabel = "FILE",
-      description = "A YAML or JSON file, or a folder of such files; - is standard input. May be given several times.")
+      description =
+          "A YAML or JSON file, or a folder of such files; - is standard input. May be given several times.")
   final List<String> names = new ArrayList<>();
 
   List<Manifest> read(CliContext context, boolean inCluster) {
@@ -70,8 +71,13 @@ final class ManifestFiles {
       return Stream.of(name);
     }
     List<String> manifests =
-        Stream.of(entries).filter(entry -> entry.matches(".*\\.(yaml|yml|json)")).sorted().map(entry -> Path.of(name, entry).toString()).toList();
-    CommonOptions.require(!manifests.isEmpty(), "The folder " + name + " has no .yaml, .yml or .json file.");
+        Stream.of(entries)
+            .filter(entry -> entry.matches(".*\\.(yaml|yml|json)"))
+            .sorted()
+            .map(entry -> Path.of(name, entry).toString())
+            .toList();
+    CommonOptions.require(
+        !manifests.isEmpty(), "The folder " + name + " has no .yaml, .yml or .json file.");
     return manifests.stream();
   }
 

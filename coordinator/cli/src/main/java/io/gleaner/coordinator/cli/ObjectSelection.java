@@ -1,19 +1,20 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.ObjectKey;
+import io.gleaner.coordinator.control.PodMetadata;
+import io.gleaner.coordinator.control.StoredObject;
+import io.gleaner.coordinator.control.StoredObject.Owner;
+import io.gleaner.coordinator.control.WorkerRecord;
+import io.gleaner.coordinator.control.client.LabelSelector;
+import io.gleaner.coordinator.control.client.ObjectNames;
 import java.util.ArrayList;
 import java.util.HashMap;
-import io.gleaner.coordinator.control.Kind;
-import io.gleaner.coordinator.control.client.LabelSelector;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.gleaner.coordinator.control.ObjectKey;
-import io.gleaner.coordinator.control.client.ObjectNames;
-import io.gleaner.coordinator.control.StoredObject.Owner;
-import io.gleaner.coordinator.control.PodMetadata;
 import java.util.function.Predicate;
-import io.gleaner.coordinator.control.StoredObject;
-import io.gleaner.coordinator.control.WorkerRecord;
+
 /**
  * The objects that a command line names.
  *
@@ -28,7 +29,8 @@ record ObjectSelection(Map<Kind, List<String>> wanted, boolean single, LabelSele
       ObjectNames.kinds(words.get(0)).forEach(type -> wanted.put(type, List.of()));
       return new ObjectSelection(wanted, false, selector);
     }
-    CommonOptions.require(selector.isEmpty(), "-l takes a type and no names, as in: jobs -l app=report.");
+    CommonOptions.require(
+        selector.isEmpty(), "-l takes a type and no names, as in: jobs -l app=report.");
     return of(ObjectNames.keys(words));
   }
 
@@ -87,7 +89,8 @@ record ObjectSelection(Map<Kind, List<String>> wanted, boolean single, LabelSele
         List.of(),
         workers.stream()
             .filter(worker -> named.test(worker.name()))
-            .filter(worker -> selector.matches(PodMetadata.labels(worker, jobs.get(worker.owner()))))
+            .filter(
+                worker -> selector.matches(PodMetadata.labels(worker, jobs.get(worker.owner()))))
             .toList(),
         jobs);
   }

@@ -1,21 +1,21 @@
 package io.gleaner.coordinator.cli;
 
-import java.util.Collections;
-import java.util.function.Consumer;
-import java.time.Duration;
-import io.gleaner.failure.GleanerException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gleaner.coordinator.control.Kind;
-import java.util.List;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.gleaner.coordinator.display.ObjectJson;
+import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.client.ObjectNames;
-import java.util.Optional;
 import io.gleaner.coordinator.control.client.WaitCondition;
 import io.gleaner.coordinator.control.client.WaitCondition.Condition;
 import io.gleaner.coordinator.control.client.WaitCondition.Existence;
+import io.gleaner.coordinator.display.ObjectJson;
+import io.gleaner.failure.GleanerException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Waits for applied objects and their workers, and gives up early if the wait is hopeless. */
 record ObjectWaiter(ControlPlane plane, WaitCondition condition, Duration timeout) {
@@ -36,7 +36,8 @@ record ObjectWaiter(ControlPlane plane, WaitCondition condition, Duration timeou
       ObjectKey key = keys.get(i);
       if (!poll(() -> check(key, remaining), timeout)) {
         throw GleanerException.permanent(
-            "timed out waiting for the condition on %s/%s%s".formatted(key.kind().plural(), key.name(), obstacle(key)));
+            "timed out waiting for the condition on %s/%s%s"
+                .formatted(key.kind().plural(), key.name(), obstacle(key)));
       }
       done.accept(key);
     }
@@ -79,14 +80,19 @@ record ObjectWaiter(ControlPlane plane, WaitCondition condition, Duration timeou
     if (failure.isPresent()) {
       throw GleanerException.permanent(
           "%s has failed, so it will never complete (%s: %s). To see its output, run: gleaner logs %s"
-              .formatted(key, failure.get().path("reason").asText(), failure.get().path("message").asText(), key));
+              .formatted(
+                  key,
+                  failure.get().path("reason").asText(),
+                  failure.get().path("message").asText(),
+                  key));
     }
   }
 
   private JsonNode read(ObjectKey key) {
     Optional<? extends JsonNode> found =
         key.kind() == Kind.WORKER
-            ? ObjectSelection.of(List.of(key)).readIfThere(plane, Kind.WORKER).json().stream().findFirst()
+            ? ObjectSelection.of(List.of(key)).readIfThere(plane, Kind.WORKER).json().stream()
+                .findFirst()
             : plane.objects().get(key).map(ObjectJson::of);
     return found.isPresent() ? found.get() : MissingNode.getInstance();
   }
@@ -94,9 +100,15 @@ record ObjectWaiter(ControlPlane plane, WaitCondition condition, Duration timeou
   /** Explains a timeout if a worker is waiting for a ConfigMap or a Secret. */
   private String obstacle(ObjectKey key) {
     return plane.workers().workers().stream()
-        .filter(worker -> worker.owner().key().equals(key) || key.equals(new ObjectKey(Kind.WORKER, worker.name())))
+        .filter(
+            worker ->
+                worker.owner().key().equals(key)
+                    || key.equals(new ObjectKey(Kind.WORKER, worker.name())))
         .filter(worker -> worker.configError() != null)
-        .map(worker -> ": worker %s is waiting to start: %s".formatted(worker.name(), worker.configError()))
+        .map(
+            worker ->
+                ": worker %s is waiting to start: %s"
+                    .formatted(worker.name(), worker.configError()))
         .findFirst()
         .orElse("");
   }

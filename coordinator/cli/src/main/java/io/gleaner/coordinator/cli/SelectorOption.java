@@ -2,12 +2,14 @@ package io.gleaner.coordinator.cli;
 
 import io.gleaner.coordinator.control.client.LabelSelector;
 import picocli.CommandLine.Option;
+
 /** The option {@code -l}, which several commands share. */
 final class SelectorOption {
   @Option(
       names = {"-l", "--selector"},
       paramLabel = "SELECTOR",
-      description = "Select by labels, as in app=report or 'tier in (a,b),!canary'. A worker has its Job's name in the label job-name.")
+      description =
+          "Select by labels, as in app=report or 'tier in (a,b),!canary'. A worker has its Job's name in the label job-name.")
   private String text = "";
 
   LabelSelector parse() {

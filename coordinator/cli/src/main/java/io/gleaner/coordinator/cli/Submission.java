@@ -1,26 +1,26 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.control.client.Applier;
-import java.util.function.Consumer;
-import io.gleaner.coordinator.control.container.ContainerEnvironment;
-import java.time.Duration;
-import io.gleaner.failure.ErrorKind;
-import java.util.function.Function;
-import io.gleaner.failure.GleanerException;
-import java.time.Instant;
-import io.gleaner.coordinator.control.client.KeptItems;
-import io.gleaner.coordinator.control.Kind;
-import java.util.List;
-import io.gleaner.coordinator.manifest.Manifest;
-import org.jspecify.annotations.Nullable;
-import io.gleaner.coordinator.display.ObjectJson;
-import io.gleaner.coordinator.control.ObjectKey;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import picocli.CommandLine.Option;
-import java.util.Optional;
+import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
+import io.gleaner.coordinator.control.client.Applier;
 import io.gleaner.coordinator.control.client.Applier.Outcome;
+import io.gleaner.coordinator.control.client.KeptItems;
 import io.gleaner.coordinator.control.client.WaitCondition.Existence;
+import io.gleaner.coordinator.control.container.ContainerEnvironment;
+import io.gleaner.coordinator.display.ObjectJson;
+import io.gleaner.coordinator.manifest.Manifest;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /** What {@code apply} and {@code create} share: their dry run, their output, and the storing. */
 final class Submission {
@@ -41,10 +41,14 @@ final class Submission {
       arity = "0..1",
       fallbackValue = "true",
       paramLabel = "client|server",
-      description = "Check the objects and change nothing. They are compared with the stored ones if a coordinator is available: client never compares, and server always does.")
+      description =
+          "Check the objects and change nothing. They are compared with the stored ones if a coordinator is available: client never compares, and server always does.")
   private DryRun dryRun = DryRun.NONE;
 
-  @Option(names = {"-o", "--output"}, paramLabel = "FORMAT", description = "Print the objects as name, json, yaml or jsonpath=TEMPLATE.")
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORMAT",
+      description = "Print the objects as name, json, yaml or jsonpath=TEMPLATE.")
   private String format = "";
 
   boolean isDryRun() {
@@ -76,7 +80,8 @@ final class Submission {
     }
   }
 
-  private void submit(List<Manifest> manifests, CommonOptions options, Function<Applier, List<Outcome>> change) {
+  private void submit(
+      List<Manifest> manifests, CommonOptions options, Function<Applier, List<Outcome>> change) {
     CliContext context = options.context;
     Consumer<List<Outcome>> printer = printer(context);
     KeptItems items = ControlPlane.items(context.env());
@@ -102,7 +107,11 @@ final class Submission {
       if (dryRun != DryRun.TRUE || e.kind() != ErrorKind.TRANSIENT) {
         throw e;
       }
-      options.context.err().println("Warning: the servers cannot be reached, so the objects are not compared with stored ones.");
+      options
+          .context
+          .err()
+          .println(
+              "Warning: the servers cannot be reached, so the objects are not compared with stored ones.");
       return null;
     }
   }
@@ -110,16 +119,22 @@ final class Submission {
   private void awaitDeletion(ControlPlane plane, ObjectKey key, CliContext context) {
     if (!isDryRun() && plane.objects().get(key).map(StoredObject::deletion).isPresent()) {
       context.say("waiting until the coordinator has deleted the earlier " + key + ".");
-      new ObjectWaiter(plane, new Existence(false), DELETION_TIMEOUT).awaitAll(List.of(key), gone -> {});
+      new ObjectWaiter(plane, new Existence(false), DELETION_TIMEOUT)
+          .awaitAll(List.of(key), gone -> {});
     }
   }
 
-  private static void warnOfMissingObjects(List<Manifest> manifests, ControlPlane plane, CliContext context) {
+  private static void warnOfMissingObjects(
+      List<Manifest> manifests, ControlPlane plane, CliContext context) {
     List<ObjectKey> given = manifests.stream().map(Manifest::key).toList();
     for (Manifest manifest : manifests) {
       for (ObjectKey needed : ContainerEnvironment.requiredObjects(manifest.container())) {
         if (!given.contains(needed) && plane.objects().get(needed).isEmpty()) {
-          context.err().println("Warning: %s needs %s, which does not exist. Its workers will wait for it.".formatted(manifest.key(), needed));
+          context
+              .err()
+              .println(
+                  "Warning: %s needs %s, which does not exist. Its workers will wait for it."
+                      .formatted(manifest.key(), needed));
         }
       }
     }
@@ -129,9 +144,12 @@ final class Submission {
   private Consumer<List<Outcome>> printer(CliContext context) {
     Optional<DocumentFormat> document = DocumentFormat.parse(format);
     if (document.isPresent()) {
-      return outcomes -> context.print(document.get().text(outcomes.stream().map(this::json).toList(), true));
+      return outcomes ->
+          context.print(document.get().text(outcomes.stream().map(this::json).toList(), true));
     }
-    CommonOptions.require(format.isEmpty() || format.equals("name"), "'%s' is not name, json, yaml or jsonpath=TEMPLATE.".formatted(format));
+    CommonOptions.require(
+        format.isEmpty() || format.equals("name"),
+        "'%s' is not name, json, yaml or jsonpath=TEMPLATE.".formatted(format));
     return outcomes -> outcomes.forEach(outcome -> context.println(line(outcome)));
   }
 

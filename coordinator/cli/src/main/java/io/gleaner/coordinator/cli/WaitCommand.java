@@ -66,8 +66,11 @@ final class WaitCommand extends CommonOptions implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    require(!words.isEmpty() || !files.names.isEmpty(), "Name what to wait for: a run's Job, TYPE/NAME or -f FILE.");
-    boolean applied = !files.names.isEmpty() || selectsByType() || words.size() > 1 || words.get(0).contains("/");
+    require(
+        !words.isEmpty() || !files.names.isEmpty(),
+        "Name what to wait for: a run's Job, TYPE/NAME or -f FILE.");
+    boolean applied =
+        !files.names.isEmpty() || selectsByType() || words.size() > 1 || words.get(0).contains("/");
     require(
         wanted != null || !applied, "Say what to wait for: --for=condition=complete, for example.");
     if (wanted != null) {
@@ -86,10 +89,14 @@ final class WaitCommand extends CommonOptions implements Callable<Integer> {
         !selectsByType() || ObjectSelection.namesTypes(words),
         "-l and --all take a type and no names, as in: gleaner wait jobs -l app=report.");
     List<ObjectKey> named =
-        selectsByType() ? List.of() : files.names.isEmpty() ? ObjectNames.keys(words) : keysOfFiles(waiting);
+        selectsByType()
+            ? List.of()
+            : files.names.isEmpty() ? ObjectNames.keys(words) : keysOfFiles(waiting);
     try (ControlPlane open = ControlPlane.open(this)) {
       ObjectWaiter waiter = new ObjectWaiter(open, waiting, limit);
-      waiter.awaitAll(selectsByType() ? selected(waiter) : named, key -> context.println(key + " condition met"));
+      waiter.awaitAll(
+          selectsByType() ? selected(waiter) : named,
+          key -> context.println(key + " condition met"));
     }
   }
 

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.control.client.LabelSelector;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
+import io.gleaner.coordinator.control.client.LabelSelector;
 import io.gleaner.coordinator.control.client.ObjectEditor;
 import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.display.Table;
@@ -53,8 +53,7 @@ record WatchedObjects(
   }
 
   private String status(StoredObject object) {
-    Table table =
-        ListedObjects.of(object.key().kind(), List.of(object)).table(Instant.now());
+    Table table = ListedObjects.of(object.key().kind(), List.of(object)).table(Instant.now());
     int column = table.headers().indexOf("STATUS");
     return column < 0 ? "" : table.rows().get(0).get(column);
   }

@@ -126,17 +126,21 @@ class ControlCommandsTest {
 
     assertThat(run(PI, "apply", "-f", "-", "--dry-run=client")).isZero();
     assertThat(run(PI, "apply", "-f", "-", "--dry-run=server")).isZero();
-    assertThat(text(out)).isEqualTo("job.batch/pi created (dry run)\njob.batch/pi unchanged (dry run)\n");
+    assertThat(text(out))
+        .isEqualTo("job.batch/pi created (dry run)\njob.batch/pi unchanged (dry run)\n");
   }
 
   @Test
   void a_secret_shows_its_values_only_when_they_are_asked_for() {
-    String secret = "{apiVersion: v1, kind: Secret, metadata: {name: s}, stringData: {word: made-up}}";
+    String secret =
+        "{apiVersion: v1, kind: Secret, metadata: {name: s}, stringData: {word: made-up}}";
     assertThat(run(secret, "apply", "-f", "-")).isZero();
     assertThat(run("", "get", "secrets")).isZero();
     assertThat(run("", "describe", "secret/s")).isZero();
     assertThat(run(secret.replace("made-up", "987654"), "apply", "-f", "-")).isEqualTo(2);
-    assertThat(text(out) + text(err)).contains("7 bytes").doesNotContain("made-up", "bWFkZS11cA", "987654");
+    assertThat(text(out) + text(err))
+        .contains("7 bytes")
+        .doesNotContain("made-up", "bWFkZS11cA", "987654");
 
     out.reset();
     assertThat(run("", "get", "secret/s", "-o", "jsonpath={.data.word}")).isZero();
@@ -145,10 +149,23 @@ class ControlCommandsTest {
 
   @Test
   void a_selector_limits_get_and_delete() {
-    run(PI + "---\n" + PI.replace("{name: pi}", "{name: e, labels: {app: math}}"), "apply", "-f", "-");
+    run(
+        PI + "---\n" + PI.replace("{name: pi}", "{name: e, labels: {app: math}}"),
+        "apply",
+        "-f",
+        "-");
     out.reset();
 
-    assertThat(run("", "get", "jobs", "-l", "app in (math,art)", "-o", "jsonpath={.items[*].metadata.name}")).isZero();
+    assertThat(
+            run(
+                "",
+                "get",
+                "jobs",
+                "-l",
+                "app in (math,art)",
+                "-o",
+                "jsonpath={.items[*].metadata.name}"))
+        .isZero();
     assertThat(text(out)).isEqualTo("e");
     assertThat(run("", "delete", "jobs", "-l", "app=math")).isZero();
     assertThat(object(Kind.JOB, "e").deletion()).isNotNull();
@@ -166,10 +183,12 @@ class ControlCommandsTest {
   @Timeout(60)
   void waiting_for_a_failed_job_to_complete_ends_at_once() {
     run(PI, "apply", "-f", "-");
-    String failed = "{\"conditions\":[{\"type\":\"Failed\",\"status\":\"True\",\"reason\":\"DeadlineExceeded\"}]}";
+    String failed =
+        "{\"conditions\":[{\"type\":\"Failed\",\"status\":\"True\",\"reason\":\"DeadlineExceeded\"}]}";
     store.replace(object(Kind.JOB, "pi").withStatus(Json.of(failed)));
 
-    assertThat(run("", "wait", "job/pi", "--for=condition=complete", "--timeout", "1h")).isEqualTo(1);
+    assertThat(run("", "wait", "job/pi", "--for=condition=complete", "--timeout", "1h"))
+        .isEqualTo(1);
     assertThat(text(err)).contains("job.batch/pi has failed", "DeadlineExceeded");
   }
 

@@ -9,8 +9,8 @@ import java.util.List;
  */
 public interface WorkerStore {
   /**
-   * How long the lead lasts unless it is renewed. Every holder must ask for this duration, because a
-   * request for a shorter one would shorten the current lead.
+   * How long the lead lasts unless it is renewed. Every holder must ask for this duration, because
+   * a request for a shorter one would shorten the current lead.
    */
   Duration LEAD_TIME = Duration.ofSeconds(10);
 

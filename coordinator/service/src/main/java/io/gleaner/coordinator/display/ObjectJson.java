@@ -1,9 +1,8 @@
 package io.gleaner.coordinator.display;
 
-import org.jspecify.annotations.Nullable;
-import io.gleaner.coordinator.control.PodMetadata;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.control.PodMetadata;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.StoredObject.Owner;
 import io.gleaner.coordinator.control.WorkerRecord;
@@ -11,6 +10,7 @@ import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
 import io.gleaner.coordinator.job.manifest.JobStatusJson;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Objects and workers whole, as {@code get -o json} shows them. */
 public final class ObjectJson {
@@ -46,7 +46,11 @@ public final class ObjectJson {
     PodMetadata.labels(worker, job).forEach(json.withObject("/metadata/labels")::put);
     boolean ready = worker.phase() == WorkerRecord.PodPhase.RUNNING;
     ObjectNode status = json.withObjectProperty("status");
-    status.putArray("conditions").addObject().put("type", "Ready").put("status", Description.truth(ready));
+    status
+        .putArray("conditions")
+        .addObject()
+        .put("type", "Ready")
+        .put("status", Description.truth(ready));
     ObjectNode container = status.putArray("containerStatuses").addObject();
     container.put("name", job == null ? "worker" : job.container().path("name").asText());
     container.put("ready", ready).put("restartCount", worker.restarts());
@@ -62,7 +66,10 @@ public final class ObjectJson {
     } else if (worker.phase() == WorkerRecord.PodPhase.RUNNING) {
       state.set("running", status.deepCopy().retain("startedAt"));
     } else if (worker.configError() != null) {
-      state.putObject("waiting").put("reason", WorkerRecord.CONFIG_ERROR).put("message", worker.configError());
+      state
+          .putObject("waiting")
+          .put("reason", WorkerRecord.CONFIG_ERROR)
+          .put("message", worker.configError());
     } else {
       boolean first = worker.phase() == WorkerRecord.PodPhase.PENDING;
       state.putObject("waiting").put("reason", first ? "ContainerCreating" : worker.phase().text());

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.manifest;
 
+import io.gleaner.coordinator.manifest.Findings.Position;
 import java.util.List;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import io.gleaner.coordinator.manifest.Findings.Position;
 
 /**
  * Explains the YAML parser's errors in Gleaner's words. The parser's own messages speak of its
@@ -18,21 +18,43 @@ final class SyntaxErrors {
   private static final List<Rule> RULES =
       List.of(
           new Rule("(TAB)", "a tab cannot be used for indentation. Indent with spaces."),
-          new Rule("double-quoted scalar", "a backslash in double quotation marks must begin an escape such as \\n. Write \\\\ for a backslash."),
+          new Rule(
+              "double-quoted scalar",
+              "a backslash in double quotation marks must begin an escape such as \\n. Write \\\\ for a backslash."),
           new Rule("quoted scalar", "the quotation mark in line LINE is never closed."),
-          new Rule("flow sequence", "the list that begins with [ in line LINE lacks a comma or its closing ]."),
-          new Rule("flow mapping", "the object that begins with { in line LINE lacks a comma or its closing }."),
+          new Rule(
+              "flow sequence",
+              "the list that begins with [ in line LINE lacks a comma or its closing ]."),
+          new Rule(
+              "flow mapping",
+              "the object that begins with { in line LINE lacks a comma or its closing }."),
           new Rule("flow node", "a value is missing here, or a bracket is never closed."),
-          new Rule("mapping values are not allowed", "a colon is not expected here. Check the indentation, and put a value that contains ': ' in quotation marks."),
-          new Rule("sequence entries are not allowed", "a list entry (-) must begin on a line of its own."),
-          new Rule("simple key", "line LINE has no colon followed by a space. Check its indentation too."),
-          new Rule("alias", "a value that begins with * refers to an anchor, but there is no such anchor. " + QUOTE_IT),
+          new Rule(
+              "mapping values are not allowed",
+              "a colon is not expected here. Check the indentation, and put a value that contains ': ' in quotation marks."),
+          new Rule(
+              "sequence entries are not allowed",
+              "a list entry (-) must begin on a line of its own."),
+          new Rule(
+              "simple key",
+              "line LINE has no colon followed by a space. Check its indentation too."),
+          new Rule(
+              "alias",
+              "a value that begins with * refers to an anchor, but there is no such anchor. "
+                  + QUOTE_IT),
           new Rule("anchor", "a value cannot begin with &. " + QUOTE_IT),
           new Rule(" tag", "a value cannot begin with !. " + QUOTE_IT),
-          new Rule("cannot start any token", "a value cannot begin with this character. " + QUOTE_IT),
-          new Rule("block scalar", "the text after | or > must begin on the next line, and all of its lines must be indented alike."),
-          new Rule("while parsing a block", "this does not fit the block that begins in line LINE. Check the indentation and the quotation marks."),
-          new Rule("<document start>", "there is more text after the end of the object. Separate objects with a line of ---."));
+          new Rule(
+              "cannot start any token", "a value cannot begin with this character. " + QUOTE_IT),
+          new Rule(
+              "block scalar",
+              "the text after | or > must begin on the next line, and all of its lines must be indented alike."),
+          new Rule(
+              "while parsing a block",
+              "this does not fit the block that begins in line LINE. Check the indentation and the quotation marks."),
+          new Rule(
+              "<document start>",
+              "there is more text after the end of the object. Separate objects with a line of ---."));
 
   private SyntaxErrors() {}
 
@@ -48,7 +70,10 @@ final class SyntaxErrors {
                 .map(rule -> rule.explanation().replace("LINE", String.valueOf(begun.line())))
                 .findFirst()
                 .orElse("check the indentation and the punctuation here.");
-    return (text.stripLeading().startsWith("{\"") || text.stripLeading().matches("(?s)\\{\\s+\".*") ? "invalid JSON: " : "invalid YAML: ") + explanation;
+    return (text.stripLeading().startsWith("{\"") || text.stripLeading().matches("(?s)\\{\\s+\".*")
+            ? "invalid JSON: "
+            : "invalid YAML: ")
+        + explanation;
   }
 
   /** Explains an error that has no position. */
@@ -61,7 +86,8 @@ final class SyntaxErrors {
   static String forbiddenCharacter(int codePoint) {
     return codePoint == 0
         ? "the file contains NUL bytes, as UTF-16 without a byte order mark does. Save it as UTF-8."
-        : "the control character U+%04X is not allowed in a manifest. Remove it.".formatted(codePoint);
+        : "the control character U+%04X is not allowed in a manifest. Remove it."
+            .formatted(codePoint);
   }
 
   /** Returns where a character first occurs. */

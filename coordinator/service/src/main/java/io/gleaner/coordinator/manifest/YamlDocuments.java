@@ -5,9 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.gleaner.coordinator.manifest.Findings.Position;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -110,7 +107,10 @@ public final class YamlDocuments {
       Position begun = reader.position(e.getContextMark().or(e::getProblemMark));
       findings.problem(at, "", SyntaxErrors.explain(e, text, at, begun));
     } catch (ReaderException e) {
-      findings.problem(SyntaxErrors.positionOf(e.getCodePoint(), text), "", SyntaxErrors.forbiddenCharacter(e.getCodePoint()));
+      findings.problem(
+          SyntaxErrors.positionOf(e.getCodePoint(), text),
+          "",
+          SyntaxErrors.forbiddenCharacter(e.getCodePoint()));
     } catch (YamlEngineException e) {
       findings.problem(Position.START, "", SyntaxErrors.explain(e));
     }
@@ -184,7 +184,9 @@ public final class YamlDocuments {
     Map<String, ManifestField> parts = new LinkedHashMap<>();
     JsonNode json;
     if (node instanceof ScalarNode scalar) {
-      if (ManifestField.isData(path) && !scalar.getTag().equals(PLAIN) && !scalar.getTag().getValue().startsWith(Tag.PREFIX)) {
+      if (ManifestField.isData(path)
+          && !scalar.getTag().equals(PLAIN)
+          && !scalar.getTag().getValue().startsWith(Tag.PREFIX)) {
         // A password that begins with ! is read as a tag, which must not be quoted in a message.
         throw unreadable(start, path + ": a value that begins with ! needs quotation marks.");
       }

@@ -73,12 +73,14 @@ public record Applier(ObjectStore store, KeptItems items) {
   private static String keepItems(Manifest manifest, KeptItems items) {
     String uid = UUID.randomUUID().toString();
     if (manifest.key().kind() == Kind.WORK_QUEUE_JOB) {
-      items.keep(new JobName(manifest.key().name()), uid, WorkQueueSpec.read(manifest.spec(), true));
+      items.keep(
+          new JobName(manifest.key().name()), uid, WorkQueueSpec.read(manifest.spec(), true));
     }
     return uid;
   }
 
-  private List<Outcome> submit(List<Manifest> manifests, boolean mayUpdate, boolean dryRun, Instant now) {
+  private List<Outcome> submit(
+      List<Manifest> manifests, boolean mayUpdate, boolean dryRun, Instant now) {
     // Of those that are to be created, until that is tried.
     Map<ObjectKey, String> uids = new HashMap<>();
     try {
@@ -112,7 +114,8 @@ public record Applier(ObjectStore store, KeptItems items) {
     }
   }
 
-  private Outcome one(Manifest manifest, @Nullable String uid, boolean mayUpdate, boolean dryRun, Instant now) {
+  private Outcome one(
+      Manifest manifest, @Nullable String uid, boolean mayUpdate, boolean dryRun, Instant now) {
     while (true) {
       Optional<StoredObject> there = store.get(manifest.key());
       if (there.isEmpty()) {
@@ -153,7 +156,8 @@ public record Applier(ObjectStore store, KeptItems items) {
 
   private static GleanerException alreadyExists(ObjectKey key) {
     return GleanerException.permanent(
-        "Error from server (AlreadyExists): %s \"%s\" already exists".formatted(key.kind().inGroup(key.kind().plural()), key.name()));
+        "Error from server (AlreadyExists): %s \"%s\" already exists"
+            .formatted(key.kind().inGroup(key.kind().plural()), key.name()));
   }
 
   /** As {@code kubectl create job --from} does. A name that is unknown, or taken, is refused. */

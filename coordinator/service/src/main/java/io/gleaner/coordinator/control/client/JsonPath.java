@@ -1,18 +1,18 @@
 package io.gleaner.coordinator.control.client;
 
-import java.util.ArrayList;
-import java.math.BigDecimal;
-import java.util.function.Function;
-import io.gleaner.failure.GleanerException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gleaner.failure.GleanerException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One expression of kubectl's JSONPath dialect, such as {@code .items[*].metadata.name}. It has
@@ -28,7 +28,9 @@ final class JsonPath {
   private static final Pattern SLICE = Pattern.compile("\\[(-?\\d{1,9})?:(-?\\d{1,9})?]");
   private static final Pattern FILTER =
       Pattern.compile(
-          "\\[\\?\\(\\s*(@[^=!<>()\\s]*)\\s*(?:([=!<>]=|[<>])\\s*(" + QUOTED + "|-?\\d+(?:\\.\\d+)?|true|false)\\s*)?\\)]");
+          "\\[\\?\\(\\s*(@[^=!<>()\\s]*)\\s*(?:([=!<>]=|[<>])\\s*("
+              + QUOTED
+              + "|-?\\d+(?:\\.\\d+)?|true|false)\\s*)?\\)]");
   private static final Pattern CURRENT = Pattern.compile("\\.(?=\\[|$)");
 
   private final String text;
@@ -68,8 +70,10 @@ final class JsonPath {
         .or(() -> step(FILTER, JsonPath::filter))
         .or(() -> step(CURRENT, found -> Stream::of))
         .orElseThrow(
-            () -> GleanerException.configuration(
-                "Invalid or unsupported JSONPath {%s} at '%s'.".formatted(text, text.substring(position))));
+            () ->
+                GleanerException.configuration(
+                    "Invalid or unsupported JSONPath {%s} at '%s'."
+                        .formatted(text, text.substring(position))));
   }
 
   private Optional<Function<JsonNode, Stream<JsonNode>>> step(
@@ -96,14 +100,17 @@ final class JsonPath {
       JsonNode element = node.get(index < 0 ? node.size() + index : index);
       if (element == null) {
         throw GleanerException.permanent(
-            "JSONPath {%s}: index %s is out of bounds, because the list has %s entries.".formatted(text, index, node.size()));
+            "JSONPath {%s}: index %s is out of bounds, because the list has %s entries."
+                .formatted(text, index, node.size()));
       }
       return Stream.of(element);
     };
   }
 
-  private static Function<JsonNode, Stream<JsonNode>> slice(@Nullable String from, @Nullable String to) {
-    return node -> node.valueStream().limit(bound(to, node.size(), node)).skip(bound(from, 0, node));
+  private static Function<JsonNode, Stream<JsonNode>> slice(
+      @Nullable String from, @Nullable String to) {
+    return node ->
+        node.valueStream().limit(bound(to, node.size(), node)).skip(bound(from, 0, node));
   }
 
   private static int bound(@Nullable String text, int fallback, JsonNode list) {
@@ -114,8 +121,10 @@ final class JsonPath {
   private static Function<JsonNode, Stream<JsonNode>> filter(MatchResult found) {
     JsonPath left = parse(found.group(1));
     String operator = found.group(2);
-    Predicate<JsonNode> test = value -> operator == null || compare(value, operator, found.group(3));
-    return node -> node.valueStream().filter(element -> left.select(element, element).stream().anyMatch(test));
+    Predicate<JsonNode> test =
+        value -> operator == null || compare(value, operator, found.group(3));
+    return node ->
+        node.valueStream().filter(element -> left.select(element, element).stream().anyMatch(test));
   }
 
   private static boolean compare(JsonNode value, String operator, String literal) {

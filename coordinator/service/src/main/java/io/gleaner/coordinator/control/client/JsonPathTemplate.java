@@ -1,16 +1,19 @@
 package io.gleaner.coordinator.control.client;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import io.gleaner.failure.GleanerException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gleaner.failure.GleanerException;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.Iterator;
+import java.util.stream.Collectors;
 
-/** The template of {@code -o jsonpath}: text, expressions and quoted strings in braces, and ranges. */
+/**
+ * The template of {@code -o jsonpath}: text, expressions and quoted strings in braces, and ranges.
+ */
 public final class JsonPathTemplate {
-  private static final Pattern TOKEN = Pattern.compile("\\{(?:\"[^\"]*\"|'[^']*'|[^{}\"'])*+}|[^{]+|\\{");
+  private static final Pattern TOKEN =
+      Pattern.compile("\\{(?:\"[^\"]*\"|'[^']*'|[^{}\"'])*+}|[^{]+|\\{");
 
   private sealed interface Part {}
 
@@ -28,8 +31,11 @@ public final class JsonPathTemplate {
 
   /** Parses a template. A mistake is a configuration error. */
   public static JsonPathTemplate parse(String template) {
-    GleanerException.refuseIf(template.isEmpty(), "The JSONPath template is empty. Write it as in jsonpath='{.metadata.name}'.");
-    return new JsonPathTemplate(parts(TOKEN.matcher(template).results().map(it -> it.group()).iterator(), false));
+    GleanerException.refuseIf(
+        template.isEmpty(),
+        "The JSONPath template is empty. Write it as in jsonpath='{.metadata.name}'.");
+    return new JsonPathTemplate(
+        parts(TOKEN.matcher(template).results().map(it -> it.group()).iterator(), false));
   }
 
   /** Parses one expression whose braces may be left out, as in {@code --sort-by=.metadata.name}. */
@@ -48,7 +54,10 @@ public final class JsonPathTemplate {
       if (part instanceof Text text) {
         out.append(text.text());
       } else if (part instanceof Range range) {
-        range.path().select(root, current).forEach(node -> out.append(render(range.body(), root, node)));
+        range
+            .path()
+            .select(root, current)
+            .forEach(node -> out.append(render(range.body(), root, node)));
       } else if (part instanceof Values values) {
         out.append(
             values.path().select(root, current).stream()
@@ -63,18 +72,23 @@ public final class JsonPathTemplate {
     List<Part> parts = new ArrayList<>();
     while (tokens.hasNext()) {
       String token = tokens.next();
-      GleanerException.refuseIf(token.equals("{"), "The JSONPath template has a brace or a quotation mark that is never closed.");
+      GleanerException.refuseIf(
+          token.equals("{"),
+          "The JSONPath template has a brace or a quotation mark that is never closed.");
       if (!token.startsWith("{")) {
         parts.add(new Text(token));
         continue;
       }
       String action = token.substring(1, token.length() - 1).strip();
       if (action.equals("end")) {
-        GleanerException.refuseIf(!inRange, "The JSONPath template has an {end} without a {range}.");
+        GleanerException.refuseIf(
+            !inRange, "The JSONPath template has an {end} without a {range}.");
         break;
       }
       if (action.startsWith("range ")) {
-        parts.add(new Range(JsonPath.parse(action.substring("range ".length()).strip()), parts(tokens, true)));
+        parts.add(
+            new Range(
+                JsonPath.parse(action.substring("range ".length()).strip()), parts(tokens, true)));
       } else if (action.startsWith("\"") || action.startsWith("'")) {
         parts.add(new Text(JsonPath.unquote(action).replace("\\n", "\n").replace("\\t", "\t")));
       } else {

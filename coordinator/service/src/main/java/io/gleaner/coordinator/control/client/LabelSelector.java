@@ -3,11 +3,12 @@ package io.gleaner.coordinator.control.client;
 import io.gleaner.failure.GleanerException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.function.Predicate;
-import java.util.Set;
 import java.util.stream.Stream;
+
 /** A label selector as kubectl's {@code -l} takes it. All of its requirements must hold. */
 public final class LabelSelector {
   /** The selector without requirements. */
@@ -15,7 +16,8 @@ public final class LabelSelector {
 
   private static final String KEY = "([A-Za-z0-9][-A-Za-z0-9_./]*)";
   private static final Pattern EXISTS = Pattern.compile("(!?)\\s*" + KEY);
-  private static final Pattern EQUALITY = Pattern.compile(KEY + "\\s*(==?|!=)\\s*([-A-Za-z0-9_.]*)");
+  private static final Pattern EQUALITY =
+      Pattern.compile(KEY + "\\s*(==?|!=)\\s*([-A-Za-z0-9_.]*)");
   private static final Pattern SET = Pattern.compile(KEY + "\\s+(in|notin)\\s*\\(([^()]*)\\)");
   private static final Pattern COMMA_OUTSIDE_PARENTHESES = Pattern.compile(",(?![^()]*\\))");
 
@@ -30,7 +32,9 @@ public final class LabelSelector {
     return text.isBlank()
         ? EVERYTHING
         : new LabelSelector(
-            Stream.of(COMMA_OUTSIDE_PARENTHESES.split(text, -1)).map(part -> requirement(part.strip())).toList());
+            Stream.of(COMMA_OUTSIDE_PARENTHESES.split(text, -1))
+                .map(part -> requirement(part.strip()))
+                .toList());
   }
 
   /** Returns true if there are no requirements. */
@@ -53,7 +57,8 @@ public final class LabelSelector {
     Matcher comparison = (text.endsWith(")") ? SET : EQUALITY).matcher(text);
     GleanerException.refuseIf(
         !comparison.matches(),
-        "Invalid label selector '%s'. Write KEY=VALUE, KEY!=VALUE, KEY in (A,B), KEY notin (A,B), KEY or !KEY.".formatted(text));
+        "Invalid label selector '%s'. Write KEY=VALUE, KEY!=VALUE, KEY in (A,B), KEY notin (A,B), KEY or !KEY."
+            .formatted(text));
     String key = comparison.group(1);
     boolean wanted = !Set.of("!=", "notin").contains(comparison.group(2));
     List<String> values = Stream.of(comparison.group(3).split(",", -1)).map(String::strip).toList();

@@ -1,12 +1,13 @@
 package io.gleaner.coordinator.control.client;
 
-import io.gleaner.failure.GleanerException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gleaner.failure.GleanerException;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
 /** What {@code wait --for} waits for. It is tested on an object as {@code get -o json} shows it. */
 public sealed interface WaitCondition {
   /** Parses {@code create}, {@code delete}, {@code condition=NAME[=VALUE]} or a JSONPath test. */
@@ -23,7 +24,9 @@ public sealed interface WaitCondition {
       return new Condition(parts[1], parts.length == 3 ? parts[2] : "true");
     }
     throw GleanerException.configuration(
-        "--for must be condition=NAME, condition=NAME=VALUE, jsonpath={PATH}=VALUE, create or delete, not " + text + ".");
+        "--for must be condition=NAME, condition=NAME=VALUE, jsonpath={PATH}=VALUE, create or delete, not "
+            + text
+            + ".");
   }
 
   /** Returns whether the wait is over. The object is a missing node if it does not exist. */
@@ -46,7 +49,9 @@ public sealed interface WaitCondition {
 
     /** Returns the entry, if the object has it. */
     public Optional<JsonNode> find(JsonNode object) {
-      return object.at("/status/conditions").valueStream()
+      return object
+          .at("/status/conditions")
+          .valueStream()
           .filter(entry -> entry.path("type").asText().equalsIgnoreCase(type))
           .filter(entry -> entry.path("status").asText().equalsIgnoreCase(status))
           .findFirst();
