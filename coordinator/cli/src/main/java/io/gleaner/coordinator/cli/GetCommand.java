@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
 final class GetCommand extends CommonOptions implements Runnable {
   private static final Duration LOOK = Duration.ofSeconds(5);
 
-  @Parameters(paramLabel = "TYPE [NAME...]", arity = "1..*", description = "What to list.")
+  @Parameters(paramLabel = "TYPE [NAME...]", arity = "0..*", description = "What to list.")
   private final List<String> words = new ArrayList<>();
 
   @Option(
@@ -62,12 +62,13 @@ final class GetCommand extends CommonOptions implements Runnable {
       description = "Sort by a field, such as .metadata.creationTimestamp.")
   private @Nullable String sortBy;
 
+  @Mixin private final ManifestFiles files = new ManifestFiles();
   @Mixin private final SelectorOption selector = new SelectorOption();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
   @Override
   public void run() {
-    ObjectSelection selection = ObjectSelection.parse(words, selector.parse());
+    ObjectSelection selection = selection();
     if (cluster.onKubernetes()) {
       require(
           selection.wanted().keySet().equals(Set.of(Kind.WORKER))
@@ -109,6 +110,15 @@ final class GetCommand extends CommonOptions implements Runnable {
         follow(open, selection, there.get(0), version);
       }
     }
+  }
+
+  private ObjectSelection selection() {
+    if (files.names.isEmpty()) {
+      require(!words.isEmpty(), "Give a TYPE, such as jobs, pods or all, or -f FILE.");
+      return ObjectSelection.parse(words, selector.parse());
+    }
+    require(words.isEmpty() && !selector.isGiven(), "-f FILE takes no type, name or selector.");
+    return ObjectSelection.of(files.keys(context));
   }
 
   private ListedObjects sorted(ListedObjects listed) {

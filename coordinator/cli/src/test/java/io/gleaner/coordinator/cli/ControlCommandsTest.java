@@ -173,6 +173,33 @@ class ControlCommandsTest {
   }
 
   @Test
+  void get_lists_the_objects_of_a_file() {
+    run(PI + "---\n" + HELLO, "apply", "-f", "-");
+    out.reset();
+
+    assertThat(run(HELLO, "get", "-f", "-", "-o", "name")).isZero();
+    assertThat(text(out)).isEqualTo("cronjob.batch/hello\n");
+  }
+
+  @Test
+  void a_config_map_is_made_from_literals_and_an_env_file_saved_on_windows() {
+    String file = "\ufeffA=1=2\r\n# comment\r\n\r\nB=\r\n";
+    assertThat(run(file, "create", "cm", "c", "--from-env-file=-", "--from-literal=C=x")).isZero();
+    assertThat(object(Kind.CONFIG_MAP, "c").manifest().get("data"))
+        .isEqualTo(Json.of("{\"A\": \"1=2\", \"B\": \"\", \"C\": \"x\"}"));
+  }
+
+  @Test
+  void a_secret_is_updated_by_applying_the_output_of_a_dry_run() {
+    assertThat(run("old", "create", "secret", "generic", "s", "--from-file=k=-")).isZero();
+    out.reset();
+    run("new", "create", "secret", "generic", "s", "--from-file=k=-", "--dry-run=client", "-oyaml");
+
+    assertThat(run(text(out), "apply", "-f", "-")).isZero();
+    assertThat(object(Kind.SECRET, "s").manifest().at("/data/k").asText()).isEqualTo("bmV3");
+  }
+
+  @Test
   void missing_objects_can_be_ignored() {
     assertThat(run("", "delete", "job", "x", "--ignore-not-found")).isZero();
     assertThat(run("", "get", "job", "x", "--ignore-not-found=true")).isZero();
@@ -244,6 +271,7 @@ class ControlCommandsTest {
       value = {
         "get job x|1|Error from server (NotFound): jobs.batch \"x\" not found",
         "describe cronjob/x|1|cronjobs.batch \"x\" not found",
+        "get|2|Give a TYPE",
         "get frogs|2|There is no type 'frogs'",
         "get jobs -o xml|2|'xml' is not wide, json, yaml, name or jsonpath",
         "suspend job|2|Which of the job?",

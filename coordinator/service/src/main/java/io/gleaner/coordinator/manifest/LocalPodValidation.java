@@ -72,6 +72,10 @@ final class LocalPodValidation {
     }
     if (args.saysNothing()) {
       container.missing("command", "there is no image here whose entrypoint could run.");
+    } else if (args.json().path(0).asText().startsWith("-")) {
+      container.missing(
+          "command",
+          "args begin with an option, and there is no image here whose entrypoint could take it.");
     } else {
       args.warning(
           args.path()

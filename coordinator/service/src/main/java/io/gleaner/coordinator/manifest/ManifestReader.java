@@ -13,12 +13,23 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads files of manifests: all that is wrong in one is found before anything is done with it. */
 public final class ManifestReader {
   /** Kubernetes shortens {@code generateName} to this length before it adds five characters. */
   private static final int MAX_NAME_PREFIX = 58;
+
+  /** Kinds that accompany a Job only to give it a place and permissions in a cluster. */
+  private static final Set<String> CLUSTER_ONLY_KINDS =
+      Set.of(
+          "Namespace",
+          "ServiceAccount",
+          "Role",
+          "RoleBinding",
+          "ClusterRole",
+          "ClusterRoleBinding");
 
   private final ManifestSchema schema = new ManifestSchema();
   private final boolean generatesNames;
@@ -43,7 +54,18 @@ public final class ManifestReader {
     List<Manifest> manifests = new ArrayList<>();
     Map<ObjectKey, ManifestField> seen = new HashMap<>();
     List<ManifestField> objects = objects(YamlDocuments.read(file, findings));
+    // A file with nothing else was meant for kubectl, and is refused.
+    boolean hasOwnObjects =
+        objects.stream()
+            .anyMatch(object -> !CLUSTER_ONLY_KINDS.contains(object.get("kind").text()));
     for (ManifestField object : objects) {
+      ManifestField kind = object.get("kind");
+      if (hasOwnObjects && CLUSTER_ONLY_KINDS.contains(kind.text())) {
+        kind.warning(
+            "the %s is skipped, because Gleaner has no namespaces or permissions."
+                .formatted(kind.text()));
+        continue;
+      }
       Manifest manifest = manifest(object);
       if (manifest == null) {
         continue;

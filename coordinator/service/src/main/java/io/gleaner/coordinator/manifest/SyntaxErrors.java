@@ -12,6 +12,9 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 final class SyntaxErrors {
   private static final String QUOTE_IT = "Put the value in quotation marks.";
 
+  private static final String TEMPLATE =
+      "this line seems to be part of a template ({{ ... }}). Render the template first.";
+
   /** A part of the parser's message, and its explanation. LINE is where the construct begins. */
   private record Rule(String symptom, String explanation) {}
 
@@ -60,11 +63,10 @@ final class SyntaxErrors {
 
   /** Explains an error found at a position, inside a construct that began at another. */
   static String explain(MarkedYamlEngineException error, String text, Position at, Position begun) {
-    String line = text.lines().skip(at.line() - 1L).findFirst().orElse("");
     String symptom = error.getContext() + " " + error.getProblem();
     String explanation =
-        line.contains("{{")
-            ? "this line seems to be part of a template ({{ ... }}). Render the template first."
+        isTemplate(text, at)
+            ? TEMPLATE
             : RULES.stream()
                 .filter(rule -> symptom.contains(rule.symptom()))
                 .map(rule -> rule.explanation().replace("LINE", String.valueOf(begun.line())))
@@ -76,11 +78,18 @@ final class SyntaxErrors {
         + explanation;
   }
 
-  /** Explains an error that has no position. */
-  static String explain(YamlEngineException error) {
+  /** Explains an error that has no position of its own, and arose near the given one. */
+  static String explain(YamlEngineException error, String text, Position near) {
+    if (isTemplate(text, near)) {
+      return TEMPLATE;
+    }
     return String.valueOf(error.getMessage()).contains("aliases")
         ? "the file has too many aliases. Write their values out."
-        : "the file cannot be read as YAML or JSON. Check its directives (%) and merge keys (<<).";
+        : "the file cannot be read as YAML or JSON. Check its keys, which must be plain text, its directives (%) and its merge keys (<<).";
+  }
+
+  private static boolean isTemplate(String text, Position at) {
+    return text.lines().skip(at.line() - 1L).findFirst().orElse("").contains("{{");
   }
 
   static String forbiddenCharacter(int codePoint) {

@@ -70,6 +70,9 @@ public final class YamlDocuments {
   /** Where in the file the text begins that is read now. */
   private Position begin = Position.START;
 
+  /** Where the parser last was, for the errors that have no position of their own. */
+  private Position lastRead = Position.START;
+
   private int repeated;
 
   private YamlDocuments(Findings findings) {
@@ -112,7 +115,7 @@ public final class YamlDocuments {
           "",
           SyntaxErrors.forbiddenCharacter(e.getCodePoint()));
     } catch (YamlEngineException e) {
-      findings.problem(Position.START, "", SyntaxErrors.explain(e));
+      findings.problem(reader.lastRead, "", SyntaxErrors.explain(e, text, reader.lastRead));
     }
     return reader.documents;
   }
@@ -148,13 +151,14 @@ public final class YamlDocuments {
   }
 
   /** The library's parser with a limit on depth: its tree grows by recursion. */
-  private static ParserImpl shallowParser(String text) {
+  private ParserImpl shallowParser(String text) {
     return new ParserImpl(SETTINGS, new StreamReader(SETTINGS, text)) {
       private int depth;
 
       @Override
       public Event next() {
         Event event = super.next();
+        lastRead = position(event.getStartMark());
         depth += event instanceof CollectionStartEvent ? 1 : 0;
         depth -= event instanceof CollectionEndEvent ? 1 : 0;
         if (depth > DEEPEST) {

@@ -50,6 +50,14 @@ class ManifestMistakesTest {
         "      command: [sleep, \"1\"]\\n|      image: perl\\n"
             + "|f.yaml:10:9: spec.template.spec.containers[0].command: Required value: there is no"
             + " image here",
+        "command: [sleep, \"1\"]|args: [--all]|command: Required value: args begin with an option",
+        "name: sleep|name: {{ .Release.Name }}-x|part of a template",
+        "name: sleep|name: {{name}}|part of a template",
+        "  name: sleep|\tname: sleep|f.yaml:4:1: invalid YAML: a tab cannot be used",
+        "name: sleep|name: 'sleep|the quotation mark in line 4 is never closed",
+        "name: sleep|name: */5 * *|f.yaml:4:10: invalid YAML: a value that begins with *",
+        "name: sleep|name: a: b|f.yaml:4:10: invalid YAML: a colon is not expected here",
+        "kind: Job|kind: ServiceAccount|f.yaml:2:1: kind: ServiceAccount is not known here",
         "kind: Job|kind: [Job|f.yaml:3:9: invalid YAML: the list that begins with [ in line 2",
         "kind: Job|kind: !!java.net.URL [x]|f.yaml:2:7: the tag tag:yaml.org,2002:java.net.URL"
       })
@@ -58,6 +66,14 @@ class ManifestMistakesTest {
     ManifestFile file = Files.read(text);
     assertThat(String.join("\n", file.problems())).contains(message);
     assertThat(file.problems()).allMatch(problem -> problem.startsWith("f.yaml:"));
+  }
+
+  @Test
+  void a_service_account_beside_a_job_is_skipped_with_a_warning() {
+    ManifestFile file = Files.read("{apiVersion: v1, kind: ServiceAccount}\n---\n" + Files.JOB);
+    assertThat(file.problems()).isEmpty();
+    assertThat(file.manifests()).hasSize(1);
+    assertThat(file.warnings()).singleElement().asString().contains("ServiceAccount is skipped");
   }
 
   @Test

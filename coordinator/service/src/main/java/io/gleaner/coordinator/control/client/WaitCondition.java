@@ -62,7 +62,13 @@ public sealed interface WaitCondition {
   record FieldValue(JsonPathTemplate path, @Nullable String value) implements WaitCondition {
     @Override
     public boolean isMet(JsonNode object) {
-      String found = path.render(object);
+      String found;
+      try {
+        found = path.render(object);
+      } catch (GleanerException indexOutOfBounds) {
+        // The list may still grow, as status.conditions does.
+        return false;
+      }
       return value == null ? !found.isEmpty() : found.equals(value);
     }
   }
