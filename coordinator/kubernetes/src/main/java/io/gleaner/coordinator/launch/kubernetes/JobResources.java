@@ -37,6 +37,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A work queue as Kubernetes takes it, in pods that the profile restricted allows. */
@@ -46,6 +47,8 @@ final class JobResources {
    * Secret: never in an argument, in the spec or in a variable.
    */
   private static final String POD = PackagedFile.text(JobResources.class, "pod.yaml");
+
+  private static final Pattern DOLLAR = Pattern.compile("\\$\\$\\(|\\$\\([-.\\w]+\\)|\\$");
 
   private static final ObjectWriter SORTED =
       new JsonMapper().writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
@@ -145,16 +148,28 @@ final class JobResources {
 
   private static List<String> arguments(ClusterJob job) {
     List<String> arguments = new ArrayList<>(job.pod().options());
+    arguments.replaceAll(JobResources::literal);
     if (!job.pod().command().isEmpty()) {
       arguments.add("--");
-      arguments.addAll(job.pod().command());
+      boolean applied = job.pod().template() != null;
+      job.pod().command().forEach(word -> arguments.add(applied ? expandable(word) : literal(word)));
     }
-    // Kubernetes replaces $(NAME) in arguments, and takes $$ for $.
-    arguments.replaceAll(word -> word.replace("$", "$$"));
     // A server that a node cannot reach for a moment is no failure of the pod, which counts.
     arguments.addAll(0, List.of("--id", "$(GLEANER_POD)", "--await-servers", "1m"));
     arguments.addAll(0, List.of("--job", job.name().value(), "--uid", job.uid()));
     return arguments;
+  }
+
+  /** Escapes a word for the kubelet, which replaces $(NAME) in arguments and takes $$ for $. */
+  private static String literal(String word) {
+    return word.replace("$", "$$");
+  }
+
+  /** Escapes a word of a manifest, leaving $(NAME) and $$( for the kubelet to interpret. */
+  private static String expandable(String word) {
+    return DOLLAR
+        .matcher(word)
+        .replaceAll(found -> found.group().equals("$") ? "$0$0" : "$0");
   }
 
   private static PodFailurePolicy failurePolicy(String container) {

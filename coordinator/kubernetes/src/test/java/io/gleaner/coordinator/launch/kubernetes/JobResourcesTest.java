@@ -17,6 +17,14 @@ class JobResourcesTest {
   private final Job job = JobResources.of(Jobs.of(COMMAND));
 
   @Test
+  void theKubeletExpandsVariablesInAManifestsCommandAndNothingElse() {
+    List<String> command = List.of("$(MODE)", "$$(MODE)", "$(basename $1) $$");
+    Job job = JobResources.of(Jobs.of(command, "{}"));
+    assertThat(job.getSpec().getTemplate().getSpec().getContainers().get(0).getArgs())
+        .endsWith("$(MODE)", "$$(MODE)", "$$(basename $$1) $$$$");
+  }
+
+  @Test
   void isAWorkQueueWithoutCompletions() {
     assertThat(job.getSpec().getParallelism()).isEqualTo(4);
     assertThat(job.getSpec().getCompletions()).isNull();
