@@ -19,12 +19,14 @@ final class ApiRequests {
   private final String cluster;
   private final String namespace;
   private final RetryLoop retry;
+  private final Credentials credentials;
   private volatile boolean answered;
 
-  ApiRequests(String cluster, String namespace, RetryLoop retry) {
+  ApiRequests(String cluster, String namespace, RetryLoop retry, Credentials credentials) {
     this.cluster = cluster;
     this.namespace = namespace;
     this.retry = retry;
+    this.credentials = credentials;
   }
 
   /** Asks until there is an answer; the request must bear being made twice. */
@@ -35,12 +37,25 @@ final class ApiRequests {
   /** Asks once, for who asks again anyway. */
   <T> T once(Supplier<T> request) {
     try {
-      T answer = request.get();
+      T answer = authenticated(request);
       answered = true;
       return answer;
     } catch (KubernetesClientException e) {
       answered |= e.getCode() > 0;
       throw translate(e);
+    }
+  }
+
+  /** Repeats a request whose token was rejected, if there is a newer token. */
+  private <T> T authenticated(Supplier<T> request) {
+    credentials.renewIfDue();
+    try {
+      return request.get();
+    } catch (KubernetesClientException e) {
+      if (e.getCode() == 401 && credentials.renew()) {
+        return request.get();
+      }
+      throw e;
     }
   }
 
@@ -65,7 +80,12 @@ final class ApiRequests {
       case 403 -> forbidden(said);
       case 404 ->
           GleanerException.configuration(it + " says: " + said + ". Check the namespace (-n).");
-      case 409 -> GleanerException.permanent(it + " refuses a change: " + said + ".", e);
+      // Requests that count against one ResourceQuota race to update it, and the loser must retry.
+      case 409 ->
+          status != null && Objects.equals(status.getReason(), "Conflict")
+              ? GleanerException.unreachable(
+                  "%s reports a conflict with another change (%s).".formatted(it, said), e)
+              : GleanerException.permanent(it + " refuses a change: " + said + ".", e);
       case 408, 429, 500, 502, 503, 504 ->
           GleanerException.unreachable(
               "%s answers with an error (%s %s).".formatted(it, e.getCode(), said), e);
@@ -78,8 +98,19 @@ final class ApiRequests {
   private GleanerException forbidden(String said) {
     Matcher denied = DENIED.matcher(said);
     if (denied.find()) {
+      if (denied.group(2).equals("impersonate")) {
+        return GleanerException.configuration(
+            "The cluster at %s does not let you act as the kubeconfig's 'as' user: %s."
+                .formatted(cluster, said));
+      }
       Permission right = new Permission(denied.group(4), denied.group(3), denied.group(2));
       return noRight(right.toString(), denied.group(1));
+    }
+    if (said.contains("status unknown for quota")) {
+      return GleanerException.unreachable(
+          "The cluster at %s has not yet computed the usage of a new quota (%s)."
+              .formatted(cluster, said),
+          null);
     }
     if (said.contains("exceeded quota")) {
       return GleanerException.permanent(

@@ -29,7 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A namespace of a Kubernetes cluster, and the Jobs of workers in it. */
-record KubernetesCluster(KubernetesClient client, ApiRequests api, ClusterAddress address)
+record KubernetesCluster(KubernetesClient client, ApiRequests api, ClusterAddress address, ApiProxy proxy)
     implements Cluster {
   @Override
   public void check(ClusterJob job) {
@@ -225,5 +225,6 @@ record KubernetesCluster(KubernetesClient client, ApiRequests api, ClusterAddres
   @Override
   public void close() {
     client.close();
+    proxy.close();
   }
 }
