@@ -1,6 +1,6 @@
 # One Job on a RabbitMQ and a Redis of its own: a coordinator fills it, PARALLELISM workers run a command for each item.
 #
-#   docker compose up                       # builds, starts, shows progress and results; Ctrl-C stops all
+#   docker compose up                       # builds, starts, shows progress and results; returns at the Job's end, leaving the servers up
 #   docker compose run --rm coordinator     # the same with the results alone, and it ends with the Job's exit code
 #   docker compose down -v                  # forgets the Job, the servers' data and the passwords
 #

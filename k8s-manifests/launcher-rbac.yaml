@@ -1,9 +1,10 @@
-# What `gleaner run --on kubernetes`, `apply --on kubernetes` and `get workers --on kubernetes` need in a namespace, and no more:
+# What `gleaner run --on kubernetes`, `apply --on kubernetes` and `get workers --on kubernetes` need in a namespace, and what the kubectl
+# commands of docs/run-on-kubernetes.md need:
 #
-#   kubectl -n batch apply -f k8s-manifests/launcher-rbac.yaml
-#   kubectl -n batch create rolebinding gleaner-launcher --role=gleaner-launcher --user=anna
+#   kubectl -n gleaner apply -f k8s-manifests/launcher-rbac.yaml
+#   kubectl -n gleaner create rolebinding gleaner-launcher --role=gleaner-launcher --user=anna
 #
-# Secrets are written and never read. The workers themselves need no right at all.
+# Gleaner writes Secrets and never reads them. The workers themselves need no right at all.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -21,3 +22,20 @@ rules:
 - apiGroups: [""]
   resources: [pods, events]
   verbs: [list]
+# Gleaner itself uses none of the rules below. This one is for `kubectl logs`.
+- apiGroups: [""]
+  resources: [pods, pods/log]
+  verbs: [get]
+# These are for reading the URIs of the manifests' servers, and for `kubectl port-forward` to them.
+- apiGroups: [""]
+  resources: [secrets]
+  resourceNames: [gleaner-servers]
+  verbs: [get]
+- apiGroups: [""]
+  resources: [services]
+  resourceNames: [gleaner-rabbitmq, gleaner-redis]
+  verbs: [get]
+- apiGroups: [""]
+  resources: [pods/portforward]
+  resourceNames: [gleaner-rabbitmq-0, gleaner-redis-0]
+  verbs: [get, create]

@@ -2,6 +2,7 @@
 # ReadWriteOnce:
 #
 #   kubectl -n gleaner apply -f k8s-manifests/reader.yaml
+#   kubectl -n gleaner wait pod/gleaner-reader --timeout=5m --for=condition=Ready
 #   kubectl -n gleaner exec gleaner-reader -- cat /results/sample.jsonl >results.jsonl
 #   kubectl -n gleaner exec gleaner-reader -- gleaner dead-letters sample
 #   kubectl -n gleaner delete pod gleaner-reader

@@ -5,6 +5,7 @@ metadata:
   labels:
     app.kubernetes.io/component: coordinator
 spec:
+  # In a time zone with daylight saving time, choose an hour that exists on every night, such as 04:30.
   schedule: "0 2 * * *"
   timeZone: Etc/UTC
   concurrencyPolicy: Forbid

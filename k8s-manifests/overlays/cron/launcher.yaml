@@ -1,4 +1,4 @@
-# What `gleaner run --on kubernetes` may do, in this namespace and no other: the same as in ../../launcher-rbac.yaml.
+# What `gleaner run --on kubernetes` may do, in this namespace and no other: the first three rules of ../../launcher-rbac.yaml.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -10,24 +10,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 class PermissionsTest {
-  @ParameterizedTest
-  @ValueSource(strings = {"launcher-rbac.yaml", "overlays/cron/launcher.yaml"})
-  void theRolesOfTheManifestsGrantWhatIsNeededAndNoMore(String file) throws IOException {
-    List<String> granted =
-        Stream.of(Files.readString(Path.of("../..", "k8s-manifests", file)).split("\n---\n"))
-            .map(document -> Serialization.unmarshal(document, Map.class))
-            .filter(object -> Objects.equals(object.get("kind"), "Role"))
-            .flatMap(PermissionsTest::rules)
-            .flatMap(PermissionsTest::rights)
-            .map(Permissions.Permission::toString)
-            .toList();
-    assertThat(granted)
-        .containsExactlyInAnyOrderElementsOf(
-            Permissions.NEEDED.stream().map(Permissions.Permission::toString).toList());
+  private static final List<String> NEEDED =
+      Permissions.NEEDED.stream().map(Permissions.Permission::toString).toList();
+
+  @Test
+  void theCronJobsRoleGrantsWhatIsNeededAndNoMore() throws IOException {
+    assertThat(granted("overlays/cron/launcher.yaml")).containsExactlyInAnyOrderElementsOf(NEEDED);
+  }
+
+  @Test
+  void theLaunchersRoleAlsoCoversTheDocumentedKubectlCommands() throws IOException {
+    assertThat(granted("launcher-rbac.yaml"))
+        .containsAll(NEEDED)
+        .filteredOn(right -> !NEEDED.contains(right))
+        .containsExactlyInAnyOrder(
+            "get pods",
+            "get pods/log",
+            "get secrets",
+            "get services",
+            "get pods/portforward",
+            "create pods/portforward");
+  }
+
+  private static List<String> granted(String file) throws IOException {
+    return Stream.of(Files.readString(Path.of("../..", "k8s-manifests", file)).split("\n---\n"))
+        .map(document -> Serialization.unmarshal(document, Map.class))
+        .filter(object -> Objects.equals(object.get("kind"), "Role"))
+        .flatMap(PermissionsTest::rules)
+        .flatMap(PermissionsTest::rights)
+        .map(Permissions.Permission::toString)
+        .toList();
   }
 
   private static Stream<Map<?, ?>> rules(Map<?, ?> role) {
