@@ -63,6 +63,7 @@ COPY --from=assembled --chown=65532:65532 /images/state /var/lib
 # The flags are for the workers that it starts.
 ENV XDG_STATE_HOME=/var/lib GLEANER_HOME=/opt/gleaner \
     GLEANER_JAVA_FLAGS="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xms32m -Xmx512m --enable-native-access=ALL-UNNAMED \
+-XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC \
 -Djna.boot.library.path=/opt/gleaner/native -Djna.nounpack=true"
 LABEL org.opencontainers.image.title="gleaner-coordinator" \
       org.opencontainers.image.description="Fills a Gleaner Job's queue, shows its progress and results, and knows its end."
