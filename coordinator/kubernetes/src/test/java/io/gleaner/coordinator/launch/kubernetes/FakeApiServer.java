@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.launch.kubernetes;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -43,6 +44,8 @@ final class FakeApiServer implements AutoCloseable {
   private String busy = "";
   private int busyTimes;
   private boolean doneAnyway;
+  private Answer failure = status(503, "ServiceUnavailable", "etcd has no leader");
+  private Headers headers = new Headers();
 
   FakeApiServer(@Nullable Job job, boolean suspends) throws IOException {
     this.job = job;
@@ -54,20 +57,41 @@ final class FakeApiServer implements AutoCloseable {
 
   /** Connects by a kubeconfig in a folder. What is tried again is so without a pause. */
   Cluster connect(Path folder, Consumer<String> notices) throws IOException {
+    return connect(folder, "server: \"" + url() + "\"", "token: t", notices);
+  }
+
+  /** Connects by a kubeconfig whose cluster and user have these fields, in YAML's flow style. */
+  Cluster connect(Path folder, String cluster, String user, Consumer<String> notices)
+      throws IOException {
     Path kubeconfig =
         Files.writeString(
             folder.resolve("kubeconfig"),
             """
             apiVersion: v1
             kind: Config
-            clusters: [{name: c, cluster: {server: "http://127.0.0.1:%d"}}]
-            users: [{name: u, user: {token: t}}]
+            clusters: [{name: c, cluster: {%s}}]
+            users: [{name: u, user: {%s}}]
             contexts: [{name: x, context: {cluster: c, user: u, namespace: batch}}]
             current-context: x
             """
-                .formatted(server.getAddress().getPort()));
+                .formatted(cluster, user));
     return new KubernetesConnector()
         .connect(new ClusterAddress(kubeconfig, null, null), new RetryLoop(pause -> true, notices));
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  /** Returns the values of a header in the latest request. */
+  synchronized List<String> header(String name) {
+    return headers.getOrDefault(name, List.of());
+  }
+
+  /** Answers a request with this error the next so many times. */
+  synchronized void fail(String request, int times, int code, String reason, String message) {
+    beBusyFor(request, times);
+    failure = status(code, reason, message);
   }
 
   synchronized @Nullable Job job() {
@@ -113,6 +137,7 @@ final class FakeApiServer implements AutoCloseable {
 
   private synchronized void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
+      headers = exchange.getRequestHeaders();
       String path = exchange.getRequestURI().getPath();
       String what = path.replace(JOBS, "jobs").replace(CORE, "").replace(REVIEWS, "reviews");
       String request = exchange.getRequestMethod() + " " + what;
@@ -132,7 +157,7 @@ final class FakeApiServer implements AutoCloseable {
       if (doneAnyway) {
         Answer unused = carryOut(request, body, dry);
       }
-      return status(503, "ServiceUnavailable", "etcd has no leader");
+      return failure;
     }
     return carryOut(request, body, dry);
   }

@@ -54,12 +54,12 @@ class KubeconfigTest {
   @Test
   void aMissingFileIsToldByItsName() {
     Path missing = folder.resolve("nothing");
-    assertThatThrownBy(() -> KubernetesConnector.read(new ClusterAddress(missing, null, null)))
+    assertThatThrownBy(() -> Kubeconfig.read(new ClusterAddress(missing, null, null), notice -> {}))
         .isInstanceOf(GleanerException.class)
         .hasMessageContaining(missing.toString());
   }
 
   private Config read(@Nullable String context, @Nullable String namespace) {
-    return KubernetesConnector.read(new ClusterAddress(file, context, namespace));
+    return Kubeconfig.read(new ClusterAddress(file, context, namespace), notice -> {}).config();
   }
 }
