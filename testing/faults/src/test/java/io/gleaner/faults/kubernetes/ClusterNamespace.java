@@ -57,24 +57,18 @@ record ClusterNamespace(String namespace) {
     return false;
   }
 
-  /** Applies what a folder's kustomization says; an old server does not know all its fields. */
+  /** Applies what a folder's kustomization says. */
   void apply(String folder) {
-    kubectl("apply", "--validate=" + !old(), "-k", folder);
+    kubectl("apply", "-k", folder);
   }
 
   /** Asks for a pod's eviction, as `kubectl drain` does for each pod of a node. */
   void evict(String pod) {
-    String version = old() ? "policy/v1beta1" : "policy/v1";
     String eviction =
         "{\"apiVersion\":\"%s\",\"kind\":\"Eviction\",\"metadata\":{\"name\":\"%s\",\"namespace\":\"%s\"}}"
-            .formatted(version, pod, namespace);
+            .formatted("policy/v1", pod, namespace);
     String path = "/api/v1/namespaces/%s/pods/%s/eviction".formatted(namespace, pod);
     tried(eviction, "create", "--raw", path, "-f", "-").orThrow();
-  }
-
-  /** Before 1.21. What a server calls its version is its builder's. */
-  boolean old() {
-    return kubectl("api-versions").lines().noneMatch("policy/v1"::equals);
   }
 
   static JsonNode json(String text) {

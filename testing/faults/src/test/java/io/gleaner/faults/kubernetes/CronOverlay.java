@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param folder for an overlay on top
  */
 record CronOverlay(ClusterNamespace cluster, String tag, Path folder) {
-  /** Applies it; to an old server with the names that it knows. */
+  /** Applies the overlay. */
   void apply() {
     Path source = Overlay.MANIFESTS.resolve("overlays").resolve("cron");
     String overlay =
@@ -36,15 +36,7 @@ record CronOverlay(ClusterNamespace cluster, String tag, Path folder) {
                     - {op: add, path: /spec/jobTemplate/spec/template/spec/containers/0/args/-, value: "sleep 0.3; factor {}"}
                 """
                     .formatted(tag));
-    String rendered = cluster.kubectl("kustomize", overlay);
-    if (cluster.old()) {
-      rendered =
-          rendered
-              .replace("apiVersion: batch/v1\n", "apiVersion: batch/v1beta1\n")
-              .replace("  timeZone: Etc/UTC\n", "")
-              .replace("batch.kubernetes.io/job-name", "job-name");
-    }
-    cluster.tried(rendered, "apply", "--validate=" + !cluster.old(), "-f", "-").orThrow();
+    cluster.apply(overlay);
   }
 
   /** The name of the Job that the CronJob has made; empty before. */

@@ -53,6 +53,10 @@ final class Deployment implements AutoCloseable {
                 List.of("gleaner-worker", "gleaner-coordinator"),
                 """
                 patches:
+                # A server that is process 1 could not be killed from inside its pod.
+                - target: {kind: StatefulSet}
+                  patch: |-
+                    - {op: add, path: /spec/template/spec/shareProcessNamespace, value: true}
                 - target: {kind: Job}
                   patch: |-
                     - {op: replace, path: /spec/template/metadata/labels/gleaner.io~1job, value: %s}
@@ -97,25 +101,10 @@ final class Deployment implements AutoCloseable {
         .toList();
   }
 
-  /** Ends a server as a power cut does, if the cluster's node is this machine's engine. */
+  /** Kills every process of a server, as a power cut does. */
   void crash(String pod) {
-    String containers =
-        Programs.run(
-                "",
-                List.of(
-                    "docker",
-                    "ps",
-                    "--quiet",
-                    "--filter=label=io.kubernetes.docker.type=container",
-                    "--filter=label=io.kubernetes.pod.namespace=" + cluster.namespace(),
-                    "--filter=label=io.kubernetes.pod.name=" + pod))
-            .orThrow()
-            .strip();
-    if (containers.isEmpty()) {
-      cluster.kubectl("delete", "pod", pod, "--grace-period=0", "--force");
-    } else {
-      Programs.run("", List.of("docker", "kill", containers)).orThrow();
-    }
+    // The exit code says nothing: the shell may die with its container.
+    cluster.tried("", "exec", pod, "--", "sh", "-c", "kill -KILL -1");
   }
 
   /** How the workers' containers have ended, those that have. */

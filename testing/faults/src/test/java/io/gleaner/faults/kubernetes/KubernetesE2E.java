@@ -19,11 +19,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The manifests on the cluster that KUBECONFIG names, with images that this machine's engine builds
- * and the cluster's node uses. Of these, GLEANER_TEST_IMAGE_TAG names some that are there already.
- */
+/** The manifests on the cluster that KUBECONFIG names, with the images of {@link ClusterImages}. */
 @Tag("kubernetes")
+@Tag("soak")
 @Timeout(1_800)
 class KubernetesE2E {
   private static final int ITEMS = 500;
@@ -42,7 +40,7 @@ class KubernetesE2E {
     ClusterNamespace.missing().ifPresent(why -> Promised.missing("kubernetes", why));
     ClusterNamespace cluster =
         new ClusterNamespace("gleaner-e2e-" + UUID.randomUUID().toString().substring(0, 8));
-    images = images();
+    images = ClusterImages.tag();
     Deployment deployment = new Deployment(cluster, images, folder);
     deployed.add(deployment);
     deployment.prepare();
@@ -105,7 +103,6 @@ class KubernetesE2E {
     Deployment deployment = deployment();
     deployment.apply("missing", "--max-attempts=3", List.of("no-such-command"), 0);
     eventually().until(KubernetesE2E::coordinatorHasFailed);
-    // Not of the Job: an old server has begun the next pod by now.
     assertThat(deployment.cluster().kubectl("logs", failedCoordinators().get(0)))
         .contains("ended with exit code 2: ", "no-such-command", "job missing has failed (");
     assertThat(deployment.cluster().hasCondition("gleaner-worker", "Failed")).isTrue();
@@ -125,7 +122,6 @@ class KubernetesE2E {
     eventually().until(KubernetesE2E::coordinatorHasFailed);
   }
 
-  /** By a pod's exit code: an old server does not know that it fails the Job. */
   private static boolean coordinatorHasFailed() {
     return !failedCoordinators().isEmpty();
   }
@@ -204,19 +200,5 @@ class KubernetesE2E {
 
   private static ConditionFactory eventually() {
     return Awaitility.await().atMost(Duration.ofMinutes(10)).pollInterval(Duration.ofSeconds(1));
-  }
-
-  private static String images() {
-    String given = System.getenv().getOrDefault("GLEANER_TEST_IMAGE_TAG", "");
-    if (!given.isEmpty()) {
-      return given;
-    }
-    Path build = Path.of("../../packaging/images/build");
-    Path program = Path.of(System.getProperty("gleaner.program", "gleaner"));
-    String distribution = program.normalize().resolve("../..").normalize().toString();
-    String tag = "e2e";
-    Programs.run("", List.of(build.toString(), "--distribution", distribution, "--tag", tag))
-        .orThrow();
-    return tag;
   }
 }

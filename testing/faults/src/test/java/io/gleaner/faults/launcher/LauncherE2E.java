@@ -18,10 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Whole runs from outside a cluster. The image is the one that GLEANER_TEST_WORKER_IMAGE names, and
- * the cluster's nodes have.
- */
+/** Whole runs from outside a cluster. GLEANER_TEST_WORKER_IMAGE may name the workers' image. */
 @Tag("kubernetes")
 @Timeout(1_800)
 class LauncherE2E {
@@ -55,6 +52,7 @@ class LauncherE2E {
   }
 
   @Test
+  @Tag("soak")
   void serversThatAreRestartedOrCrashLoseNothing() throws Exception {
     Launch run = run("restarted", 400, "-p", "3", "--", "sh", "-c", "sleep 0.3; echo item {}");
     for (String server : List.of("redis", "rabbitmq")) {
@@ -72,6 +70,7 @@ class LauncherE2E {
   }
 
   @Test
+  @Tag("soak")
   void ctrlCEndsThePodsAndThePrintedCommandDoesTheRest() throws Exception {
     Path items = items(200);
     Launch run = run("stopped", 200, "-p", "3", "--", "env", "X={}", "sleep", "0.3");
@@ -85,6 +84,7 @@ class LauncherE2E {
   }
 
   @Test
+  @Tag("soak")
   void podsOutliveALauncherThatIsKilledAndTheSameCommandGoesOnWithThem() throws Exception {
     String[] words = {"-p", "2", "--keep", "-k", "--", "sh", "-c", "sleep 0.3; echo item {}"};
     Launch killed = run("killed", 150, words);
@@ -102,6 +102,7 @@ class LauncherE2E {
   }
 
   @Test
+  @Tag("soak")
   void aStreamHandlerIsStartedOnceInEachPod() throws Exception {
     Launch run =
         run("stream", 80, "-p", "2", "--handler", "stream", "--", "sh", "-c", StreamScript.TEXT);
@@ -117,6 +118,7 @@ class LauncherE2E {
   }
 
   @Test
+  @Tag("soak")
   void podsKnowTheColumnsAndTheirFilesComeHome() throws Exception {
     Path pairs = Path.of("target", "pairs");
     String script = "echo \"$1 $2\" >\"$GLEANER_OUTPUT\"";
@@ -138,6 +140,7 @@ class LauncherE2E {
   }
 
   @Test
+  @Tag("soak")
   void anImageThatIsNotThereIsToldOnce() throws Exception {
     Launch run =
         launch(
@@ -158,12 +161,9 @@ class LauncherE2E {
   @Test
   void theRoleOfTheManifestIsEnoughAndWithoutItTheRightsAreNamed() throws Exception {
     namespace().kubectl("create", "serviceaccount", "anna");
-    Awaitility.await()
-        .until(
-            () -> !namespace().kubectl("get", "sa", "anna", "-o", "jsonpath={.secrets}").isEmpty());
     List<String> asAnna = List.of("--kubeconfig", namespace().kubeconfigOf("anna").toString());
     List<String> words = List.of("-p", "1", "--keep-order", "--", "echo", "item");
-    Launch refused = launch("anna", 5, Namespace.WORKER_IMAGE, words, asAnna);
+    Launch refused = launch("anna", 5, Namespace.workerImage(), words, asAnna);
     assertThat(refused.await()).isEqualTo(2);
     assertThat(refused.said())
         .anyMatch(line -> line.contains("create jobs.batch") && line.contains("gleaner-launcher"));
@@ -175,24 +175,25 @@ class LauncherE2E {
             "anna",
             "--role=gleaner-launcher",
             "--serviceaccount=" + namespace().name() + ":anna");
-    Launch allowed = launch("anna", 5, Namespace.WORKER_IMAGE, words, asAnna);
+    Launch allowed = launch("anna", 5, Namespace.workerImage(), words, asAnna);
     assertThat(allowed.await()).as("%s", allowed.said()).isZero();
     assertThat(allowed.printed()).isEqualTo(numbered(5));
   }
 
   @Test
+  @Tag("soak")
   void theContextThatWasNamedIsUsedAndTheResumeCommandNamesItToo() throws Exception {
     Path kubeconfig = namespace().kubeconfigWithCurrentContextToNowhere();
     List<String> nowhere = List.of("--kubeconfig", kubeconfig.toString());
     List<String> words = List.of("-p", "2", "--", "env", "X={}", "sleep", "0.3");
-    Launch lost = launch("lost", 3, Namespace.WORKER_IMAGE, words, nowhere);
+    Launch lost = launch("lost", 3, Namespace.workerImage(), words, nowhere);
     assertThat(lost.await()).as("%s", lost.said()).isEqualTo(1);
     assertThat(lost.said())
         .anyMatch(line -> line.startsWith("gleaner: The cluster at https://127.0.0.1:1/ cannot"));
 
     List<String> real = new ArrayList<>(nowhere);
     real.addAll(List.of("--context", "real"));
-    Launch run = launch("contexts", 120, Namespace.WORKER_IMAGE, words, real);
+    Launch run = launch("contexts", 120, Namespace.workerImage(), words, real);
     awaitSomeOf(120, run);
     run.interrupt();
     assertThat(run.await()).as("%s", run.said()).isEqualTo(130);
@@ -213,7 +214,7 @@ class LauncherE2E {
   }
 
   private static Launch run(String job, int items, String... words) throws IOException {
-    return launch(job, items, Namespace.WORKER_IMAGE, List.of(words), List.of());
+    return launch(job, items, Namespace.workerImage(), List.of(words), List.of());
   }
 
   private static Launch launch(

@@ -2,6 +2,7 @@ package io.gleaner.faults.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.faults.kubernetes.ClusterImages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -20,9 +21,6 @@ import org.junit.jupiter.api.Assumptions;
 
 /** A namespace of the cluster that KUBECONFIG names, with a RabbitMQ and a Redis in it. */
 final class Namespace implements AutoCloseable {
-  static final String WORKER_IMAGE =
-      System.getenv().getOrDefault("GLEANER_TEST_WORKER_IMAGE", "gleaner-worker:e2e");
-
   static final String PASSWORD = "s3cret-" + random();
 
   private static final String SERVERS =
@@ -34,9 +32,10 @@ final class Namespace implements AutoCloseable {
         kind: Pod
         metadata: {name: rabbitmq, labels: {app: rabbitmq}}
         spec:
+          shareProcessNamespace: true
           containers:
           - name: rabbitmq
-            image: rabbitmq:4-management
+            image: rabbitmq:4.3-management
             imagePullPolicy: IfNotPresent
             env:
             - {name: RABBITMQ_DEFAULT_USER, value: gleaner}
@@ -52,6 +51,7 @@ final class Namespace implements AutoCloseable {
         kind: Pod
         metadata: {name: redis, labels: {app: redis}}
         spec:
+          shareProcessNamespace: true
           containers:
           - name: redis
             image: redis:8
@@ -68,6 +68,8 @@ final class Namespace implements AutoCloseable {
 
   private final String name = "gleaner-launch-" + random();
   private final Path folder;
+  private final List<PortForward> forwards = new ArrayList<>();
+  private Map<String, String> servers = Map.of();
 
   Namespace(Path folder) {
     this.folder = folder;
@@ -101,6 +103,11 @@ final class Namespace implements AutoCloseable {
     }
   }
 
+  static String workerImage() {
+    String given = System.getenv().getOrDefault("GLEANER_TEST_WORKER_IMAGE", "");
+    return given.isEmpty() ? "gleaner-worker:" + ClusterImages.tag() : given;
+  }
+
   String name() {
     return name;
   }
@@ -111,10 +118,11 @@ final class Namespace implements AutoCloseable {
     Awaitility.await()
         .atMost(Duration.ofMinutes(5))
         .until(() -> kubectl("get", "pods").lines().filter(l -> l.contains("1/1")).count() == 2);
+    servers = forwardServers();
   }
 
   void apply(String manifest) {
-    run(manifest, List.of("kubectl", "-n", name, "apply", "--validate=false", "-f", "-")).orThrow();
+    run(manifest, List.of("kubectl", "-n", name, "apply", "-f", "-")).orThrow();
   }
 
   String kubectl(String... words) {
@@ -125,11 +133,15 @@ final class Namespace implements AutoCloseable {
 
   /** The variables that name its servers, to this machine and to pods. */
   Map<String, String> servers() {
+    return servers;
+  }
+
+  private Map<String, String> forwardServers() {
     return Map.of(
         "GLEANER_BROKER",
-        "amqp://gleaner:" + PASSWORD + "@" + address("rabbitmq") + ":5672",
+        "amqp://gleaner:" + PASSWORD + "@" + forward("rabbitmq", 5672),
         "GLEANER_LEDGER",
-        "redis://:" + PASSWORD + "@" + address("redis") + ":6379",
+        "redis://:" + PASSWORD + "@" + forward("redis", 6379),
         "GLEANER_CLUSTER_BROKER",
         inside("rabbitmq"),
         "GLEANER_CLUSTER_LEDGER",
@@ -140,31 +152,22 @@ final class Namespace implements AutoCloseable {
     return service + "." + name + ".svc.cluster.local";
   }
 
-  private String address(String service) {
-    return kubectl("get", "service", service, "-o", "jsonpath={.spec.clusterIP}");
+  private String forward(String service, int port) {
+    PortForward forward = PortForward.to(name, service, port);
+    forwards.add(forward);
+    return forward.address();
   }
 
   /** Ends a server with a signal; the cluster starts it again, with its data. */
   void end(String server, String signal) {
-    String container =
-        run(
-                "",
-                List.of(
-                    "docker",
-                    "ps",
-                    "--quiet",
-                    "--filter=label=io.kubernetes.pod.namespace=" + name,
-                    "--filter=label=io.kubernetes.container.name=" + server))
-            .orThrow()
-            .strip();
-    run("", List.of("docker", "kill", "--signal", signal, container)).orThrow();
+    // The pod shares its process namespace, so the server is not process 1 and gets the signal.
+    String kill = "kill -" + signal + " -1";
+    run("", List.of("kubectl", "-n", name, "exec", server, "--", "sh", "-c", kill));
   }
 
   /** A kubeconfig of a service account, which may do what its Role says. */
   Path kubeconfigOf(String account) throws IOException {
-    String secret = kubectl("get", "sa", account, "-o", "jsonpath={.secrets[0].name}");
-    String token =
-        kubectl("get", "secret", secret, "-o", "go-template={{.data.token | base64decode}}");
+    String token = kubectl("create", "token", account).strip();
     String server =
         kubectl("config", "view", "--minify", "-o", "jsonpath={.clusters[0].cluster.server}");
     return Files.writeString(
@@ -204,6 +207,7 @@ final class Namespace implements AutoCloseable {
 
   @Override
   public void close() {
+    forwards.forEach(PortForward::close);
     run("", List.of("kubectl", "delete", "namespace", name, "--wait=false"));
   }
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The same WorkQueueJob file has the same end on this machine and in a cluster. */
 @Tag("kubernetes")
+@Tag("soak")
 @Timeout(1_200)
 class SameFileE2E {
   private static final int ITEMS = 40;
@@ -98,7 +99,7 @@ class SameFileE2E {
                 imagePullPolicy: IfNotPresent
                 command: %s
         """
-            .formatted(job, setting, Namespace.WORKER_IMAGE, command));
+            .formatted(job, setting, Namespace.workerImage(), command));
     List<String> words = new ArrayList<>(apply);
     words.addAll(List.of("-f", job + ".yaml"));
     where.gleaner(words.toArray(String[]::new));

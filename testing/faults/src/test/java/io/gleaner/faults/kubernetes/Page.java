@@ -1,0 +1,25 @@
+package io.gleaner.faults.kubernetes;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The code blocks of a page of the manual. */
+record Page(String name, List<String> blocks) {
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^```\\w+\n(.*?)^```$");
+
+  static Page read(String name) throws IOException {
+    String text = Files.readString(Path.of("../../docs", name));
+    return new Page(name, BLOCK.matcher(text).results().map(found -> found.group(1)).toList());
+  }
+
+  /** Returns the first block that contains these words. */
+  String block(String words) {
+    return blocks.stream()
+        .filter(block -> block.contains(words))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("%s has no block with %s".formatted(name, words)));
+  }
+}

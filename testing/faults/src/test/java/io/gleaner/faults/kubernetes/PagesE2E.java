@@ -1,0 +1,137 @@
+package io.gleaner.faults.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.gleaner.faults.servers.Probe;
+import io.gleaner.servers.Promised;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Follows the Kubernetes pages as a reader does, with the commands and files taken from the pages.
+ * Only three things are replaced: images come from the distribution under test, they are loaded
+ * instead of pushed, and the local ports are free ones.
+ */
+@Tag("kubernetes")
+@Timeout(1_800)
+class PagesE2E {
+  private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+  private static final List<String> NAMES = List.of("ada", "grace", "edsger");
+
+  @TempDir private Path folder;
+  private final ClusterNamespace cluster = new ClusterNamespace("gleaner");
+
+  @Test
+  void thePagesWorkWhenPasted() throws IOException {
+    ClusterNamespace.missing().ifPresent(why -> Promised.missing("kubernetes", why));
+    assumeFalse(
+        Programs.works("kubectl", "get", "namespace", "gleaner"),
+        "the pages use the namespace gleaner, which this cluster has already");
+    Programs.run("", List.of("cp", "-R", ROOT + "/k8s-manifests", ROOT + "/compose", folder + "/"))
+        .orThrow();
+    Files.write(folder.resolve("names.txt"), NAMES);
+    try {
+      firstRun(Page.read("kubernetes.md"));
+      ownImage(Page.read("containers.md"));
+      ownOverlay(Page.read("kubernetes.md"));
+      fromThisMachine(Page.read("run-on-kubernetes.md"));
+    } finally {
+      cluster.tried("", "delete", "namespace", "gleaner", "--timeout=5m");
+    }
+  }
+
+  private void firstRun(Page page) throws IOException {
+    String images =
+        """
+        for image in gleaner-worker gleaner-coordinator; do
+          docker tag $image:%s $image:$1
+          %s $image:$1
+        done
+        """
+            .formatted(ClusterImages.tag(), ClusterImages.loadCommand());
+    String install = page.block("new-secrets").replace("packaging/images/build --tag", "images");
+    paste("images() {\n" + images + "}\n" + install + page.block("reader.yaml"));
+    assertThat(Files.readAllLines(folder.resolve("results.jsonl"))).hasSize(500);
+    assertThat(paste(page.block("custom-columns"))).contains("The Job is complete.");
+  }
+
+  private void ownImage(Page page) throws IOException {
+    Files.writeString(folder.resolve("Dockerfile"), page.block("# Dockerfile"));
+    Files.writeString(
+        folder.resolve("process"), "#!/bin/sh\necho \"busy with $1\" >&2; echo \"hello $1\"\n");
+    paste(
+        "chmod 755 process\n"
+            + page.block("docker push").replace("docker push", ClusterImages.loadCommand()));
+  }
+
+  private void ownOverlay(Page page) throws IOException {
+    Path overlay = Files.createDirectory(folder.resolve("thumbs"));
+    Files.writeString(overlay.resolve("kustomization.yaml"), page.block("# thumbs/kustomization"));
+    Files.write(overlay.resolve("names.txt"), NAMES);
+    paste(page.block("apply -k thumbs") + page.block("reader.yaml").replace("sample", "thumbs-2"));
+    assertGreetsEveryName("results.jsonl");
+  }
+
+  private void fromThisMachine(Page page) throws IOException {
+    Files.writeString(folder.resolve("thumbs.yaml"), page.block("# thumbs.yaml"));
+    paste(page.block("create rolebinding"));
+    String asAnna =
+        """
+        (umask 077; kubectl config view --minify --flatten >anna.kubeconfig)
+        export KUBECONFIG=$PWD/anna.kubeconfig
+        kubectl config set "users.$(kubectl config view -o 'jsonpath={.users[0].name}').act-as" anna
+        test "$(kubectl auth whoami -o 'jsonpath={.status.userInfo.username}')" = anna
+        """;
+    String forwards = page.block("port-forward");
+    for (String port : List.of("5672", "6379")) {
+      int free = Probe.freePort();
+      forwards =
+          forwards
+              .replace("127.0.0.1:" + port, "127.0.0.1:" + free)
+              .replace(port + ":" + port, free + ":" + port);
+    }
+    String output =
+        paste(
+            asAnna
+                + forwards
+                + page.block("export GLEANER_BROKER_FILE")
+                + page.block("gleaner run")
+                + page.block("gleaner apply"));
+    assertThat(output).contains("busy with grace");
+    assertGreetsEveryName("names.jsonl");
+    assertGreetsEveryName("out.jsonl");
+  }
+
+  private void assertGreetsEveryName(String results) throws IOException {
+    assertThat(Files.readAllLines(folder.resolve(results)))
+        .map(line -> ClusterNamespace.json(line).path("output").asText().strip())
+        .containsExactlyInAnyOrderElementsOf(NAMES.stream().map(name -> "hello " + name).toList());
+  }
+
+  /** Runs lines in one shell until one fails, stops its background jobs, and returns the output. */
+  private String paste(String lines) {
+    // Under `set -e`, a failure before && would go unnoticed.
+    String script =
+        """
+        set -emo pipefail
+        trap 'for job in $(jobs -p); do kill -- "-$job" || true; done' EXIT
+        cd "$1"
+        unset GLEANER_BROKER GLEANER_LEDGER
+        export PATH=$2:$PATH XDG_STATE_HOME=$PWD/state
+        """
+            + lines.replace(" &&", ";");
+    Path program = Path.of(System.getProperty("gleaner.program", "gleaner")).toAbsolutePath();
+    String bin = String.valueOf(program.getParent());
+    Programs.Ended ended =
+        Programs.run("", List.of("bash", "-c", script, "bash", folder.toString(), bin));
+    assertThat(ended.code()).as("%s%n%s%s", lines, ended.output(), ended.errors()).isZero();
+    return ended.output();
+  }
+}
