@@ -3,6 +3,7 @@ package io.gleaner.faults.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.faults.control.StreamScript;
+import io.gleaner.faults.servers.Probe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,12 +44,7 @@ class LauncherE2E {
     Launch run = run("plain", 200, "-p", "4", "--keep-order", "--", "echo", "item");
     assertThat(run.await()).as("%s", run.said()).isZero();
     assertThat(run.printed()).isEqualTo(numbered(200));
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(2))
-        .untilAsserted(
-            () ->
-                assertThat(namespace().kubectl("get", "job,secret,pods", "-o", "name"))
-                    .doesNotContain("plain"));
+    awaitNothingLeftOf("plain");
   }
 
   @Test
@@ -140,15 +136,31 @@ class LauncherE2E {
   }
 
   @Test
+  void threeItemsThatKillTheirWorkersBecomeDeadLetters() throws Exception {
+    String options = "-p 2 -c 2 --tolerate-failed-items 3";
+    Launch run = runWithDeadlyItems("deadly", 20, "3|9|15", options);
+    assertThat(run.await()).as("%s", run.said()).isZero();
+    List<String> healthy = new ArrayList<>(numbered(20));
+    healthy.removeAll(List.of("item 3", "item 9", "item 15"));
+    assertThat(run.printed()).containsExactlyInAnyOrderElementsOf(healthy);
+    assertThat(run.said()).noneMatch(line -> line.contains("BackoffLimitExceeded"));
+    awaitNothingLeftOf("deadly");
+  }
+
+  @Test
+  void aKubernetesJobThatAnItemHasFailedIsCreatedAgain() throws Exception {
+    String options = "-p 1 -c 1 --backoff-limit 0 --tolerate-failed-items 1";
+    Launch run = runWithDeadlyItems("strict", 3, "2", options);
+    assertThat(run.await()).as("%s", run.said()).isZero();
+    assertThat(run.printed()).containsExactlyInAnyOrder("item 1", "item 3");
+    awaitNothingLeftOf("strict");
+  }
+
+  @Test
   @Tag("soak")
   void anImageThatIsNotThereIsToldOnce() throws Exception {
     Launch run =
-        launch(
-            "imageless",
-            3,
-            "nobody.invalid/nothing:1",
-            List.of("-p", "2", "--", "true"),
-            List.of());
+        launch("imageless", 3, "localhost/nothing:1", List.of("-p", "2", "--", "true"), List.of());
     Awaitility.await()
         .atMost(Duration.ofMinutes(3))
         .until(() -> run.said().stream().anyMatch(l -> l.contains("cannot be pulled")));
@@ -183,13 +195,14 @@ class LauncherE2E {
   @Test
   @Tag("soak")
   void theContextThatWasNamedIsUsedAndTheResumeCommandNamesItToo() throws Exception {
-    Path kubeconfig = namespace().kubeconfigWithCurrentContextToNowhere();
+    String closed = "https://127.0.0.1:" + Probe.freePort() + "/";
+    Path kubeconfig = namespace().kubeconfigWithCurrentContextTo(closed);
     List<String> nowhere = List.of("--kubeconfig", kubeconfig.toString());
     List<String> words = List.of("-p", "2", "--", "env", "X={}", "sleep", "0.3");
     Launch lost = launch("lost", 3, Namespace.workerImage(), words, nowhere);
     assertThat(lost.await()).as("%s", lost.said()).isEqualTo(1);
     assertThat(lost.said())
-        .anyMatch(line -> line.startsWith("gleaner: The cluster at https://127.0.0.1:1/ cannot"));
+        .anyMatch(line -> line.startsWith("gleaner: The cluster at " + closed + " cannot"));
 
     List<String> real = new ArrayList<>(nowhere);
     real.addAll(List.of("--context", "real"));
@@ -204,6 +217,26 @@ class LauncherE2E {
     Launch rest = run.resumed(items(120));
     assertThat(rest.await()).as("%s", rest.said()).isZero();
     assertThat(rest.said()).anyMatch(line -> line.contains("complete: 120 items done"));
+  }
+
+  /** The worker is process 1 of its pod and ignores a SIGKILL from inside, so it is crashed. */
+  private static Launch runWithDeadlyItems(String job, int items, String deadly, String options)
+      throws IOException {
+    String script =
+        "case $1 in %s) sleep 0.2; kill -SEGV $PPID; sleep 600;; esac; echo item $1"
+            .formatted(deadly);
+    List<String> words = List.of("--", "sh", "-c", script, "sh", "{}");
+    return launch(job, items, Namespace.workerImage(), words, List.of(options.split(" ")));
+  }
+
+  private static void awaitNothingLeftOf(String job) {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(
+            () ->
+                assertThat(namespace().kubectl("get", "job,secret,pods", "-o", "name"))
+                    .doesNotContain(job));
   }
 
   private static void awaitSomeOf(int items, Launch run) {

@@ -184,14 +184,14 @@ final class Namespace implements AutoCloseable {
   }
 
   /**
-   * The kubeconfig of KUBECONFIG with one context more, which is the current one and at whose
-   * address nothing listens. The other one is named {@code real}.
+   * The kubeconfig of KUBECONFIG with one context more, which is the current one and leads to this
+   * server. The other one is named {@code real}.
    */
-  Path kubeconfigWithCurrentContextToNowhere() throws IOException {
+  Path kubeconfigWithCurrentContextTo(String server) throws IOException {
     Path copy = folder.resolve("two-contexts.kubeconfig");
     Files.writeString(copy, kubectl("config", "view", "--minify", "--flatten", "--raw"));
     config(copy, "rename-context", config(copy, "current-context").strip(), "real");
-    config(copy, "set-cluster", "nowhere", "--server=https://127.0.0.1:1");
+    config(copy, "set-cluster", "nowhere", "--server=" + server);
     config(copy, "set-context", "nowhere", "--cluster=nowhere");
     config(copy, "use-context", "nowhere");
     return copy;

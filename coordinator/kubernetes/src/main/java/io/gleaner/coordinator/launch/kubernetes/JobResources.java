@@ -152,7 +152,9 @@ final class JobResources {
     if (!job.pod().command().isEmpty()) {
       arguments.add("--");
       boolean applied = job.pod().template() != null;
-      job.pod().command().forEach(word -> arguments.add(applied ? expandable(word) : literal(word)));
+      job.pod()
+          .command()
+          .forEach(word -> arguments.add(applied ? expandable(word) : literal(word)));
     }
     // A server that a node cannot reach for a moment is no failure of the pod, which counts.
     arguments.addAll(0, List.of("--id", "$(GLEANER_POD)", "--await-servers", "1m"));
@@ -167,9 +169,7 @@ final class JobResources {
 
   /** Escapes a word of a manifest, leaving $(NAME) and $$( for the kubelet to interpret. */
   private static String expandable(String word) {
-    return DOLLAR
-        .matcher(word)
-        .replaceAll(found -> found.group().equals("$") ? "$0$0" : "$0");
+    return DOLLAR.matcher(word).replaceAll(found -> found.group().equals("$") ? "$0$0" : "$0");
   }
 
   private static PodFailurePolicy failurePolicy(String container) {

@@ -40,7 +40,8 @@ record Kubeconfig(Config config, Credentials credentials, String proxyUrl) {
     Config config = load(address, files);
     requireContext(address, config, files);
     String usual = requireNonNullElse(config.getNamespace(), "");
-    config.setNamespace(requireNonNullElse(address.namespace(), usual.isEmpty() ? "default" : usual));
+    config.setNamespace(
+        requireNonNullElse(address.namespace(), usual.isEmpty() ? "default" : usual));
     if (config.getCurrentContext() == null) {
       return new Kubeconfig(config, Credentials.FIXED, "");
     }
@@ -135,7 +136,8 @@ record Kubeconfig(Config config, Credentials credentials, String proxyUrl) {
       // Each key becomes part of a header's name.
       Map<String, List<String>> extras = new HashMap<>();
       user.getAsUserExtra()
-          .forEach((key, all) -> extras.put(URLEncoder.encode(key, UTF_8).replace("+", "%20"), all));
+          .forEach(
+              (key, all) -> extras.put(URLEncoder.encode(key, UTF_8).replace("+", "%20"), all));
       config.setImpersonateExtras(extras);
     }
     if (Utils.isNotNullOrEmpty(user.getAsUid())) {

@@ -29,7 +29,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A namespace of a Kubernetes cluster, and the Jobs of workers in it. */
-record KubernetesCluster(KubernetesClient client, ApiRequests api, ClusterAddress address, ApiProxy proxy)
+record KubernetesCluster(
+    KubernetesClient client, ApiRequests api, ClusterAddress address, ApiProxy proxy)
     implements Cluster {
   @Override
   public void check(ClusterJob job) {

@@ -29,12 +29,14 @@ final class ServerNameEngine extends SSLEngine {
   }
 
   @Override
-  public SSLEngineResult wrap(ByteBuffer[] from, int offset, int length, ByteBuffer to) throws SSLException {
+  public SSLEngineResult wrap(ByteBuffer[] from, int offset, int length, ByteBuffer to)
+      throws SSLException {
     return engine.wrap(from, offset, length, to);
   }
 
   @Override
-  public SSLEngineResult unwrap(ByteBuffer from, ByteBuffer[] to, int offset, int length) throws SSLException {
+  public SSLEngineResult unwrap(ByteBuffer from, ByteBuffer[] to, int offset, int length)
+      throws SSLException {
     return engine.unwrap(from, to, offset, length);
   }
 
