@@ -86,7 +86,8 @@ final class ApiProxy implements AutoCloseable {
     return uri.getPort() < 0 ? usual : uri.getPort();
   }
 
-  /** The URL may hold a password, so the error does not quote it. */
+  /** The URL may hold a password, so the error neither quotes it nor has a cause that does. */
+  @SuppressWarnings("UnusedException")
   private static URI parse(@Nullable String url, String field) {
     String problem = "The kubeconfig's %s is not a URL such as http://host:port.".formatted(field);
     try {

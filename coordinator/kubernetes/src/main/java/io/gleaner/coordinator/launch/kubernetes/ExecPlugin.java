@@ -88,7 +88,7 @@ final class ExecPlugin {
       }
       return parse(output.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     } catch (IOException | ExecutionException | TimeoutException e) {
-      throw failure("did not deliver its output");
+      throw failure("did not deliver its output (%s)".formatted(GleanerException.rootMessage(e)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw failure("was interrupted");
@@ -159,6 +159,7 @@ final class ExecPlugin {
   }
 
   /** The output holds secrets, so no error quotes it or has a parser's exception as its cause. */
+  @SuppressWarnings("UnusedException")
   private Credential parse(byte[] output) {
     try {
       JsonNode status = JSON.readTree(output).path("status");
