@@ -29,6 +29,9 @@ final class ApiProxy implements AutoCloseable {
 
   /** Sets the proxy in the client's settings; {@code proxyUrl} may be empty. */
   static ApiProxy configure(Config config, String proxyUrl) {
+    // By default the JDK leaves a proxy's password out of a CONNECT request. It reads this
+    // property once, when the first HTTP client is created.
+    System.getProperties().putIfAbsent(DISABLED_SCHEMES, "");
     URI server = parse(config.getMasterUrl(), "server");
     if (proxyUrl.isEmpty()) {
       adjustEnvironmentProxy(config, server);
@@ -52,12 +55,7 @@ final class ApiProxy implements AutoCloseable {
       use(config, "http://127.0.0.1:" + bridge.port());
       return new ApiProxy(description, bridge);
     }
-    String login = "";
-    if (proxy.getRawUserInfo() != null) {
-      login = proxy.getRawUserInfo() + "@";
-      // By default the JDK leaves Basic authentication out of a CONNECT request.
-      System.getProperties().putIfAbsent(DISABLED_SCHEMES, "");
-    }
+    String login = proxy.getRawUserInfo() == null ? "" : proxy.getRawUserInfo() + "@";
     use(config, "http://" + login + address);
     return new ApiProxy(description, null);
   }

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.launch.kubernetes;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsServer;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.gleaner.coordinator.launch.cluster.Cluster;
@@ -48,9 +49,15 @@ final class FakeApiServer implements AutoCloseable {
   private Headers headers = new Headers();
 
   FakeApiServer(@Nullable Job job, boolean suspends) throws IOException {
+    this(job, suspends, HttpServer.create());
+  }
+
+  /** Answers on the given server, which must not be bound yet. */
+  FakeApiServer(@Nullable Job job, boolean suspends, HttpServer server) throws IOException {
     this.job = job;
     this.suspends = suspends;
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    this.server = server;
+    server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::answer);
     server.start();
   }
@@ -80,7 +87,11 @@ final class FakeApiServer implements AutoCloseable {
   }
 
   String url() {
-    return "http://127.0.0.1:" + server.getAddress().getPort();
+    return (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:" + port();
+  }
+
+  int port() {
+    return server.getAddress().getPort();
   }
 
   /** Returns the values of a header in the latest request. */
