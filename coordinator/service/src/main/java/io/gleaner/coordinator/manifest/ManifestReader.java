@@ -78,6 +78,9 @@ public final class ManifestReader {
         findings.problem(object.at(), "metadata.name", twice + where);
       }
     }
+    if (findings.count() > 0) {
+      TextEncoding.decode(file).ifPresent(text -> SyntaxErrors.reportNoBreakSpace(text, findings));
+    }
     if (objects.isEmpty() && findings.count() == 0) {
       findings.problem(Position.START, "", "there is nothing in the file to apply.");
     }

@@ -2,6 +2,8 @@ package io.gleaner.coordinator.manifest;
 
 import io.gleaner.coordinator.manifest.Findings.Position;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
@@ -15,11 +17,15 @@ final class SyntaxErrors {
   private static final String TEMPLATE =
       "this line seems to be part of a template ({{ ... }}). Render the template first.";
 
+  private static final Pattern MISPLACED_NO_BREAK_SPACE =
+      Pattern.compile("^[- ]*+(?:[\\w./-]++:)?\u00a0", Pattern.MULTILINE);
+
   /** A part of the parser's message, and its explanation. LINE is where the construct begins. */
   private record Rule(String symptom, String explanation) {}
 
   private static final List<Rule> RULES =
       List.of(
+          new Rule("character '`'", "a value cannot begin with `. Remove Markdown's code fences, or put the value in quotation marks."),
           new Rule("(TAB)", "a tab cannot be used for indentation. Indent with spaces."),
           new Rule(
               "double-quoted scalar",
@@ -88,6 +94,20 @@ final class SyntaxErrors {
         : "the file cannot be read as YAML or JSON. Check its keys, which must be plain text, its directives (%) and its merge keys (<<).";
   }
 
+  /**
+   * Points out the first no-break space that stands where YAML needs a space. Text copied from a web
+   * page has them, and the errors that they cause name other places.
+   */
+  static void reportNoBreakSpace(String text, Findings findings) {
+    Matcher found = MISPLACED_NO_BREAK_SPACE.matcher(text);
+    if (found.find()) {
+      findings.problem(
+          positionAt(found.end() - 1, text),
+          "",
+          "this is a no-break space (U+00A0), which YAML reads as a letter. Replace each one with an ordinary space.");
+    }
+  }
+
   private static boolean isTemplate(String text, Position at) {
     return text.lines().skip(at.line() - 1L).findFirst().orElse("").contains("{{");
   }
@@ -101,7 +121,11 @@ final class SyntaxErrors {
 
   /** Returns where a character first occurs. */
   static Position positionOf(int codePoint, String text) {
-    String before = text.substring(0, Math.max(0, text.indexOf(codePoint)));
+    return positionAt(Math.max(0, text.indexOf(codePoint)), text);
+  }
+
+  private static Position positionAt(int index, String text) {
+    String before = text.substring(0, index);
     int line = 1 + (int) before.chars().filter(c -> c == '\n').count();
     return new Position(line, before.length() - before.lastIndexOf('\n'));
   }

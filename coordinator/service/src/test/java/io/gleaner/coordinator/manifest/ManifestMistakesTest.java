@@ -58,6 +58,9 @@ class ManifestMistakesTest {
         "name: sleep|name: */5 * *|f.yaml:4:10: invalid YAML: a value that begins with *",
         "name: sleep|name: a: b|f.yaml:4:10: invalid YAML: a colon is not expected here",
         "kind: Job|kind: ServiceAccount|f.yaml:2:1: kind: ServiceAccount is not known here",
+        "kind: Job|kind:\u00a0Job|f.yaml:2:6: this is a no-break space",
+        "  name: sleep|\u00a0\u00a0name: sleep|f.yaml:4:1: this is a no-break space",
+        "apiVersion|```yaml\\napiVersion|Remove Markdown's code fences",
         "kind: Job|kind: [Job|f.yaml:3:9: invalid YAML: the list that begins with [ in line 2",
         "kind: Job|kind: !!java.net.URL [x]|f.yaml:2:7: the tag tag:yaml.org,2002:java.net.URL"
       })
