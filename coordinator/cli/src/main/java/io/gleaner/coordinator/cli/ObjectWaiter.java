@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
+import io.gleaner.coordinator.control.RetryRequest;
 import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.control.client.WaitCondition;
 import io.gleaner.coordinator.control.client.WaitCondition.Condition;
@@ -76,16 +77,23 @@ record ObjectWaiter(ControlPlane plane, WaitCondition condition, Duration timeou
   }
 
   private void requireNotFailed(ObjectKey key) {
-    Optional<JsonNode> failure = FAILED.find(read(key));
-    if (failure.isPresent()) {
+    JsonNode object = read(key);
+    Optional<JsonNode> failure = FAILED.find(object);
+    if (failure.isPresent() && !isAboutToBeRetried(object)) {
       throw GleanerException.permanent(
-          "%s has failed, so it will never complete (%s: %s). To see its output, run: gleaner logs %s"
+          "%s has failed (%s: %s). To see its output, run: gleaner logs %s"
               .formatted(
                   key,
                   failure.get().path("reason").asText(),
                   failure.get().path("message").asText(),
                   key));
     }
+  }
+
+  private static boolean isAboutToBeRetried(JsonNode object) {
+    JsonNode request = object.at("/metadata/annotations").path(RetryRequest.ANNOTATION);
+    return request.isTextual()
+        && !RetryRequest.parse(request.asText()).isAnswered(object.at("/status/retried"));
   }
 
   private JsonNode read(ObjectKey key) {

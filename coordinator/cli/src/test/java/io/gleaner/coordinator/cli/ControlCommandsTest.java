@@ -220,6 +220,18 @@ class ControlCommandsTest {
   }
 
   @Test
+  void waiting_continues_while_a_retry_is_pending() {
+    String retried = PI.replace("{name: pi}", "{name: pi, annotations: {gleaner.io/retry: r1}}");
+    run(retried, "apply", "-f", "-");
+    String failed = "{\"conditions\":[{\"type\":\"Failed\",\"status\":\"True\"}]}";
+    store.replace(object(Kind.JOB, "pi").withStatus(Json.of(failed)));
+
+    assertThat(run("", "wait", "job/pi", "--for=condition=complete", "--timeout=10ms"))
+        .isEqualTo(1);
+    assertThat(text(err)).contains("timed out").doesNotContain("has failed");
+  }
+
+  @Test
   void a_dry_run_keeps_nothing() {
     assertThat(run(PI, "apply", "-f", "-", "--dry-run")).isZero();
     assertThat(text(out)).isEqualTo("job.batch/pi created (dry run)\n");

@@ -25,7 +25,9 @@ final class SyntaxErrors {
 
   private static final List<Rule> RULES =
       List.of(
-          new Rule("character '`'", "a value cannot begin with `. Remove Markdown's code fences, or put the value in quotation marks."),
+          new Rule(
+              "character '`'",
+              "a value cannot begin with `. Remove Markdown's code fences, or put the value in quotation marks."),
           new Rule("(TAB)", "a tab cannot be used for indentation. Indent with spaces."),
           new Rule(
               "double-quoted scalar",
@@ -95,8 +97,8 @@ final class SyntaxErrors {
   }
 
   /**
-   * Points out the first no-break space that stands where YAML needs a space. Text copied from a web
-   * page has them, and the errors that they cause name other places.
+   * Points out the first no-break space that stands where YAML needs a space. Text copied from a
+   * web page has them, and the errors that they cause name other places.
    */
   static void reportNoBreakSpace(String text, Findings findings) {
     Matcher found = MISPLACED_NO_BREAK_SPACE.matcher(text);
