@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CsvItems implements ItemCursor {
   private static final Pattern TOTAL = Pattern.compile("(?i)\\s*(grand )?totals?:?\\s*");
+  private static final Pattern UNIT = Pattern.compile("|-|[\\[(][^\\d\\s,\"'][^,]{0,11}[\\])]");
   private static final Pattern OTHER_SEPARATOR = Pattern.compile("[\t;|]");
 
   private final ChunkedInput in;
@@ -155,6 +156,11 @@ final class CsvItems implements ItemCursor {
           row.line(),
           "seems to have several columns, but the header has one. If this line is the header, add --skip-rows %s"
               .formatted(row.line() - 1));
+    }
+    if (index == 0
+        && names.size() > 1
+        && values.stream().allMatch(value -> UNIT.matcher(value.latin1()).matches())) {
+      report.warn(row.line(), "looks like a row of units, and counts as an item like any other");
     }
     for (int i = 0; i < names.size() && !report.hasWarned(); i++) {
       Bytes value = values.get(i);

@@ -25,7 +25,7 @@ final class CsvPreamble {
   private static final int DETECTION_BYTES = (1 << 16) - 1;
 
   private static final int MAX_ROW_BYTES = 16 << 20;
-  private static final int MAX_TITLE_ROWS = 50;
+  static final int MAX_TITLE_ROWS = 50;
   private static final Pattern EXCEL_SEPARATOR = Pattern.compile("(?i)\"?sep=(.)\"?[,;\t| ]*");
   private static final Pattern NUMBER = Pattern.compile("[-+]?[0-9][0-9.,]*");
 
@@ -148,13 +148,18 @@ final class CsvPreamble {
       boolean convincing =
           !plausible
               || cells.size() > first.size()
-              || (matches == wanted.size() && cells.stream().noneMatch(NUMBER.asMatchPredicate()));
+              || (matches == wanted.size() && cells.stream().noneMatch(CsvPreamble::isNumber));
       if (matches > bestMatches && convincing) {
         best = i;
         bestMatches = matches;
       }
     }
     return best;
+  }
+
+  /** Returns true for a cell that is more likely a value than a column's name. */
+  static boolean isNumber(String cell) {
+    return NUMBER.matcher(cell).matches();
   }
 
   private static long matches(List<String> cells, Set<String> wanted) {

@@ -99,6 +99,9 @@ final class JsonLines implements Records {
     if (error instanceof StreamConstraintsException) {
       return "it is nested too deeply, or a key is too long";
     }
+    if (json.startsWith("```")) {
+      return "it is a Markdown code fence; remove it";
+    }
     if (offset >= json.stripTrailing().length() - 1 && json.matches("(?s).*[\\[{,]\\s*")) {
       return "the value continues on the next line. If the file is one JSON array, convert it with"
           + " jq -c '.[]'";

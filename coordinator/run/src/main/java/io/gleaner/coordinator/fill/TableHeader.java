@@ -48,9 +48,20 @@ final class TableHeader {
     if (!values.isEmpty() && values.get(0).latin1().startsWith("```")) {
       return ". It is a Markdown code fence: remove it";
     }
-    return hasRows || values.size() < names.size()
-        ? ""
-        : ". If line %s is a title and the header is on line %s, add --skip-rows %s"
+    if (names.get(0).startsWith("```")) {
+      return ". Line %s is a Markdown code fence: remove it".formatted(line);
+    }
+    if (values.size() < names.size()) {
+      return "";
+    }
+    if (hasRows) {
+      // Notes above a table, such as "Exported,today", look like a narrow table of their own.
+      boolean mayBeHeader = rowLine - line <= CsvPreamble.MAX_TITLE_ROWS && names.size() <= 2 && values.stream().noneMatch(value -> Trim.isBlank(value) || CsvPreamble.isNumber(value.latin1()));
+      return mayBeHeader
+          ? ". If this line is the header, add --skip-rows %s".formatted(rowLine - 1)
+          : "";
+    }
+    return ". If line %s is a title and the header is on line %s, add --skip-rows %s"
             .formatted(line, rowLine, rowLine - 1);
   }
 

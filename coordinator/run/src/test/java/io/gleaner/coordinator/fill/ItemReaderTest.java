@@ -101,7 +101,7 @@ class ItemReaderTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      quoteCharacter = '`',
+      quoteCharacter = '^',
       value = {
         "{\"a\":1}@@{\"a\":}|Line 3 of jobs.jsonl is not valid JSON, at column 6",
         "{\"a\":1|column 7",
@@ -128,10 +128,11 @@ class ItemReaderTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      quoteCharacter = '`',
+      quoteCharacter = '^',
       value = {
         "{\"a\":NaN}|JSON has no NaN or Infinity",
         "{\"a\":n/a}|text must stand in double quotes",
+        "```json|it is a Markdown code fence",
         "// exported today|JSON has no comments",
         "{'a':1}|need double quotes, not single ones",
         "{a:1}|a key in double quotes is expected",

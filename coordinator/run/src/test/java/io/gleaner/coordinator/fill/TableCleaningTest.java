@@ -136,6 +136,29 @@ class TableCleaningTest {
         .startsWith("line 3 of in looks like a row of totals");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {",-", "-,[kg]", "(s),(m/s)"})
+  void aRowOfUnitsIsWarnedAbout(String units) {
+    Reading reading = Reading.of(CSV, "name,rate\n" + units + "\nelm,1\n");
+    assertThat(reading.items()).hasSize(2);
+    assertThat(reading.notices())
+        .singleElement()
+        .asString()
+        .startsWith("line 2 of in looks like a row of units");
+  }
+
+  @Test
+  void severalNotesAboveTheHeaderAreRefusedWithTheNumberOfLinesToSkip() {
+    assertThatThrownBy(() -> Reading.of(CSV, "Site: north\nDate: today\nname,rate\nelm,1\n"))
+        .hasMessageEndingWith("If this line is the header, add --skip-rows 2.");
+  }
+
+  @Test
+  void aCodeFenceAboveTheHeaderIsNamed() {
+    assertThatThrownBy(() -> Reading.of(CSV, "```csv\nname,rate\nelm,1\n```\n"))
+        .hasMessageEndingWith("Line 1 is a Markdown code fence: remove it.");
+  }
+
   @Test
   void withoutCleaningSpacesStay() {
     ItemCut raw = CSV.with(Cleaning.of(false, new InputNotices()));
