@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli;
 
+import java.util.function.Function;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.ServerWait;
@@ -288,9 +289,16 @@ record JobServers(
   /** Opens the Job, or finds it open; with {@code newCommand} it may get another command. */
   JobSession open(
       String role, LedgerSpec spec, boolean newCommand, StopToken stopToken, QueueAccess queue) {
+    return open(role, existing -> spec, newCommand, stopToken, queue);
+  }
+
+  /** Opens the Job with a spec that depends on the Job of that name, if the ledger has one. */
+  JobSession open(
+      String role, Function<Optional<JobSummary>, LedgerSpec> choice, boolean newCommand, StopToken stopToken, QueueAccess queue) {
     return ledger(role, stopToken)
         .handOver(
             calls -> {
+              LedgerSpec spec = choice.apply(calls.read(LedgerReading::summary));
               queue.createFor(job, calls);
               return JobSession.open(calls, job, spec, newCommand, context.holder());
             });

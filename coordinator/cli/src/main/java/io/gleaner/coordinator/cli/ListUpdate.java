@@ -57,7 +57,14 @@ record ListUpdate(
    * input is read by the rule that the Job, or its first version, was started with.
    */
   JobSession open(String role, LedgerSpec asked, boolean newCommand) {
-    Optional<JobSummary> existing = servers.summary(role, interruption.stop);
+    return servers.open(
+        role, found -> prepare(role, found, asked, newCommand), newCommand, interruption.stop, queue);
+  }
+
+  /** Removes a Job that is to be replaced, and returns the spec with the input rule that applies. */
+  private LedgerSpec prepare(
+      String role, Optional<JobSummary> found, LedgerSpec asked, boolean newCommand) {
+    Optional<JobSummary> existing = found;
     if (existing.isPresent() && neverHadItems(existing.get())) {
       forget(role, existing.get());
       existing = Optional.empty();
@@ -75,8 +82,7 @@ record ListUpdate(
         rule = rule.forUpdate();
       }
     }
-    LedgerSpec spec = asked.withParameters(JobParameters.withInputRule(asked.parameters(), rule));
-    return servers.open(role, spec, newCommand, interruption.stop, queue);
+    return asked.withParameters(JobParameters.withInputRule(asked.parameters(), rule));
   }
 
   /**
