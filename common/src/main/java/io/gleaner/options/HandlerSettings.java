@@ -167,15 +167,31 @@ public record HandlerSettings(
 
   /** The same with another number of items at once. */
   public HandlerSettings withConcurrency(int items) {
-    return with(items, output);
+    return with(items, output, keys);
+  }
+
+  /** Returns a copy with the column names that some items are known to have. */
+  public HandlerSettings withKeys(Set<String> known) {
+    return with(concurrency, output, known);
+  }
+
+  /** Returns the column names that braces in a command, its folder and its files could mean. */
+  public Set<String> columnNames(List<Bytes> command) {
+    Stream<@Nullable String> paths =
+        Stream.of(
+            style.workdir(),
+            output == null ? null : output.file(),
+            output == null ? null : output.whenNewer());
+    return CommandWords.namesIn(
+        Stream.concat(command.stream(), paths.filter(Objects::nonNull).map(Bytes::utf8)).toList());
   }
 
   /** The same where nobody sees the workers' files; a configuration error if that cannot be. */
   public HandlerSettings sendingOutput() {
-    return with(concurrency, output == null ? null : output.asSent());
+    return with(concurrency, output == null ? null : output.asSent(), keys);
   }
 
-  private HandlerSettings with(int items, @Nullable OutputSettings files) {
+  private HandlerSettings with(int items, @Nullable OutputSettings files, Set<String> known) {
     return new HandlerSettings(
         items,
         stdin,
@@ -188,7 +204,7 @@ public record HandlerSettings(
         handler,
         files,
         style,
-        keys,
+        known,
         linger);
   }
 

@@ -5,7 +5,6 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.fill.FileItemSource;
-import io.gleaner.coordinator.fill.ItemCursor;
 import io.gleaner.coordinator.fill.ItemSource;
 import io.gleaner.coordinator.job.JobSpec;
 import io.gleaner.coordinator.launch.cluster.Cluster;
@@ -17,10 +16,11 @@ import io.gleaner.coordinator.runtime.JobFiles;
 import io.gleaner.coordinator.runtime.JobSession;
 import io.gleaner.coordinator.runtime.QueueAccess;
 import io.gleaner.coordinator.runtime.StopSignal;
-import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.JobSummary;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -53,7 +53,7 @@ final class ApplyCommand extends CommonOptions implements Runnable {
     submission.apply(manifests, this);
   }
 
-  private record Wanted(WorkQueueSpec spec, ItemSource items, ClusterJob job) {}
+  private record Wanted(WorkQueueSpec spec, ClusterJob job) {}
 
   /** Fills WorkQueueJobs from here, and leaves their workers to the cluster. May be repeated. */
   private void applyToCluster(List<Manifest> manifests) {
@@ -85,7 +85,10 @@ final class ApplyCommand extends CommonOptions implements Runnable {
     require(
         !json.has("onEnd") && !json.has("onEndUrl"),
         name + " has onEnd or onEndUrl, but with --on kubernetes nobody stays to tell of its end.");
-    WorkQueueSpec spec = WorkQueueSpec.read(json, false);
+    WorkQueueSpec read = WorkQueueSpec.read(json, false);
+    ItemSource items = items(read);
+    WorkQueueSpec spec = read.withKeysOf(items);
+    spec.check(items).forEach(context::say);
     JobSpec wanted = spec.job();
     Long deadline = wanted.activeDeadlineSeconds();
     Integer ttl = wanted.ttlSecondsAfterFinished();
@@ -99,7 +102,7 @@ final class ApplyCommand extends CommonOptions implements Runnable {
             deadline == null ? null : Duration.ofSeconds(deadline),
             cluster.pod(spec, json.path("template")),
             cluster.afterApplied(ttl == null ? null : Duration.ofSeconds(ttl)));
-    return new Wanted(spec, items(spec), job);
+    return new Wanted(spec, job);
   }
 
   private String apply(Wanted wanted, Cluster there) {
@@ -107,13 +110,20 @@ final class ApplyCommand extends CommonOptions implements Runnable {
     try (JobServers servers = JobServers.configured(name, this);
         QueueAccess queue = servers.queue("apply");
         JobSession session =
-            servers.open("apply", wanted.spec().ledger(), false, new StopSignal(), queue)) {
+            servers.open(
+                "apply",
+                found -> wanted.spec().continuing(found.map(JobSummary::spec)).ledger(),
+                false,
+                new StopSignal(),
+                queue)) {
       if (session.summary().ended()) {
         return "unchanged: " + Verdict.sentence(session.summary());
       }
       session.lead();
       JobFiles files = servers.files(session.uid()).prepare();
-      new Filler(session, queue, wanted.items(), files, new StopSignal(), context::say).fill(true);
+      WorkQueueSpec spec = wanted.spec().continuing(Optional.of(session.spec()));
+      spec.items().cut().cleaning().notices().deliverTo(context::say);
+      new Filler(session, queue, items(spec), files, new StopSignal(), context::say).fill(true);
       there.address().noteIn(files);
       boolean made = there.submit(wanted.job().withUid(session.uid()));
       return !made ? "unchanged" : session.opened().created() ? "created" : "configured";
@@ -122,16 +132,8 @@ final class ApplyCommand extends CommonOptions implements Runnable {
 
   private static ItemSource items(WorkQueueSpec spec) {
     String file = spec.items().file();
-    ItemSource items =
-        file == null
-            ? ItemSource.of(spec.items().list())
-            : FileItemSource.open(Path.of(file), spec.items().cut());
-    try (ItemCursor cursor = items.items()) {
-      WorkItem first = cursor.next();
-      if (first != null) {
-        spec.check(first.body());
-      }
-    }
-    return items;
+    return file == null
+        ? ItemSource.of(spec.items().list())
+        : FileItemSource.open(Path.of(file), spec.items().cut());
   }
 }

@@ -33,7 +33,6 @@ import picocli.CommandLine.Option;
 final class CutOptions {
   private static final Map<String, Trim> TRIM_SIDES =
       Map.of("n", Trim.NONE, "l", Trim.LEFT, "r", Trim.RIGHT, "lr", Trim.BOTH, "rl", Trim.BOTH);
-  private static final Pattern BY_POSITION = Pattern.compile("\\{(-?[0-9]+)?[./]{0,2}}");
   private static final Pattern BRACES = Pattern.compile("\\{[^{}\\s]*}");
 
   @ArgGroup private final FormatOptions format = new FormatOptions();
@@ -254,8 +253,7 @@ final class CutOptions {
 
   private TableRule table() {
     boolean tab = csv() != null && Objects.equals(separator(), "\\t");
-    boolean byPosition = command.stream().anyMatch(word -> BY_POSITION.matcher(word).find());
-    return new TableRule(tab ? "\t" : separator(), headerLines() > 0, usedNames, byPosition);
+    return TableRule.forCommand(tab ? "\t" : separator(), headerLines() > 0, usedNames, command);
   }
 
   private Batching batching(int slots) {

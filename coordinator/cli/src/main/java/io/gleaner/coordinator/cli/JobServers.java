@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli;
 
-import java.util.function.Function;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.ServerWait;
@@ -31,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -294,7 +294,11 @@ record JobServers(
 
   /** Opens the Job with a spec that depends on the Job of that name, if the ledger has one. */
   JobSession open(
-      String role, Function<Optional<JobSummary>, LedgerSpec> choice, boolean newCommand, StopToken stopToken, QueueAccess queue) {
+      String role,
+      Function<Optional<JobSummary>, LedgerSpec> choice,
+      boolean newCommand,
+      StopToken stopToken,
+      QueueAccess queue) {
     return ledger(role, stopToken)
         .handOver(
             calls -> {

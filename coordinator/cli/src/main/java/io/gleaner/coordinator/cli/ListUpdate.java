@@ -58,10 +58,16 @@ record ListUpdate(
    */
   JobSession open(String role, LedgerSpec asked, boolean newCommand) {
     return servers.open(
-        role, found -> prepare(role, found, asked, newCommand), newCommand, interruption.stop, queue);
+        role,
+        found -> prepare(role, found, asked, newCommand),
+        newCommand,
+        interruption.stop,
+        queue);
   }
 
-  /** Removes a Job that is to be replaced, and returns the spec with the input rule that applies. */
+  /**
+   * Removes a Job that is to be replaced, and returns the spec with the input rule that applies.
+   */
   private LedgerSpec prepare(
       String role, Optional<JobSummary> found, LedgerSpec asked, boolean newCommand) {
     Optional<JobSummary> existing = found;

@@ -84,7 +84,7 @@ final class Submission {
       List<Manifest> manifests, CommonOptions options, Function<Applier, List<Outcome>> change) {
     CliContext context = options.context;
     Consumer<List<Outcome>> printer = printer(context);
-    KeptItems items = ControlPlane.items(context.env());
+    KeptItems items = new KeptItems(ControlPlane.items(context.env()).folder(), context::say);
     try (ControlPlane plane = connect(options)) {
       if (plane == null) {
         printer.accept(Applier.checkOffline(manifests, items, Instant.now()));
@@ -164,7 +164,11 @@ final class Submission {
       return ObjectJson.of(outcome.object());
     }
     ObjectNode manifest = outcome.object().manifest().deepCopy();
-    manifest.withObject("/metadata/annotations").remove(Applier.LAST_APPLIED);
+    ObjectNode annotations = manifest.withObject("/metadata/annotations");
+    annotations.remove(Applier.LAST_APPLIED);
+    if (annotations.isEmpty()) {
+      manifest.withObjectProperty("metadata").remove("annotations");
+    }
     return manifest;
   }
 }

@@ -1,6 +1,11 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.fill.ItemCursor;
+import io.gleaner.coordinator.fill.ItemFormat;
+import io.gleaner.coordinator.fill.Spool;
+import io.gleaner.coordinator.fill.UsedKeys;
+import io.gleaner.coordinator.runtime.JobFiles;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.CommandStyle.ItemUse;
 import io.gleaner.item.CommandWords;
@@ -16,13 +21,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Options that say what runs for each item; they go on to the workers. */
@@ -61,16 +64,7 @@ final class WorkOptions extends HandlerOptions {
 
   /** Returns the column names that the placeholders of the command and its files could mean. */
   Set<String> columnNames() {
-    OutputSettings output = settings().output();
-    Stream<@Nullable String> others =
-        Stream.of(
-            style().workdir(),
-            output == null ? null : output.file(),
-            output == null ? null : output.whenNewer());
-    return CommandWords.namesIn(
-        Stream.concat(decodedCommand().stream(), others.filter(Objects::nonNull))
-            .map(Bytes::utf8)
-            .toList());
+    return settings().columnNames(decodedCommand().stream().map(Bytes::utf8).toList());
   }
 
   /** Writes each item to standard input only, as --pipe does. */
@@ -126,12 +120,26 @@ final class WorkOptions extends HandlerOptions {
     try (Closeable unused = out::flush;
         ItemCursor cursor = items.read(context, bytes -> {})) {
       Function<WorkItem, Bytes> lines = lines();
+      Set<String> keys = settings().keys();
       for (WorkItem item = cursor.next(); item != null; item = cursor.next()) {
         out.write(lines.apply(item).array());
         out.write('\n');
+        warnOfMissingKeys(item, keys, context);
       }
     } catch (IOException e) {
       CliContext.throwUnlessReaderLeft(e);
+    }
+  }
+
+  private static void warnOfMissingKeys(WorkItem item, Set<String> keys, CliContext context) {
+    if (keys.isEmpty()) {
+      return;
+    }
+    List<String> missing = CommandWords.withoutKey(keys, CommandWords.keysAmong(keys, item.body()));
+    if (!missing.isEmpty()) {
+      context.say(
+          "item %s would fail: it lacks the key %s, which other items have."
+              .formatted(item.index() + 1, Collections.min(missing)));
     }
   }
 
@@ -167,7 +175,30 @@ final class WorkOptions extends HandlerOptions {
 
   /** Checks the command against the first item, now or when it arrives. */
   void checkItems(ItemOptions items, CliContext context) {
+    UsedKeys keys = keysToFind(items);
+    if (keys.isIncomplete()) {
+      items.preview(context, keys::add);
+      addKeys(keys.found());
+    }
     items.check(context, first -> settings().checkFirst(command(), first).forEach(context::say));
+  }
+
+  /** Learns the keys of an input that an earlier run has kept, which need not be given again. */
+  void learnKeptKeys(ItemOptions items, StateFolder folder) {
+    UsedKeys keys = keysToFind(items);
+    if (keys.isIncomplete()) {
+      JobFiles.keptInputs(folder).forEach(file -> Spool.peek(file, keys::add));
+      addKeys(keys.found());
+    }
+  }
+
+  /** Only JSON lines can differ in their keys. */
+  private UsedKeys keysToFind(ItemOptions items) {
+    HandlerSettings handler = settings();
+    return new UsedKeys(
+        items.format() == ItemFormat.JSONL && handler.columns() && !handler.isStream()
+            ? Set.copyOf(CommandWords.withoutKey(columnNames(), handler.keys()))
+            : Set.of());
   }
 
   /** Warns of what is allowed but seldom meant. */

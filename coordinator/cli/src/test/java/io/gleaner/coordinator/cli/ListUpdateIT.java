@@ -72,6 +72,27 @@ class ListUpdateIT {
     assertThat(printed()).isEqualTo("a\nb\n");
   }
 
+  @Test
+  void theFirstJsonLineFailsIfOnlyLaterOnesHaveAKey() throws IOException {
+    String list = Files.writeString(home.resolve("list"), "{\"a\":1}\n{\"b\":2}\n").toString();
+    assertThat(run("", "--jsonl", "--columns", "-a", list, "echo", "{b}.txt")).isEqualTo(3);
+    assertThat(printed()).isEqualTo("2.txt\n");
+    assertThat(said.toString(UTF_8)).contains("no key for {b}").doesNotContain("no column");
+  }
+
+  @Test
+  void aPipedJsonLineFailsForAKeyOfLaterOnes() {
+    assertThat(run("{\"a\":1}\n{\"b\":2}\n", "--jsonl", "--columns", "echo", "{b}")).isEqualTo(3);
+    assertThat(printed()).isEqualTo("2\n");
+    assertThat(said.toString(UTF_8)).contains("no key for {b}");
+  }
+
+  @Test
+  void aDryRunNamesTheJsonLinesThatLackAKey() {
+    assertThat(run("{}\n{\"b\":2}\n", "--dry-run", "--jsonl", "--columns", "echo", "{b}")).isZero();
+    assertThat(said.toString(UTF_8)).containsOnlyOnce("would fail").contains("item 1", "key b");
+  }
+
   private String printed() {
     String text = out.toString(UTF_8);
     out.reset();

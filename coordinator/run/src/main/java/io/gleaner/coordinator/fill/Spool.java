@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,24 @@ public final class Spool implements ItemSource {
       return last != null && last.startsWith(END);
     } catch (IOException | GleanerException e) {
       return false;
+    }
+  }
+
+  /**
+   * Shows a spool's items until {@code wantsMore} returns false or the file cannot be read further.
+   * Call it before this process opens the spool, whose lock it would release.
+   */
+  public static void peek(Path file, Predicate<Bytes> wantsMore) {
+    try (FileChannel channel = FileChannel.open(file)) {
+      LineReader reader = new LineReader(file, channel, TITLE.length + 1);
+      while (reader.next()) {
+        String content = content(reader.line());
+        if (content == null || content.startsWith(END) || !wantsMore.test(item(reader.line()))) {
+          return;
+        }
+      }
+    } catch (IOException | GleanerException e) {
+      // The run reports it when it opens the spool.
     }
   }
 

@@ -56,13 +56,17 @@ final class TableHeader {
     }
     if (hasRows) {
       // Notes above a table, such as "Exported,today", look like a narrow table of their own.
-      boolean mayBeHeader = rowLine - line <= CsvPreamble.MAX_TITLE_ROWS && names.size() <= 2 && values.stream().noneMatch(value -> Trim.isBlank(value) || CsvPreamble.isNumber(value.latin1()));
+      boolean mayBeHeader =
+          rowLine - line <= CsvPreamble.MAX_TITLE_ROWS
+              && names.size() <= 2
+              && values.stream()
+                  .noneMatch(value -> Trim.isBlank(value) || CsvPreamble.isNumber(value.latin1()));
       return mayBeHeader
           ? ". If this line is the header, add --skip-rows %s".formatted(rowLine - 1)
           : "";
     }
     return ". If line %s is a title and the header is on line %s, add --skip-rows %s"
-            .formatted(line, rowLine, rowLine - 1);
+        .formatted(line, rowLine, rowLine - 1);
   }
 
   private List<Bytes> withoutBlankEnd(List<Bytes> cells, int minimum) {

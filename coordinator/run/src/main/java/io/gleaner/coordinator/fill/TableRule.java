@@ -1,6 +1,8 @@
 package io.gleaner.coordinator.fill;
 
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,5 +22,14 @@ public record TableRule(
   /** Returns a rule with this separator, for a command about which nothing is known. */
   public static TableRule separatedBy(@Nullable String separator) {
     return new TableRule(separator, false, Set.of(), false);
+  }
+
+  private static final Pattern BY_POSITION = Pattern.compile("\\{(-?[0-9]+)?[./]{0,2}}");
+
+  /** Returns the rule for a table whose rows go to this command. */
+  public static TableRule forCommand(
+      @Nullable String separator, boolean header, Set<String> usedNames, List<String> command) {
+    boolean byPosition = command.stream().anyMatch(word -> BY_POSITION.matcher(word).find());
+    return new TableRule(separator, header, usedNames, byPosition);
   }
 }

@@ -61,9 +61,15 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Whether a folder keeps an input, up to its end, of its last Job. */
   public static boolean keepWholeInput(StateFolder folder) {
+    return keptInputs(folder).stream().anyMatch(Spool::hasEnd);
+  }
+
+  /** Returns the files in which a folder keeps inputs that could be read only once. */
+  public static List<Path> keptInputs(StateFolder folder) {
     return names(folder).stream()
         .filter(name -> name.startsWith("items-"))
-        .anyMatch(name -> Spool.hasEnd(folder.file(name)));
+        .map(folder::file)
+        .toList();
   }
 
   /** Where the results that were collected are kept. */

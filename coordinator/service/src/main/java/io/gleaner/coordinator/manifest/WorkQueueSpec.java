@@ -6,13 +6,19 @@ import io.gleaner.config.Quantities;
 import io.gleaner.config.SizeLimits;
 import io.gleaner.coordinator.fill.Cleaning;
 import io.gleaner.coordinator.fill.InputNotices;
+import io.gleaner.coordinator.fill.InputRule;
+import io.gleaner.coordinator.fill.ItemCursor;
 import io.gleaner.coordinator.fill.ItemCut;
 import io.gleaner.coordinator.fill.ItemFormat;
+import io.gleaner.coordinator.fill.ItemSource;
+import io.gleaner.coordinator.fill.TableRule;
+import io.gleaner.coordinator.fill.UsedKeys;
 import io.gleaner.coordinator.job.JobSpec;
 import io.gleaner.coordinator.job.PodFailurePolicy;
 import io.gleaner.coordinator.job.manifest.GoJson;
 import io.gleaner.coordinator.job.manifest.JobSpecJson;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.OutputSettings;
@@ -22,6 +28,7 @@ import io.gleaner.retry.RetryPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,12 +70,15 @@ public record WorkQueueSpec(
     String named = items.path("format").asText("lines");
     ItemFormat format = ItemFormat.valueOf(named.toUpperCase(Locale.ROOT));
     int most = (int) bytes(json.path("maxItemBytes"), SizeLimits.DEFAULT);
-    // A manifest cannot turn cleaning off, so its file is read as it is.
-    ItemCut cut = new ItemCut(format, most).with(Cleaning.of(false, new InputNotices()));
     HandlerSettings handler = handler(json);
     List<String> command = command(json);
-    String parameters =
-        JobParameters.text(format, handler, command.stream().map(Bytes::utf8).toList());
+    List<Bytes> words = command.stream().map(Bytes::utf8).toList();
+    boolean cleaned = items.has("file") && format.isText() && !items.path("raw").asBoolean();
+    ItemCut cut =
+        new ItemCut(format, most)
+            .with(cleaning(cleaned))
+            .with(TableRule.forCommand(null, false, handler.columnNames(words), command));
+    String parameters = JobParameters.text(format, handler, words);
     return new WorkQueueSpec(
         job,
         new Items(items.path("file").textValue(), texts(items.path("list")), cut),
@@ -79,9 +89,50 @@ public record WorkQueueSpec(
         json.path("onEndUrl").textValue());
   }
 
-  /** Refuses a command, or its file, that names a column which the first item has not. */
-  public void check(Bytes first) {
-    handler.checkFirst(command.stream().map(Bytes::utf8).toList(), first);
+  private static Cleaning cleaning(boolean automatic) {
+    return Cleaning.of(automatic, new InputNotices("spec.items.raw: true"));
+  }
+
+  /**
+   * Returns a copy for a Job whose file is read each time it is applied. The copy follows the input
+   * rule of the Job that exists, if one does, and stores its rule in the ledger.
+   */
+  public WorkQueueSpec continuing(Optional<LedgerSpec> existing) {
+    InputRule rule =
+        existing
+            .map(spec -> JobParameters.inputRule(spec.parameters()))
+            .orElseGet(() -> new InputRule(items.cut().cleaning().automatic(), 0, false));
+    return new WorkQueueSpec(
+        job,
+        new Items(items.file(), items.list(), items.cut().with(cleaning(rule.cleaned()))),
+        command,
+        handler,
+        ledger.withParameters(JobParameters.withInputRule(ledger.parameters(), rule)),
+        onEnd,
+        onEndUrl);
+  }
+
+  /** Returns a copy whose workers know the keys that the command names and some item has. */
+  public WorkQueueSpec withKeysOf(ItemSource source) {
+    if (!handler.columns() || handler.isStream() || items.cut().format() == ItemFormat.CSV) {
+      return this;
+    }
+    UsedKeys keys = new UsedKeys(handler.columnNames(command.stream().map(Bytes::utf8).toList()));
+    try (ItemCursor cursor = source.items()) {
+      keys.addAll(cursor);
+    }
+    return new WorkQueueSpec(
+        job, items, command, handler.withKeys(keys.found()), ledger, onEnd, onEndUrl);
+  }
+
+  /** Checks the command against the first item, if there is one, and returns any warnings. */
+  public List<String> check(ItemSource source) {
+    try (ItemCursor cursor = source.items()) {
+      WorkItem first = cursor.next();
+      return first == null
+          ? List.of()
+          : handler.checkFirst(command.stream().map(Bytes::utf8).toList(), first.body());
+    }
   }
 
   /** The Job in it, as batch/v1 would have it: a work queue, of workers that never restart. */

@@ -76,6 +76,10 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
         format == null || !items.has("list"),
         "items.format",
         "says how a file is cut; each entry of a list is one item as it stands.");
+    must(
+        !items.has("raw") || !items.has("list"),
+        "items.raw",
+        "turns off the cleaning of a file; the entries of a list are never cleaned.");
     long most = bytes(spec.path("maxItemBytes"), SizeLimits.DEFAULT);
     SizeLimits.wrongItem(most).ifPresent(why -> wrong("maxItemBytes", why));
     List<String> list = texts(items.path("list"));

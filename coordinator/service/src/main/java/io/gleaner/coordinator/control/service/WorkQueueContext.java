@@ -85,7 +85,7 @@ public record WorkQueueContext(
             job.name(),
             job.uid(),
             endpoints,
-            job.spec().handler().workerOptions(),
+            items.handler(job.name(), job.uid(), job.spec()).workerOptions(),
             container.command().isEmpty() ? null : commandFile(job, container.command(), workerId));
     Map<String, String> env = new LinkedHashMap<>(container.env());
     env.putAll(order.environment());
