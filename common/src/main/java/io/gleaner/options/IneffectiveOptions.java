@@ -22,6 +22,7 @@ public final class IneffectiveOptions {
     IneffectiveOptions options = new IneffectiveOptions(parsed);
     options.checkServers(env);
     options.checkAttempts();
+    options.checkParallelOptions();
     options.checkOthers();
     return List.copyOf(options.warnings);
   }
@@ -60,15 +61,27 @@ public final class IneffectiveOptions {
     warn("--tolerate-failed-items", tolerated > limit, "above --max-failed-items");
   }
 
+  private void checkParallelOptions() {
+    boolean dryRun = has("--dry-run") || has("--dryrun");
+    warn("--resume", dryRun, "with --dry-run, which prints all items");
+    warn("--resume-failed", dryRun, "with --dry-run, which prints all items");
+    warn(
+        "--env",
+        value("--on").equals("kubernetes"),
+        "with --on kubernetes: pods do not get this shell's variables");
+    warn(
+        "--tmpdir",
+        true,
+        "in Gleaner, which keeps output under XDG_STATE_HOME. For the commands, set TMPDIR");
+    warn("--compress", true, "in Gleaner, which keeps output uncompressed");
+  }
+
   private void checkOthers() {
     warn(
         "--raw-cells",
         !value("--results").matches("(?s).*\\.[ct]sv"),
         "unless --results names a .csv or .tsv file");
     warn("--new-command", !has("--job"), "without --job, as every unnamed run is a new Job");
-    boolean dryRun = has("--dry-run") || has("--dryrun");
-    warn("--resume", dryRun, "with --dry-run, which prints all items");
-    warn("--resume-failed", dryRun, "with --dry-run, which prints all items");
     // Workers that Gleaner starts have a --uid, and get --columns whenever the items have columns.
     warn(
         "--columns",

@@ -171,10 +171,6 @@ public final class GleanerMain {
           first.startsWith("-")
               ? "unknown option"
               : inCommand ? "unexpected argument" : "unknown command";
-      if (!inCommand && first.equals("conformance")) {
-        return "conformance is a tool for developers, and is not part of this distribution. In a"
-            + " checkout of Gleaner's sources, run ./gleaner conformance DIR (or .ci/conformance DIR).";
-      }
       Optional<String> refusal = UnsupportedOptions.refusal(first);
       if (refusal.isPresent() && e.getCommandLine().getCommandName().equals("run")) {
         return refusal.get();

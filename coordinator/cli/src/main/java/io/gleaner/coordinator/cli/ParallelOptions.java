@@ -8,6 +8,7 @@ import io.gleaner.item.CommandWords.ReplacementValues;
 import io.gleaner.item.TextTemplate;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -69,6 +70,7 @@ final class ParallelOptions {
         "--group",
         "--gnu",
         "--plain",
+        "--silent",
         "--will-cite",
         "--willcite",
         "--no-notice",
@@ -78,7 +80,26 @@ final class ParallelOptions {
       hidden = true)
   boolean[] alwaysInEffect = {};
 
-  /** Sets the options that these stand for; the others must have been checked for the command. */
+  /** Local commands inherit every exported variable and function, so these names are not needed. */
+  @Option(names = "--env", paramLabel = "NAME", hidden = true)
+  List<String> exportedNames = List.of();
+
+  // These two concern parallel's temporary files. IneffectiveOptions warns of them.
+  @Option(
+      names = {"--tmpdir", "--tempdir"},
+      paramLabel = "DIR",
+      hidden = true)
+  @Nullable String temporaryFolder;
+
+  @Option(names = "--compress", hidden = true)
+  boolean compress;
+
+  /**
+   * Sets the options that these stand for. The command must have been checked first.
+   *
+   * @param named whether the Job was given a name
+   * @param slots how many items run at once
+   */
   void applyTo(FillOptions options, WorkOptions work, boolean named, int slots) {
     applyTo(options.job, slots);
     ResultOptions results = options.results;

@@ -27,14 +27,14 @@ final class UnsupportedOptions {
           new Group("-i", "Use {} in the command, or name another placeholder with -I."),
           new Group("--process-slot-var", "Write NAME={%} before the command."),
           new Group(
-              "--env --record-env --recordenv --session",
+              "--record-env --recordenv --session",
               "Leave it out: local commands inherit all exported variables and functions."),
           new Group("--nice", "Start Gleaner with nice: commands inherit its priority."),
           new Group(
               "--load --noswap --memfree --memsuspend --limit",
               "Limit the load with -j or --rate."),
           new Group(
-              "--tmpdir --tempdir --compress --compress-program --decompress-program",
+              "--compress-program --decompress-program",
               "Leave it out: output is kept in the Job's state folder, under XDG_STATE_HOME."),
           new Group("--retry-failed --retryfailed", "Repeat the command with --resume-failed."),
           new Group("--term-seq --termseq", "--grace sets the time between SIGTERM and SIGKILL."),
@@ -45,8 +45,7 @@ final class UnsupportedOptions {
           new Group("--shuf", "Shuffle the input with shuf."),
           new Group("--filter -E -e --eof", "Filter the input before Gleaner reads it."),
           new Group(
-              "--pipe --spreadstdin --pipepart --pipe-part --block --block-size --recstart --recend"
-                  + " --round-robin --roundrobin --round --tee --cat --fifo --regexp --regex --shard"
+              "--round-robin --roundrobin --round --tee --cat --fifo --regexp --regex --shard"
                   + " --bin --group-by --groupby --remove-rec-sep --rrs --block-timeout --bt"
                   + " --arg-sep --argsep --arg-file-sep --argfilesep -s --max-chars -x --exit -l"
                   + " --show-limits --max-line-length-allowed --number-of-cpus --number-of-cores"
@@ -54,7 +53,7 @@ final class UnsupportedOptions {
                   + " --use-cores-instead-of-threads --use-sockets-instead-of-threads --semaphore"
                   + " --semaphore-name --semaphorename --id --semaphore-timeout --st --fg --bg --wait"
                   + " --tty -o --open-tty --tmux --tmuxpane --tmux-pane --interactive --color"
-                  + " --colour --color-failed --cf --silent --no-keep-order --total-jobs --total"
+                  + " --colour --color-failed --cf --no-keep-order --total-jobs --total"
                   + " --template --tmpl --shebang --hashbang --shebang-wrap --shell-quote"
                   + " --shellquote --embed -J --profile --citation --bibtex --minversion"
                   + " --min-version -D --debug",

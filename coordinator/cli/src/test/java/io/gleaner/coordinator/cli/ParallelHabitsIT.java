@@ -10,8 +10,12 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +24,17 @@ import org.junit.jupiter.api.io.TempDir;
 class ParallelHabitsIT {
   @TempDir private Path home;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  private final CountDownLatch halting = new CountDownLatch(1);
+  private final ByteArrayOutputStream err =
+      new ByteArrayOutputStream() {
+        @Override
+        public synchronized void write(byte[] bytes, int offset, int length) {
+          super.write(bytes, offset, length);
+          if (toString(UTF_8).contains("starting no more items")) {
+            halting.countDown();
+          }
+        }
+      };
 
   @Test
   void resumeRunsWhatTheJobLogLacksAndResumeFailedRunsFailuresToo() throws IOException {
@@ -48,14 +62,32 @@ class ParallelHabitsIT {
   }
 
   @Test
-  void haltSoonLetsRunningItemsFinish() {
-    String started = home.resolve("started").toString();
+  void haltSoonLetsRunningItemsFinish() throws Exception {
+    // The bad item fails once another one runs. The others end only when the test releases them.
     String command =
-        ("if test {} = bad; then until test -e %1$s; do sleep 0.05; done; exit 1; fi;"
-                + " touch %1$s; sleep 3; echo {}")
-            .formatted(started);
-    assertThat(run("-j2 --halt soon,fail=1", command, "slow bad c d e f")).isEqualTo(3);
-    assertThat(out.toString(UTF_8)).contains("slow\n").doesNotContain("f\n");
+        """
+        cd '%s'
+        await() { until test -e "$1"; do sleep 0.05; done; }
+        if test {} = bad; then await started; exit 1; fi
+        touch started; await released; echo {}
+        """
+            .formatted(home);
+    CompletableFuture<Integer> exit =
+        CompletableFuture.supplyAsync(
+            () -> run("-j2 -k --halt soon,fail=1", command, "slow bad c d e f"));
+    boolean halted = halting.await(60, TimeUnit.SECONDS);
+    Files.createFile(home.resolve("released"));
+    assertThat(exit.get()).as("%s", err).isEqualTo(3);
+    assertThat(halted).as("%s", err).isTrue();
+    // The failed item's slot may take one more item before the coordinator sees the failure.
+    assertThat(out.toString(UTF_8)).matches("slow\n([c-f]\n)?");
+  }
+
+  @Test
+  void haltWithAPercentageStopsAJobThatWouldNotEnd() {
+    String command = "test {} = endless || exit 1; while :; do sleep 1; done";
+    assertThat(run("-j3 --halt now,fail=50%", command, "endless a b")).isEqualTo(3);
+    assertThat(err.toString(UTF_8)).contains("MaxFailedItemsExceeded");
   }
 
   @Test
@@ -71,6 +103,11 @@ class ParallelHabitsIT {
     assertThat(err.toString(UTF_8)).contains("exited with 1: oops").doesNotContain("\033[2J");
   }
 
+  /** Returns the variables that name the servers; none for the embedded ones. */
+  Map<String, String> servers() {
+    return Map.of();
+  }
+
   private List<String> column(int index) throws IOException {
     return Files.readAllLines(home.resolve("log")).stream()
         .skip(1)
@@ -83,13 +120,11 @@ class ParallelHabitsIT {
     List<String> words = new ArrayList<>(List.of(("run --shell " + options).split(" ", -1)));
     words.addAll(List.of(command, ":::"));
     words.addAll(List.of(items.split(" ", -1)));
+    Map<String, String> env = new HashMap<>(servers());
+    env.put("XDG_STATE_HOME", home.toString());
+    env.put("PATH", String.valueOf(System.getenv("PATH")));
     return GleanerMain.run(
         words.toArray(String[]::new),
-        new CliContext(
-            Map.of(
-                "XDG_STATE_HOME", home.toString(), "PATH", String.valueOf(System.getenv("PATH"))),
-            InputStream.nullInputStream(),
-            out,
-            new PrintStream(err, true, UTF_8)));
+        new CliContext(env, InputStream.nullInputStream(), out, new PrintStream(err, true, UTF_8)));
   }
 }

@@ -58,6 +58,7 @@ class ParallelOptionsTest {
         "--progress line",
         "--progress=json",
         "--keeporder -t",
+        "--env PATH --env _ --silent",
         "--retries 2 --retry-delay 1s"
       })
   void habitsAreAcceptedInSilence(String options) {
@@ -95,6 +96,8 @@ class ParallelOptionsTest {
         "--chunk 8 --rate 5/s",
         "--tolerate-failed-items 5 --max-failed-items 2",
         "--raw-cells",
+        "--tmpdir /scratch",
+        "--compress",
         "--new-command"
       })
   void anOptionWithoutEffectGetsOneWarning(String options) {
@@ -102,6 +105,14 @@ class ParallelOptionsTest {
     assertThat(err.toString(UTF_8))
         .hasLineCount(1)
         .startsWith("gleaner: " + options.split(" ", -1)[0] + " has no effect");
+  }
+
+  @Test
+  void theHelpLeavesOutNamesThatOnlyGnuParallelUses() {
+    assertThat(dryRun("--help")).isZero();
+    assertThat(out.toString(UTF_8))
+        .contains("--parallelism", "--pipe")
+        .doesNotContain("--jobs", "--max-procs", "--halt", "--tagstring", "--xapply");
   }
 
   private static LedgerSpec spec(int slots, String... options) {
