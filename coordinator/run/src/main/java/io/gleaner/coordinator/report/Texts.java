@@ -23,7 +23,7 @@ public final class Texts {
   /** Why an attempt failed: what happened, and the last line of its standard error. */
   public static String reason(String error, String errorTail) {
     String last = OneLine.last(errorTail, LONGEST_REASON);
-    return OneLine.of(last.isEmpty() ? error : error + ": " + last, LONGEST_REASON);
+    return OneLine.of(error, LONGEST_REASON) + (last.isEmpty() ? "" : ": " + last);
   }
 
   /** How it has ended; else "Running", "Suspended" or, if nobody is at it, "Interrupted". */
