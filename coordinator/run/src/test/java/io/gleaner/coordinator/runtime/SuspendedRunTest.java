@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.launch.SlotPlan;
-import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.process.LocalWorkerPool;
 import io.gleaner.coordinator.launch.process.ProcessLauncher;
@@ -14,15 +12,9 @@ import io.gleaner.coordinator.launch.process.StartedWorker;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -41,7 +33,7 @@ class SuspendedRunTest {
 
   private final MemoryServers stage = new MemoryServers();
   @TempDir private Path logs;
-  private final IdleWorkers launcher = new IdleWorkers();
+  private final List<FakeWorker> workers = new CopyOnWriteArrayList<>();
   private final StopSignal stop = new StopSignal();
   private final ExecutorService threads = Executors.newSingleThreadExecutor();
   private final JobSession person = stage.open("person");
@@ -53,7 +45,7 @@ class SuspendedRunTest {
   void start() {
     end = threads.submit(this::run);
     runner.ready();
-    await().until(() -> launcher.started.size() == 2);
+    await().until(() -> workers.size() == 2);
   }
 
   @AfterEach
@@ -64,10 +56,10 @@ class SuspendedRunTest {
   @Test
   void suspendStopsTheWorkersAndResumeStartsAsManyAtOnce() throws Exception {
     person.suspend(true);
-    await().until(() -> launcher.stopped.size() == 2);
+    await().until(() -> askedToStop() == 2);
     endAll();
     person.suspend(false);
-    await().atMost(SOON).until(() -> launcher.started.size() == 4);
+    await().atMost(SOON).until(() -> workers.size() == 4);
     assertThat(finish().failure()).isEmpty();
   }
 
@@ -76,9 +68,9 @@ class SuspendedRunTest {
     person.suspend(true);
     // They saw it in the ledger themselves, and left before the run had looked there.
     endAll();
-    await().during(Duration.ofMillis(500)).until(() -> launcher.started.size() == 2);
+    await().during(Duration.ofMillis(500)).until(() -> workers.size() == 2);
     person.suspend(false);
-    await().atMost(SOON).until(() -> launcher.started.size() == 4);
+    await().atMost(SOON).until(() -> workers.size() == 4);
     assertThat(finish().failure()).isEmpty();
   }
 
@@ -88,37 +80,35 @@ class SuspendedRunTest {
     endAll();
     stop.request();
     assertThat(end.get().failure()).isEmpty();
-    assertThat(launcher.started).hasSize(2);
+    assertThat(workers).hasSize(2);
   }
 
   @Test
   void aWorkerThatIsWronglyConfiguredEndsTheRunAndLeavesTheJobOpen() {
-    Objects.requireNonNull(launcher.running.get(launcher.started.get(0)))
-        .complete(ExitCode.USAGE.code());
-    await().until(() -> launcher.stopped.size() == 1);
+    workers.get(0).end.complete(ExitCode.USAGE.code());
+    await().until(() -> askedToStop() == 1);
     endAll();
     assertThatThrownBy(end::get)
         .cause()
         .isInstanceOfSatisfying(
             GleanerException.class,
             error -> assertThat(error.kind()).isEqualTo(ErrorKind.CONFIGURATION));
-    assertThat(launcher.started).hasSize(2);
+    assertThat(workers).hasSize(2);
     assertThat(person.summary().view().phase().terminal()).isFalse();
   }
 
   private WorkerPool.Status run() {
-    WorkerOrder order =
-        new WorkerOrder(
-            MemoryServers.JOB,
-            "uid",
-            new Endpoints(URI.create("amqp://h"), URI.create("redis://h")),
-            List.of(),
-            null);
+    StartedWorker.Starter starter =
+        (id, order, log) -> {
+          FakeWorker worker = new FakeWorker(id, order);
+          workers.add(worker);
+          return worker;
+        };
     // A single end that counts as a failure would fail the Job.
     try (LocalWorkerPool pool =
         new LocalWorkerPool(
-            new ProcessLauncher(launcher, logs, Duration.ZERO, runner),
-            position -> order,
+            new ProcessLauncher(starter, logs, Duration.ZERO, runner),
+            FakeWorker::order,
             new SlotPlan(2, 2, false),
             0,
             line -> {})) {
@@ -128,8 +118,7 @@ class SuspendedRunTest {
   }
 
   private void endAll() {
-    launcher.running.values().forEach(end -> end.complete(ExitCode.STOPPED.code()));
-    launcher.running.clear();
+    workers.forEach(worker -> worker.end.complete(ExitCode.STOPPED.code()));
   }
 
   private WorkerPool.Status finish() throws Exception {
@@ -137,44 +126,14 @@ class SuspendedRunTest {
     await()
         .until(
             () ->
-                launcher.stopped.size() >= 2
-                    && launcher.stopped.containsAll(launcher.running.keySet()));
+                askedToStop() >= 2
+                    && workers.stream()
+                        .allMatch(worker -> worker.end.isDone() || worker.stopRequest.isDone()));
     endAll();
     return end.get();
   }
 
-  /** Workers that do nothing, not even stop, until they are told to end. */
-  private static final class IdleWorkers implements StartedWorker.Starter {
-    final List<String> started = new CopyOnWriteArrayList<>();
-    final Map<String, CompletableFuture<Integer>> running = new ConcurrentHashMap<>();
-    final List<String> stopped = new CopyOnWriteArrayList<>();
-
-    @Override
-    public StartedWorker start(String id, WorkerOrder order, Path log) {
-      CompletableFuture<Integer> end = new CompletableFuture<>();
-      running.put(id, end);
-      started.add(id);
-      return new StartedWorker() {
-        @Override
-        public InputStream output() {
-          return InputStream.nullInputStream();
-        }
-
-        @Override
-        public int waitFor() {
-          return end.join();
-        }
-
-        @Override
-        public void stop() {
-          stopped.add(id);
-        }
-
-        @Override
-        public void kill() {
-          end.complete(137);
-        }
-      };
-    }
+  private long askedToStop() {
+    return workers.stream().filter(worker -> worker.stopRequest.isDone()).count();
   }
 }

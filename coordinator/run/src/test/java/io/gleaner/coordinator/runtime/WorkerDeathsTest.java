@@ -3,13 +3,12 @@ package io.gleaner.coordinator.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.launch.SlotPlan;
-import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.process.LocalWorkerPool;
 import io.gleaner.coordinator.launch.process.ProcessLauncher;
 import io.gleaner.coordinator.launch.process.StartedWorker;
+import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.ClaimOutcome;
 import io.gleaner.ledger.Commit;
@@ -17,12 +16,9 @@ import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Samples;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -35,8 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A run of two workers that die, with a back-off limit of 1. */
 @Timeout(60)
 class WorkerDeathsTest {
-  private static final int KILLED = 137;
-
   /** Shorter than the first back-off. */
   private static final Duration AT_ONCE = Duration.ofSeconds(9);
 
@@ -119,7 +113,7 @@ class WorkerDeathsTest {
     int before = workers.size();
     FakeWorker worker = workers.get(before - 1);
     claim(worker.id, index);
-    worker.end.complete(KILLED);
+    worker.kill();
     await().atMost(AT_ONCE).until(() -> workers.size() > before);
     assertThat(workers.get(before).position).isEqualTo(worker.position);
     return worker;
@@ -141,53 +135,22 @@ class WorkerDeathsTest {
   }
 
   private void run() {
-    Endpoints nowhere = new Endpoints(URI.create("amqp://h"), URI.create("redis://h"));
     StartedWorker.Starter starter =
         (id, order, log) -> {
-          FakeWorker worker = new FakeWorker(id, order.options().get(0));
+          FakeWorker worker = new FakeWorker(id, order);
+          var unused =
+              worker.stopRequest.thenRun(() -> worker.end.complete(ExitCode.STOPPED.code()));
           workers.add(worker);
           return worker;
         };
     try (LocalWorkerPool pool =
         new LocalWorkerPool(
             new ProcessLauncher(starter, logs, Duration.ZERO, runner),
-            position ->
-                new WorkerOrder(MemoryServers.JOB, "uid", nowhere, List.of("" + position), null),
+            FakeWorker::order,
             new SlotPlan(2, 4, false),
             1,
             notices::add)) {
       runner.watch(pool);
-    }
-  }
-
-  private static final class FakeWorker implements StartedWorker {
-    final String id;
-    final String position;
-    final CompletableFuture<Integer> end = new CompletableFuture<>();
-
-    FakeWorker(String id, String position) {
-      this.id = id;
-      this.position = position;
-    }
-
-    @Override
-    public InputStream output() {
-      return InputStream.nullInputStream();
-    }
-
-    @Override
-    public int waitFor() {
-      return end.join();
-    }
-
-    @Override
-    public void stop() {
-      end.complete(75);
-    }
-
-    @Override
-    public void kill() {
-      end.complete(KILLED);
     }
   }
 }

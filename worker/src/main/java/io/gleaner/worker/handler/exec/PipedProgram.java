@@ -153,6 +153,8 @@ final class PipedProgram implements AutoCloseable {
    * they write. bash, for one, does not wait for {@code >(gzip >file)}. When the time is up they
    * are asked to stop; {@link #finish} kills those that are left after the grace period.
    *
+   * <p>Call this only if {@link Child#hasSurvivors} has returned true.
+   *
    * @param abandon ends the wait at once when it returns true
    * @return true if they all ended by themselves
    */
@@ -162,9 +164,6 @@ final class PipedProgram implements AutoCloseable {
       ObjIntConsumer<byte[]> output,
       ItemStderr errors,
       BooleanSupplier abandon) {
-    if (!process.hasSurvivors()) {
-      return true;
-    }
     pipes.toRead(END, Pipes.NONE);
     ItemTimeout alarm = new ItemTimeout(linger, grace);
     boolean signalled = false;

@@ -166,6 +166,7 @@ final class StreamChild {
     }
     Duration rest = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
     if (program.process.ended()
+        && program.process.hasSurvivors()
         && !program.awaitSurvivors(
             rest, Duration.ZERO, (bytes, count) -> {}, errors, () -> false)) {
       errors.tell(PipedProgram.killedSurvivors("--grace"));

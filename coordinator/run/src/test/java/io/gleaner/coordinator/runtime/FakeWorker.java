@@ -1,0 +1,50 @@
+package io.gleaner.coordinator.runtime;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.coordinator.launch.WorkerOrder;
+import io.gleaner.coordinator.launch.process.StartedWorker;
+import java.io.InputStream;
+import java.net.URI;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** A worker process that does nothing. It ends when it is killed or a test completes its end. */
+final class FakeWorker implements StartedWorker {
+  static final int KILLED = 137;
+
+  final String id;
+  final String position;
+  final CompletableFuture<Integer> end = new CompletableFuture<>();
+  final CompletableFuture<Void> stopRequest = new CompletableFuture<>();
+
+  FakeWorker(String id, WorkerOrder order) {
+    this.id = id;
+    this.position = order.options().get(0);
+  }
+
+  /** Returns the order for the worker at a position in the pool. */
+  static WorkerOrder order(int position) {
+    Endpoints nowhere = new Endpoints(URI.create("amqp://h"), URI.create("redis://h"));
+    return new WorkerOrder(MemoryServers.JOB, "uid", nowhere, List.of("" + position), null);
+  }
+
+  @Override
+  public InputStream output() {
+    return InputStream.nullInputStream();
+  }
+
+  @Override
+  public int waitFor() {
+    return end.join();
+  }
+
+  @Override
+  public void stop() {
+    stopRequest.complete(null);
+  }
+
+  @Override
+  public void kill() {
+    end.complete(KILLED);
+  }
+}
