@@ -15,7 +15,7 @@ final class FakeWorker implements StartedWorker {
   final String id;
   final String position;
   final CompletableFuture<Integer> end = new CompletableFuture<>();
-  final CompletableFuture<Void> stopRequest = new CompletableFuture<>();
+  final CompletableFuture<Boolean> stopRequest = new CompletableFuture<>();
 
   FakeWorker(String id, WorkerOrder order) {
     this.id = id;
@@ -40,7 +40,7 @@ final class FakeWorker implements StartedWorker {
 
   @Override
   public void stop() {
-    stopRequest.complete(null);
+    stopRequest.complete(true);
   }
 
   @Override

@@ -1,0 +1,75 @@
+package io.gleaner.faults.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** A lack of descriptors or processes slows a run down, and fails no item. */
+@Isolated("ulimit -u counts the threads of other tests too")
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class ResourceShortageIT extends ShellLines {
+  @Test
+  void aCommandWaitsUntilThereAreDescriptorsAgain() {
+    // Some of the worker's descriptors stay usable: poll(2) accepts no more than the limit.
+    runWhileTheWorkersLimitIs("nofile", 8);
+  }
+
+  @Test
+  void aCommandWaitsUntilThereAreProcessesAgain() {
+    assumeNotRoot();
+    runWhileTheWorkersLimitIs("nproc", 1);
+  }
+
+  @Test
+  void aLowProcessLimitReducesTheSlots() {
+    assumeNotRoot();
+    String line =
+        """
+        threads=$(grep -ls "^Uid:.$(id -u)\\b" /proc/[0-9]*/task/*/status | wc -l)
+        seq 300 | prlimit --nproc=$((threads + 250)) gleaner run -p 1 -c 300 --max-attempts 1 -- echo >out 2>err
+        """;
+
+    assertThat(exit(shell(line))).as("%s", lines("err")).isZero();
+    assertThat(lines("out")).hasSize(300).doesNotHaveDuplicates();
+    assertThat(lines("err")).anyMatch(said -> said.contains("processes (ulimit -u)"));
+  }
+
+  /** The first item lowers a soft limit of its worker, which is restored once the second waits. */
+  private void runWhileTheWorkersLimitIs(String resource, int limit) {
+    write(
+        "item",
+        """
+        if [ "$1" = first ]; then
+          echo "prlimit --pid $PPID --%1$s=$(prlimit --pid $PPID --%1$s --raw --noheadings -o SOFT):" >restore
+          prlimit --pid $PPID --%1$s=%2$s:
+        fi
+        echo "$1"
+        """
+            .formatted(resource, limit));
+    Process run =
+        shell("exec gleaner run -p 1 -c 1 --max-attempts 1 -- sh item ::: first second >out 2>err");
+    try {
+      Awaitility.await()
+          .atMost(2, TimeUnit.MINUTES)
+          .until(
+              () -> !run.isAlive() || lines("err").toString().contains("ulimit -n and ulimit -u"));
+      assertThat(exit(shell("sh restore"))).as("%s", lines("err")).isZero();
+
+      assertThat(exit(run)).as("%s", lines("err")).isZero();
+      assertThat(lines("out")).containsExactly("first", "second");
+    } finally {
+      run.destroyForcibly();
+    }
+  }
+
+  private static void assumeNotRoot() {
+    assumeThat(System.getProperty("user.name"))
+        .as("ulimit -u does not apply to root")
+        .isNotEqualTo("root");
+  }
+}
