@@ -9,6 +9,7 @@ import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.coordinator.launch.cluster.Cluster;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.coordinator.launch.process.LocalWorkerPool;
+import io.gleaner.coordinator.launch.process.ProcessBudget;
 import io.gleaner.coordinator.launch.process.ProcessLauncher;
 import io.gleaner.coordinator.launch.process.StartedWorker;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
@@ -198,9 +199,10 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
     }
   }
 
-  private ExitCode runHere(StateFolder folder, SlotPlan plan, Interruption interruption) {
+  private ExitCode runHere(StateFolder folder, SlotPlan wanted, Interruption interruption) {
     JobName name = folder.job();
     HandlerSettings said = work.settings();
+    SlotPlan plan = work.settings().classpath() == null ? ProcessBudget.fit(wanted, context::say) : wanted;
     StartedWorker.Starter program =
         plan.workers() == 1 && shares()
             ? InProcessWorker.program(said.withConcurrency(plan.slots()), work.command())

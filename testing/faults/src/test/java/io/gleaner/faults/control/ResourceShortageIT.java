@@ -8,6 +8,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lack of descriptors or processes slows a run down, and fails no item. */
 @Isolated("ulimit -u counts the threads of other tests too")
@@ -25,17 +27,19 @@ class ResourceShortageIT extends ShellLines {
     runWhileTheWorkersLimitIs("nproc", 1);
   }
 
-  @Test
-  void aLowProcessLimitReducesTheSlots() {
+  @ParameterizedTest
+  @ValueSource(strings = {"-j 100", "-p 1 -c 300", "-p 8 -c 20"})
+  void aLowProcessLimitReducesTheSlots(String workers) {
     assumeNotRoot();
+    write("forks", "sleep 0.1 | cat && echo \"$1\"\n");
     String line =
         """
         threads=$(grep -ls "^Uid:.$(id -u)\\b" /proc/[0-9]*/task/*/status | wc -l)
-        seq 300 | prlimit --nproc=$((threads + 250)) gleaner run -p 1 -c 300 --max-attempts 1 -- echo >out 2>err
+        seq 100 | prlimit --nproc=$((threads + 150)) gleaner run %s --max-attempts 1 -- sh forks >out 2>err
         """;
 
-    assertThat(exit(shell(line))).as("%s", lines("err")).isZero();
-    assertThat(lines("out")).hasSize(300).doesNotHaveDuplicates();
+    assertThat(exit(shell(line.formatted(workers)))).as("%s", lines("err")).isZero();
+    assertThat(lines("out")).hasSize(100).doesNotHaveDuplicates();
     assertThat(lines("err")).anyMatch(said -> said.contains("processes (ulimit -u)"));
   }
 

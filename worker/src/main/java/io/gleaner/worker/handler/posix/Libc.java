@@ -39,8 +39,6 @@ final class Libc {
     Native.register(Libc.class, NativeLibrary.getProcess());
   }
 
-  static native int getuid();
-
   static native int getrlimit(int resource, Pointer limits);
 
   static native int setrlimit(int resource, Pointer limits);

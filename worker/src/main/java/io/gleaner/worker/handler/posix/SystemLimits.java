@@ -1,5 +1,6 @@
 package io.gleaner.worker.handler.posix;
 
+import io.gleaner.process.ProcessLimit;
 import java.util.function.Consumer;
 
 /**
@@ -7,9 +8,6 @@ import java.util.function.Consumer;
  * into such a limit fails through no fault of its item, so fewer commands run at once instead.
  */
 public final class SystemLimits {
-  /** The worker's thread, the command, and two children of it, as in a short pipeline. */
-  private static final int PROCESSES_PER_COMMAND = 4;
-
   /** For the guard with its timers, and for threads that the worker starts later. */
   private static final int RESERVED_PROCESSES = 32;
 
@@ -21,7 +19,7 @@ public final class SystemLimits {
    * files.
    */
   public static int fit(int wanted, Consumer<String> warning) {
-    long processes = RESERVED_PROCESSES + (long) PROCESSES_PER_COMMAND * wanted;
+    long processes = RESERVED_PROCESSES + (long) ProcessLimit.PER_COMMAND * wanted;
     long byFiles = OpenFileLimit.commandsUnder(OpenFileLimit.soft());
     long byUser = commandsIn(ProcessLimit.roomOfUser(processes));
     long byGroup = commandsIn(ProcessLimit.roomOfControlGroup());
@@ -43,6 +41,6 @@ public final class SystemLimits {
   }
 
   private static long commandsIn(long processes) {
-    return (processes - RESERVED_PROCESSES) / PROCESSES_PER_COMMAND;
+    return (processes - RESERVED_PROCESSES) / ProcessLimit.PER_COMMAND;
   }
 }

@@ -1,4 +1,4 @@
-package io.gleaner.worker.handler.posix;
+package io.gleaner.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProcessLimitTest {
+  @Test
+  void theSoftLimitCounts() {
+    String limits = "Limit   Soft Limit   Hard Limit   Units\nMax processes   %s   4096   processes\n";
+
+    assertThat(ProcessLimit.softLimit(limits.formatted("150"))).hasValue(150);
+    assertThat(ProcessLimit.softLimit(limits.formatted("unlimited"))).isEmpty();
+    assertThat(ProcessLimit.softLimit("")).isEmpty();
+  }
+
   @Test
   void theTightestOfAGroupAndItsAncestorsCounts(@TempDir Path mount) throws IOException {
     Files.createDirectories(mount.resolve("user/job"));

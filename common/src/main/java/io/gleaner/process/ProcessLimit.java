@@ -1,4 +1,4 @@
-package io.gleaner.worker.handler.posix;
+package io.gleaner.process;
 
 import java.io.File;
 import java.io.IOException;
@@ -8,27 +8,32 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /** Finds out how many more processes and threads Linux lets this process start. */
-final class ProcessLimit {
-  private static final int RLIMIT_NPROC = 6;
+public final class ProcessLimit {
+  /** The room that one command needs: a thread of its worker, the command, and two children. */
+  public static final int PER_COMMAND = 4;
+
+  private static final String LIMIT_LABEL = "\nMax processes";
   private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
 
   private ProcessLimit() {}
 
   /** Returns the room under {@code ulimit -u}, exactly only if it is less than {@code wanted}. */
-  static long roomOfUser(long wanted) {
+  public static long roomOfUser(long wanted) {
+    long user = field(read(Path.of("/proc/self/status")), "Uid");
+    OptionalLong soft = softLimit(read(Path.of("/proc/self/limits")));
     // The limit does not apply to root.
-    if (Libc.MACOS || Libc.getuid() == 0) {
+    if (user == 0 || soft.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    long limit = Libc.softLimit(RLIMIT_NPROC);
+    long limit = soft.getAsLong();
     // The threads of all users are quick to count: "0.20 0.18 0.12 1/80 11206".
     String load = read(Path.of("/proc/loadavg"));
     long room = limit - number(load.substring(load.indexOf('/') + 1)).orElse(0);
-    return room >= wanted ? room : limit - threadsOfUser();
+    return room >= wanted ? room : limit - threadsOf(user);
   }
 
   /** Returns the room under {@code pids.max} of this process's control group and its ancestors. */
-  static long roomOfControlGroup() {
+  public static long roomOfControlGroup() {
     return roomOfControlGroup(read(Path.of("/proc/self/cgroup")), CGROUPS);
   }
 
@@ -54,13 +59,19 @@ final class ProcessLimit {
     return room;
   }
 
-  private static long threadsOfUser() {
+  /** Returns the soft limit in the text of {@code /proc/PID/limits}; empty if it is unlimited. */
+  static OptionalLong softLimit(String limits) {
+    int at = limits.indexOf(LIMIT_LABEL);
+    return at < 0 ? OptionalLong.empty() : number(limits.substring(at + LIMIT_LABEL.length()).stripLeading());
+  }
+
+  private static long threadsOf(long user) {
     long threads = 0;
     String[] names = new File("/proc").list();
     for (String name : names == null ? new String[0] : names) {
       if (Character.isDigit(name.charAt(0))) {
         String status = read(Path.of("/proc", name, "status"));
-        if (field(status, "Uid") == Integer.toUnsignedLong(Libc.getuid())) {
+        if (field(status, "Uid") == user) {
           threads += Math.max(1, field(status, "Threads"));
         }
       }
