@@ -62,7 +62,9 @@ public final class ProcessLimit {
   /** Returns the soft limit in the text of {@code /proc/PID/limits}; empty if it is unlimited. */
   static OptionalLong softLimit(String limits) {
     int at = limits.indexOf(LIMIT_LABEL);
-    return at < 0 ? OptionalLong.empty() : number(limits.substring(at + LIMIT_LABEL.length()).stripLeading());
+    return at < 0
+        ? OptionalLong.empty()
+        : number(limits.substring(at + LIMIT_LABEL.length()).stripLeading());
   }
 
   private static long threadsOf(long user) {

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcessLimitTest {
   @Test
   void theSoftLimitCounts() {
-    String limits = "Limit   Soft Limit   Hard Limit   Units\nMax processes   %s   4096   processes\n";
+    String limits =
+        "Limit   Soft Limit   Hard Limit   Units\nMax processes   %s   4096   processes\n";
 
     assertThat(ProcessLimit.softLimit(limits.formatted("150"))).hasValue(150);
     assertThat(ProcessLimit.softLimit(limits.formatted("unlimited"))).isEmpty();

@@ -235,7 +235,7 @@ final class ForegroundRun {
     }
     long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
     // That nothing of the list was left has been said.
-    if (end.total() != 0 || !files.haveEarlier()) {
+    if (end.total() != 0 || !(files.haveEarlier() || options.results.skipsItems())) {
       say(RunSummary.of(end, before.done() + before.failed(), millis));
     }
     ended = end.ended();

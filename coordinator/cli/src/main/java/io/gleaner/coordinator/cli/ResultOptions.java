@@ -160,6 +160,11 @@ final class ResultOptions {
     return skipped == null ? input : skipped.removeFrom(input);
   }
 
+  /** Returns true if {@code --resume} leaves items out of the Job. */
+  boolean skipsItems() {
+    return skipped != null && skipped.count() > 0;
+  }
+
   /** The same for a Job that runs elsewhere. */
   Results openForFill(ShownJob job) {
     Path log = log(job.files());

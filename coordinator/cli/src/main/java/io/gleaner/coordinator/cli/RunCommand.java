@@ -169,6 +169,7 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
     JobName name = job != null ? job : JobName.unchosen();
     StateFolder folder = folder(name);
     known = folder.exists();
+    work.learnKeptKeys(items, folder);
     // With configured servers nothing is in it, or another run's, before the Job is open.
     vain = !known && endpoints().isEmpty();
     // A cluster has its own time for ending pods.
@@ -202,7 +203,8 @@ final class RunCommand extends CommonOptions implements Callable<Integer> {
   private ExitCode runHere(StateFolder folder, SlotPlan wanted, Interruption interruption) {
     JobName name = folder.job();
     HandlerSettings said = work.settings();
-    SlotPlan plan = work.settings().classpath() == null ? ProcessBudget.fit(wanted, context::say) : wanted;
+    SlotPlan plan =
+        work.settings().classpath() == null ? ProcessBudget.fit(wanted, context::say) : wanted;
     StartedWorker.Starter program =
         plan.workers() == 1 && shares()
             ? InProcessWorker.program(said.withConcurrency(plan.slots()), work.command())

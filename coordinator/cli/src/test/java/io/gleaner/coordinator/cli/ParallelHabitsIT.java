@@ -45,6 +45,10 @@ class ParallelHabitsIT {
     assertThat(run(log + " --resume-failed", "echo {}", "a b c d")).isZero();
     assertThat(out.toString(UTF_8)).isEqualTo("b\n");
     assertThat(column(0)).containsExactly("1", "2", "3", "4", "2");
+
+    assertThat(run(log + " --resume", "echo {}", "a b c d")).isZero();
+    assertThat(out.toString(UTF_8)).isEmpty();
+    assertThat(err.toString(UTF_8)).contains("--resume").doesNotContain("the input was empty");
   }
 
   @Test
