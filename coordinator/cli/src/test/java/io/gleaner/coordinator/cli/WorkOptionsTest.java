@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.fill.ItemCursor;
+import io.gleaner.coordinator.fill.ItemSource;
+import io.gleaner.coordinator.fill.Spool;
+import io.gleaner.coordinator.runtime.JobFiles;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.options.Converters;
@@ -258,6 +264,20 @@ class WorkOptionsTest {
             "--stdin",
             "--columns",
             "--item-timeout=3600000ms");
+  }
+
+  @Test
+  void the_keys_of_a_kept_input_reach_the_workers() {
+    StateFolder state = new StateFolder(new JobName("kept"), folder);
+    try (Spool spool = new Spool(new JobFiles(state, "u").items())) {
+      spool.record(ItemSource.of(List.of("{\"a\":1}", "{\"B\":2}")).items());
+      ItemCursor cursor = spool.items();
+      assertThat(List.of(cursor.next(), cursor.next())).hasSize(2);
+    }
+    ItemOptions items = CommandLine.populateCommand(new ItemOptions(), "--jsonl");
+    WorkOptions work = parse("--columns", "program", "{b}.txt", "x{c}");
+    work.learnKeptKeys(items, state);
+    assertThat(work.settings().keys()).containsExactly("B");
   }
 
   private void assertRefused(String sentence, String... args) {

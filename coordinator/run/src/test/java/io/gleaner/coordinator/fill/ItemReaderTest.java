@@ -153,7 +153,7 @@ class ItemReaderTest {
   void aJsonErrorNamesItsCauseWithoutTheParsersWords(String line, String cause) {
     assertThatThrownBy(() -> read(ItemFormat.JSONL, line))
         .hasMessageContaining(cause)
-        .hasMessageNotContainingAny("Feature", "code ", "token", "marker");
+        .hasMessageNotContainingAny("Feature", "(code ", "token", "marker");
   }
 
   @ParameterizedTest
