@@ -150,7 +150,7 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
     try {
       Process run = builder.start();
       try (OutputStream items = run.getOutputStream()) {
-        items.write('\n');
+        items.write(new byte[] {'1', '\n'});
       }
       if (!run.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
         run.destroy();
