@@ -1,6 +1,6 @@
 import static java.util.stream.Collectors.joining;
 
-import io.gleaner.coordinator.cli.CliContext;
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;

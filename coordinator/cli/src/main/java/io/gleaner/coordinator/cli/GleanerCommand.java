@@ -1,7 +1,18 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.context.ControlPlane;
+import io.gleaner.coordinator.cli.objects.CreateCommand;
+import io.gleaner.coordinator.cli.context.JobServers;
+import io.gleaner.coordinator.cli.objects.ListedObjects;
+import io.gleaner.coordinator.cli.objects.ObjectSelection;
+import io.gleaner.coordinator.cli.objects.SelectorOption;
+import io.gleaner.coordinator.cli.context.Verdict;
+import io.gleaner.coordinator.cli.jobs.WatchedJob;
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.cli.ClusterOptions.AppliedCluster;
+import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions.AppliedCluster;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
@@ -10,7 +21,7 @@ import io.gleaner.coordinator.display.Description;
 import io.gleaner.coordinator.display.Tree;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.page.HtmlReport;
-import io.gleaner.coordinator.runtime.JobSession;
+import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;

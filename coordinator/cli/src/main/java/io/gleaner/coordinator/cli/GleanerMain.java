@@ -1,8 +1,26 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.coordinator.cli.objects.ApplyCommand;
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.objects.CoordinatorCommand;
+import io.gleaner.coordinator.cli.jobs.DeadLettersCommand;
+import io.gleaner.coordinator.cli.objects.DeleteCommand;
+import io.gleaner.coordinator.cli.run.FillCommand;
+import io.gleaner.coordinator.cli.objects.GetCommand;
+import io.gleaner.coordinator.cli.context.Interruption;
+import io.gleaner.coordinator.cli.objects.LogsCommand;
+import io.gleaner.coordinator.cli.context.Preloading;
+import io.gleaner.coordinator.cli.jobs.ResultsCommand;
+import io.gleaner.coordinator.cli.jobs.RetryCommand;
+import io.gleaner.coordinator.cli.run.RunCommand;
+import io.gleaner.coordinator.cli.jobs.StatusCommand;
+import io.gleaner.coordinator.cli.options.Sweep;
+import io.gleaner.coordinator.cli.jobs.TopCommand;
+import io.gleaner.coordinator.cli.objects.WaitCommand;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
-import io.gleaner.coordinator.fill.KeyColumn;
+import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.manifest.Spelling;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.options.Converters;
@@ -62,7 +80,7 @@ public final class GleanerMain {
   }
 
   /** Where the first sign of a {@link Sweep} is, or the end. Here, so that nobody loads that. */
-  static int sweepBegins(List<String> words) {
+  public static int sweepBegins(List<String> words) {
     return (int) words.stream().takeWhile(word -> !SWEEP_SIGNS.contains(word)).count();
   }
 

@@ -1,5 +1,18 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.coordinator.cli.options.BlockOptions;
+import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
+import io.gleaner.coordinator.cli.options.CutOptions;
+import io.gleaner.coordinator.cli.run.FillCommand;
+import io.gleaner.coordinator.cli.options.FillOptions;
+import io.gleaner.coordinator.cli.options.ItemOptions;
+import io.gleaner.coordinator.cli.options.JobOptions;
+import io.gleaner.coordinator.cli.options.PageOptions;
+import io.gleaner.coordinator.cli.backend.kubernetes.PodOptions;
+import io.gleaner.coordinator.cli.options.ProgressOptions;
+import io.gleaner.coordinator.cli.options.ResultOptions;
+import io.gleaner.coordinator.cli.run.RunCommand;
+import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.options.HandlerOptions;
 import io.gleaner.options.MetricsOptions;
 import java.lang.reflect.Member;

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.coordinator.cli.context.CliContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.servers.RabbitContainer;

@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.ControlPlane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.control.Kind;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.cli.CliContext;
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.GleanerMain;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

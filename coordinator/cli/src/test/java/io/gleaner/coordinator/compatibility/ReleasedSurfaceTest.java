@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.gleaner.coordinator.cli.CliContext;
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;

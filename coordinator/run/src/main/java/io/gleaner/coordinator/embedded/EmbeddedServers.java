@@ -2,7 +2,7 @@ package io.gleaner.coordinator.embedded;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.runtime.StopSignal;
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;

@@ -1,4 +1,4 @@
-/** From the user's input to work items: reading, keeping and checking them. */
+/** Publishes a Job's items to its queue, and publishes them again if they are lost. */
 @NullMarked
 package io.gleaner.coordinator.fill;
 

@@ -1,4 +1,4 @@
-/** The port to what runs workers: local processes, later Kubernetes. */
+/** The interface for starting workers. Each backend has a package below this one. */
 @NullMarked
 package io.gleaner.coordinator.launch;
 

@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.gleaner.config.Authority;
 import io.gleaner.config.PackagedFile;
-import io.gleaner.coordinator.runtime.StopSignal;
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.metrics.MetricsServer;
 import io.gleaner.process.DaemonThreads;

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.report;
 
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.item.OneLine;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.report;
 
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.picture.FailedItems;
 import io.gleaner.coordinator.picture.FailedItems.Group;
 import io.gleaner.coordinator.picture.JobPicture;

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.report;
 
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.ledger.JobSummary;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-/** What a person gets to see of a Job: results, logs of results, progress and the summary. */
+/** Shows the progress and the outcome of a Job: the progress line, summaries and metrics. */
 @NullMarked
 package io.gleaner.coordinator.report;
 

@@ -3,8 +3,8 @@ package io.gleaner.coordinator.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.coordinator.runtime.StopSignal;
-import io.gleaner.coordinator.runtime.StoppedException;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.SmallDisk;
 import java.io.IOException;

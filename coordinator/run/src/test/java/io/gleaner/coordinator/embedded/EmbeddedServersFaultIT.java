@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.runtime.StopSignal;
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.SmallDisk;
 import io.gleaner.failure.ErrorKind;

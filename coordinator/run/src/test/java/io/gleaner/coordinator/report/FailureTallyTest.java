@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.report;
 
+import io.gleaner.coordinator.store.ItemResults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.report;
 
+import io.gleaner.coordinator.terminal.Texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.ledger.JobSummary;

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
 import io.gleaner.config.SizeLimits;
 import io.gleaner.coordinator.control.RetryRequest;
-import io.gleaner.coordinator.runtime.EndNotice.EndListener;
+import io.gleaner.coordinator.notify.EndNotice.EndListener;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.retry.FailureRule;

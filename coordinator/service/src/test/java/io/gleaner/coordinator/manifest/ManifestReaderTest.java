@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.control.Json;
 import io.gleaner.coordinator.control.Kind;
-import io.gleaner.coordinator.fill.ItemFormat;
+import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.JobSpec.RestartPolicy;
 import io.gleaner.coordinator.manifest.ManifestReader.ManifestFile;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.launch.kubernetes;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.gleaner.coordinator.launch.kubernetes.Permissions.Permission;
-import io.gleaner.coordinator.runtime.RetryLoop;
+import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.failure.GleanerException;
 import java.util.Objects;
 import java.util.function.Supplier;

@@ -23,7 +23,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicy;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
-import io.gleaner.coordinator.fill.ItemDigest;
+import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.job.manifest.GoJson;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.coordinator.launch.cluster.ClusterJob.WorkerPod;

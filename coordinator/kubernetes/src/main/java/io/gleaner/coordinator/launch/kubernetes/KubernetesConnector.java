@@ -10,7 +10,7 @@ import io.fabric8.kubernetes.client.utils.Utils;
 import io.gleaner.coordinator.launch.cluster.Cluster;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
 import io.gleaner.coordinator.launch.cluster.ClusterConnector;
-import io.gleaner.coordinator.runtime.RetryLoop;
+import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.net.http.HttpClient;

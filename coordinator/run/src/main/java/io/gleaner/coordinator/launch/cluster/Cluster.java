@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
-import io.gleaner.coordinator.runtime.JobFiles;
+import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.nio.file.Files;

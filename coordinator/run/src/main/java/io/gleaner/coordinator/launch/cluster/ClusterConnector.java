@@ -2,7 +2,7 @@ package io.gleaner.coordinator.launch.cluster;
 
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
-import io.gleaner.coordinator.runtime.RetryLoop;
+import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.net.URL;

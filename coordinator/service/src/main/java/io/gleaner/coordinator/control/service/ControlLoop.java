@@ -12,7 +12,7 @@ import io.gleaner.coordinator.job.JobSpec.RestartPolicy;
 import io.gleaner.coordinator.job.JobStatus;
 import io.gleaner.coordinator.job.manifest.JobSpecJson;
 import io.gleaner.coordinator.job.manifest.JobStatusJson;
-import io.gleaner.coordinator.runtime.StoppedException;
+import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;

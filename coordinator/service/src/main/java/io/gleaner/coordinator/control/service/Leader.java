@@ -8,7 +8,7 @@ import io.gleaner.coordinator.control.ProgramRunner;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerRecord;
 import io.gleaner.coordinator.control.WorkerStore;
-import io.gleaner.coordinator.runtime.StoppedException;
+import io.gleaner.coordinator.concurrent.StoppedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

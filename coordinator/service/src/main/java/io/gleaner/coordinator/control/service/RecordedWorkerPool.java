@@ -15,7 +15,7 @@ import io.gleaner.coordinator.job.JobStatus;
 import io.gleaner.coordinator.job.manifest.JobStatusJson;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.WorkerPool.Status;
-import io.gleaner.coordinator.runtime.ExcusedDeaths;
+import io.gleaner.coordinator.runner.ExcusedDeaths;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;

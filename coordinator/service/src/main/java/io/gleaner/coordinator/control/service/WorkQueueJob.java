@@ -7,7 +7,7 @@ import io.gleaner.coordinator.control.ProgramRunner.Program;
 import io.gleaner.coordinator.control.RetryRequest;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.manifest.WorkQueueSpec;
-import io.gleaner.coordinator.runtime.EndNotice.EndListener;
+import io.gleaner.coordinator.notify.EndNotice.EndListener;
 import io.gleaner.failure.GleanerException;
 import java.io.File;
 import java.net.URI;

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.control.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.control.WorkerStore;
-import io.gleaner.coordinator.runtime.Outage;
+import io.gleaner.coordinator.concurrent.Outage;
 import io.gleaner.failure.ServerUnavailableException;
 import java.lang.reflect.Proxy;
 import java.time.Clock;

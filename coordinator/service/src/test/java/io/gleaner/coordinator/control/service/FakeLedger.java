@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.control.service;
 
-import io.gleaner.coordinator.runtime.ExcusedDeaths;
+import io.gleaner.coordinator.runner.ExcusedDeaths;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReply;

@@ -14,7 +14,7 @@ import io.gleaner.coordinator.control.StoredObject.Deletion;
 import io.gleaner.coordinator.control.WorkerRecord;
 import io.gleaner.coordinator.control.client.KeptItems;
 import io.gleaner.coordinator.job.JobCondition.ConditionType;
-import io.gleaner.coordinator.runtime.JobFiles;
+import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;

@@ -1,0 +1,164 @@
+package io.gleaner.coordinator.cli.backend.kubernetes;
+
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.options.WorkOptions;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gleaner.config.Endpoints;
+import io.gleaner.coordinator.launch.cluster.ClusterJob;
+import io.gleaner.coordinator.launch.cluster.ClusterJob.WorkerPod;
+import io.gleaner.coordinator.launch.cluster.PodEndpoints;
+import io.gleaner.coordinator.manifest.WorkQueueSpec;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.options.HandlerSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options that say where workers run, and what they are like where they are pods. */
+public final class PodOptions extends ClusterOptions {
+  /** More than a worker takes at most to give everything back when its time to drain is over. */
+  private static final Duration GIVING_BACK = Duration.ofSeconds(45);
+
+  @Option(
+      names = "--image",
+      paramLabel = "IMAGE",
+      description = "The workers' container image, made on Gleaner's worker image.")
+  private @Nullable String image;
+
+  @Option(
+      names = "--image-pull-policy",
+      paramLabel = "POLICY",
+      description = "Always, IfNotPresent or Never. Default: ${DEFAULT-VALUE}.")
+  private String pullPolicy = "IfNotPresent";
+
+  @Option(
+      names = "--image-pull-secret",
+      paramLabel = "NAME",
+      description = "The Secret that the image is pulled with.")
+  private @Nullable String pullSecret;
+
+  @Option(
+      names = "--cpu",
+      paramLabel = "QUANTITY",
+      description = "How much CPU each pod asks for, as 500m.")
+  private @Nullable String cpu;
+
+  @Option(
+      names = "--memory",
+      paramLabel = "QUANTITY",
+      description = "How much memory each pod asks for and may use at most, as 512Mi.")
+  private @Nullable String memory;
+
+  @Option(
+      names = "--cluster-broker",
+      paramLabel = "ADDRESS",
+      description =
+          "The broker's address as pods see it, HOST[:PORT], where it is another. User and password"
+              + " are those of --broker. Default: $GLEANER_CLUSTER_BROKER.")
+  private @Nullable String clusterBroker;
+
+  @Option(
+      names = "--cluster-ledger",
+      paramLabel = "ADDRESS",
+      description = "The same for the ledger. Default: $GLEANER_CLUSTER_LEDGER.")
+  private @Nullable String clusterLedger;
+
+  @Option(names = "--keep", description = "Leave the Kubernetes Job there when it has ended.")
+  private boolean keep;
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "D",
+      description = "Leave it to the cluster to delete the Kubernetes Job, so long after its end.")
+  private @Nullable Duration ttl;
+
+  public String image() {
+    if (image == null || image.isBlank()) {
+      throw GleanerException.configuration(
+          "Which image shall the pods run? Give --image, made on Gleaner's worker image.");
+    }
+    return image;
+  }
+
+  @Override
+  public boolean clusterGiven() {
+    boolean own = image != null || clusterBroker != null || clusterLedger != null || ttl != null;
+    boolean ofPods = cpu != null || memory != null || pullSecret != null;
+    return own || ofPods || keep || super.clusterGiven();
+  }
+
+  /** The servers as the cluster sees them; they must be there before any pod is. */
+  public Endpoints servers(CommonOptions common) {
+    Map<String, String> env = common.context.env();
+    return PodEndpoints.inside(
+        common
+            .endpoints()
+            .orElseThrow(
+                CommonOptions.refusal(
+                    "Pods need servers that they can reach: give --broker and --ledger, or set"
+                        + " GLEANER_BROKER and GLEANER_LEDGER.")),
+        given(clusterBroker, "GLEANER_CLUSTER_BROKER", env),
+        given(clusterLedger, "GLEANER_CLUSTER_LEDGER", env));
+  }
+
+  private static Optional<String> given(
+      @Nullable String option, String variable, Map<String, String> env) {
+    return Optional.ofNullable(option == null ? env.get(variable) : option)
+        .filter(value -> !value.isEmpty());
+  }
+
+  public ClusterJob.After after() {
+    return new ClusterJob.After(keep || ttl != null, ttl);
+  }
+
+  /** Nobody stays to delete what was applied. The option goes before the manifest. */
+  public ClusterJob.After afterApplied(@Nullable Duration ofManifest) {
+    return new ClusterJob.After(true, ttl != null ? ttl : ofManifest);
+  }
+
+  public WorkerPod pod(WorkOptions work) {
+    List<String> command = work.command().stream().map(PodOptions::text).toList();
+    return pod(image(), work.settings(), command, null);
+  }
+
+  /** What pods of an applied WorkQueueJob are: what its template says, but for the options. */
+  public WorkerPod pod(WorkQueueSpec spec, JsonNode template) {
+    String inTemplate = template.at("/spec/containers/0/image").asText("");
+    return pod(
+        image != null || inTemplate.isEmpty() ? image() : inTemplate,
+        spec.handler(),
+        spec.command(),
+        template.toString());
+  }
+
+  private WorkerPod pod(
+      String of, HandlerSettings handler, List<String> command, @Nullable String template) {
+    CommonOptions.require(
+        List.of("Always", "IfNotPresent", "Never").contains(pullPolicy),
+        "--image-pull-policy is Always, IfNotPresent or Never, not '%s'.".formatted(pullPolicy));
+    return new WorkerPod(
+        of,
+        pullPolicy,
+        pullSecret,
+        cpu,
+        memory,
+        // They do not share a folder with us.
+        handler.sendingOutput().workerOptions(),
+        command,
+        handler.drain().plus(GIVING_BACK),
+        template);
+  }
+
+  /** A Job's spec is JSON, and so is all that goes into it. */
+  private static String text(Bytes word) {
+    CommonOptions.require(
+        word.isUtf8(),
+        "The word '%s' of the command is not UTF-8, and Kubernetes takes nothing else."
+            .formatted(word.text()));
+    return word.text();
+  }
+}

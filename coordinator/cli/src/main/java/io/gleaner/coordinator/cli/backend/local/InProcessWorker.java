@@ -1,0 +1,124 @@
+package io.gleaner.coordinator.cli.backend.local;
+
+import io.gleaner.coordinator.cli.context.Preloading;
+import io.gleaner.config.ServerWait;
+import io.gleaner.coordinator.launch.process.StartedWorker;
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.options.HandlerSettings;
+import io.gleaner.process.DaemonThreads;
+import io.gleaner.worker.cli.WorkerRun;
+import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.runtime.Worker;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A worker on a thread of this process: to start another Java machine would take longer than many a
+ * Job. It lives as long as the run does, as a worker process would.
+ */
+public final class InProcessWorker implements StartedWorker {
+  private static final int KILLED = 137;
+  private static final long LONGEST_GOODBYE_MILLIS = 500;
+
+  private final WorkerRun run;
+  private final Pipe said = Pipe.open();
+  private final CompletableFuture<Integer> ended = new CompletableFuture<>();
+  private final Thread thread = DaemonThreads.named("worker").newThread(this::work);
+  private @Nullable Worker worker;
+  private long stopMillis = Long.MAX_VALUE;
+
+  private InProcessWorker(WorkerRun run) throws IOException {
+    this.run = run;
+  }
+
+  public static Starter program(HandlerSettings handling, List<Bytes> command) {
+    Thread preloading = Preloading.load(Preloading.NEXT);
+    return (id, order, log) -> {
+      Background.join(preloading, Duration.ZERO);
+      InProcessWorker started =
+          new InProcessWorker(
+              WorkerRun.launched(
+                  order.job(), order.uid(), id, order.endpoints(), handling, command));
+      started.thread.start();
+      return started;
+    };
+  }
+
+  @Override
+  public InputStream output() {
+    return Channels.newInputStream(said.source());
+  }
+
+  @Override
+  public int waitFor() throws InterruptedException {
+    return ended.join();
+  }
+
+  @Override
+  public void stop() {
+    stop(run.handling().drain().toMillis());
+  }
+
+  /** Its commands are killed and their items given back, unless that takes long. */
+  @Override
+  public void kill() {
+    // As if the time to finish, and then to end, had passed.
+    stop(-run.handling().grace().toMillis());
+    try {
+      ended.get(LONGEST_GOODBYE_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException | ExecutionException | TimeoutException e) {
+      // The ledger does not answer, or nobody reads what commands say.
+      thread.interrupt();
+    }
+  }
+
+  private synchronized void stop(long drainMillis) {
+    stopMillis = Math.min(stopMillis, drainMillis);
+    if (worker != null) {
+      worker.stop(drainMillis);
+    }
+  }
+
+  private void work() {
+    int code = ExitCode.ERROR.code();
+    try (PrintStream err =
+        new PrintStream(Channels.newOutputStream(said.sink()), true, StandardCharsets.UTF_8)) {
+      try {
+        ServerWait wait = new ServerWait(Duration.ZERO, err::println);
+        code = run.run(wait, err, this::work).code();
+      } catch (InterruptedException e) {
+        code = KILLED;
+      } catch (RuntimeException e) {
+        err.println("gleaner worker: " + WorkerRun.sentence(e));
+        code = ExitCode.of(e).code();
+      }
+    } finally {
+      ended.complete(code);
+    }
+  }
+
+  private ExitCode work(Worker ready, Handler handler, RedisLedger ledger)
+      throws InterruptedException {
+    synchronized (this) {
+      worker = ready;
+      if (stopMillis != Long.MAX_VALUE) {
+        ready.stop(stopMillis);
+      }
+    }
+    return ready.run().code();
+  }
+}

@@ -1,0 +1,50 @@
+package io.gleaner.coordinator.cli.context;
+
+import io.gleaner.coordinator.cli.GleanerMain;
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.options.ServerOptions;
+import java.util.Optional;
+import java.util.function.Supplier;
+import picocli.CommandLine.Option;
+
+/** What all commands have: where the servers are, how much an error says, what is round them. */
+public class CommonOptions extends ServerOptions {
+  /** {@link GleanerMain} sets it. */
+  @SuppressWarnings("NullAway.Init")
+  public CliContext context;
+
+  @Option(names = "--verbose", description = "Show the stack trace of an error.")
+  public boolean verbose;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this help.")
+  boolean help;
+
+  public Optional<Endpoints> endpoints() {
+    return endpoints(context.env());
+  }
+
+  /** What this machine keeps of a Job. */
+  public StateFolder folder(JobName job) {
+    return StateFolder.of(job, context.env());
+  }
+
+  public enum Format {
+    TABLE,
+    JSON
+  }
+
+  /** Refuses what was given unless that holds. */
+  public static void require(boolean holds, String sentence) {
+    GleanerException.refuseIf(!holds, sentence);
+  }
+
+  public static Supplier<GleanerException> refusal(String sentence) {
+    return () -> GleanerException.configuration(sentence);
+  }
+}

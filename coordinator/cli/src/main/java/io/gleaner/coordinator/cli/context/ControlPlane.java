@@ -1,0 +1,107 @@
+package io.gleaner.coordinator.cli.context;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.control.Event;
+import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.ObjectKey;
+import io.gleaner.coordinator.control.ObjectStore;
+import io.gleaner.coordinator.control.StoredObject;
+import io.gleaner.coordinator.control.WorkerStore;
+import io.gleaner.coordinator.control.client.KeptItems;
+import io.gleaner.coordinator.control.client.ObjectEditor;
+import io.gleaner.coordinator.control.client.ObjectNames;
+import io.gleaner.coordinator.control.redis.RedisStore;
+import io.gleaner.coordinator.display.Description;
+import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.session.JobFiles;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where objects are applied to, and {@code gleaner coordinator} looks: an open connection to it.
+ */
+public record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable closing)
+    implements AutoCloseable {
+  /** Connects to the servers that were configured, or those of the coordinator on this machine. */
+  public static ControlPlane open(CommonOptions options) {
+    CliContext context = options.context;
+    if (context.control() != null) {
+      return context.control();
+    }
+    Endpoints servers =
+        options
+            .endpoints()
+            .or(() -> EmbeddedServers.find(folder(context.env())))
+            .orElseThrow(
+                CommonOptions.refusal(
+                    "No coordinator runs on this machine, and no servers are configured: start"
+                        + " gleaner coordinator, or give --broker and --ledger."));
+    return at(servers, "cli");
+  }
+
+  /** Returns whether servers are configured or a coordinator runs on this machine. */
+  public static boolean isKnown(CommonOptions options) {
+    return options.context.control() != null
+        || options.endpoints().isPresent()
+        || EmbeddedServers.find(folder(options.context.env())).isPresent();
+  }
+
+  public static ControlPlane at(Endpoints servers, String role) {
+    RedisStore store = RedisStore.connect(servers.ledger(), RedisStore.DEFAULT, "gleaner-" + role);
+    return new ControlPlane(store, store, store::close);
+  }
+
+  public ObjectEditor editor() {
+    return new ObjectEditor(objects);
+  }
+
+  /** The objects that arguments name; each must be there. */
+  public List<ObjectKey> keys(List<String> words) {
+    List<ObjectKey> keys = ObjectNames.applied(words);
+    keys.forEach(this::object);
+    return keys;
+  }
+
+  public StoredObject object(ObjectKey key) {
+    return ObjectNames.object(objects, key);
+  }
+
+  public String describe(StoredObject object) {
+    List<Event> events = workers.events(object.uid());
+    return Description.of(object, events, ZoneId.systemDefault(), Instant.now());
+  }
+
+  @Override
+  public void close() {
+    closing.run();
+  }
+
+  /** Where the coordinator of this machine keeps its servers' data, and its workers'. */
+  public static StateFolder folder(Map<String, String> env) {
+    return new StateFolder(
+        new JobName("coordinator"), StateFolder.root(env).resolve("coordinator"));
+  }
+
+  public static KeptItems items(Map<String, String> env) {
+    return new KeptItems(folder(env).file("workqueuejobs"));
+  }
+
+  /** What its coordinator keeps of a Job; null while nothing was collected. */
+  public static @Nullable JobFiles files(StoredObject job) {
+    Path folder = Path.of(job.status().path("items").path("results").asText()).getParent();
+    return folder == null
+        ? null
+        : new JobFiles(new StateFolder(new JobName(job.name()), folder), job.uid());
+  }
+
+  /** The key of a Job that runs because it was applied, and not in the foreground. */
+  public static ObjectKey key(JobName job) {
+    return new ObjectKey(Kind.WORK_QUEUE_JOB, job.value());
+  }
+}

@@ -1,0 +1,59 @@
+package io.gleaner.coordinator.cli.context;
+
+import io.gleaner.config.JobName;
+import io.gleaner.item.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Words as a person types them into a shell. */
+public final class ShellWords {
+  /** Braces only as replacement strings and without a comma: shells expand others. */
+  private static final Pattern PLAIN =
+      Pattern.compile(
+          "(?!=)([A-Za-z0-9_@%+=:,./-]+|([A-Za-z0-9_@%+=:./-]|\\{[A-Za-z0-9_]*(/?\\.?|//)\\})++)");
+
+  /** Of a command that has its item, each character a byte: the letters of any name. */
+  private static final Pattern PLAIN_BYTES = Pattern.compile("[\\w@%+=:,./\\x80-\\xff-]+");
+
+  /** What stands between a URI's scheme and its host, and behind its path. */
+  private static final Pattern SECRETS = Pattern.compile("(?<=://)[^/]*(?=@)|(?<=\\?).*");
+
+  /** The command that resumes a run: what was given, less passwords, with the Job's name. */
+  public static String resume(List<String> given, Optional<JobName> name, List<String> uris) {
+    List<String> words = new ArrayList<>(List.of(CliContext.PROGRAM, "run"));
+    name.ifPresent(job -> words.addAll(List.of("--job", job.value())));
+    words.addAll(
+        given.isEmpty() || !given.get(0).equals("run") ? given : given.subList(1, given.size()));
+    words.replaceAll(word -> shown(word, uris));
+    return quoted(words);
+  }
+
+  private static String shown(String word, List<String> uris) {
+    return uris.stream().anyMatch(uri -> word.equals(uri) || word.endsWith("=" + uri))
+        ? SECRETS.matcher(word).replaceAll("***")
+        : word;
+  }
+
+  /** Words with a space between them, quoted so that one sees where each begins. */
+  public static Bytes line(List<Bytes> words) {
+    return Bytes.latin1(
+        words.stream()
+            .map(word -> quoted(word.latin1(), PLAIN_BYTES))
+            .collect(Collectors.joining(" ")));
+  }
+
+  public static String quoted(List<String> words) {
+    return String.join(" ", words.stream().map(ShellWords::quoted).toList());
+  }
+
+  public static String quoted(String word) {
+    return quoted(word, PLAIN);
+  }
+
+  private static String quoted(String word, Pattern plain) {
+    return plain.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+}

@@ -1,0 +1,211 @@
+package io.gleaner.coordinator.cli.jobs;
+
+import io.gleaner.coordinator.cli.context.JobServers;
+import io.gleaner.coordinator.cli.context.ShellWords;
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.display.Ages;
+import io.gleaner.coordinator.display.Table;
+import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.embedded.EmbeddedServers.FolderInUseException;
+import io.gleaner.coordinator.input.ItemDigest;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.ledger.redis.StoredJob;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The Jobs that were run on this machine, from their state folders: as their servers say where they
+ * run, else as the last run left them. Listing upgrades no Job, and starts servers only for the
+ * folders of release c732534, which left no such note.
+ */
+public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
+  private static final String CALL = "call";
+  private static final String INTERRUPTED = "Interrupted";
+  private static final String RUNNING = "Running";
+  private static final LastSeen UNKNOWN = new LastSeen("Unknown", "-", 0);
+  private static final LastSeen NEWER = new LastSeen("NewerVersion", "-", 0);
+  private static final LastSeen KILLED = new LastSeen(INTERRUPTED, "-", 0);
+
+  Table table(long nowMillis) {
+    List<List<String>> rows = folders().stream().map(folder -> row(folder, nowMillis)).toList();
+    return new Table(List.of("NAME", "STATUS", "DONE", "AGE"), 0, rows);
+  }
+
+  /** The names of those that have not ended, and that somebody works on. */
+  List<String> running() {
+    return folders().stream()
+        .filter(folder -> Set.of(RUNNING, "Suspended").contains(seen(folder).status()))
+        .map(folder -> folder.job().value())
+        .toList();
+  }
+
+  /**
+   * Notes how an unnamed run was called, and returns the last that was called so in this folder and
+   * has not ended: whoever repeats a command after Ctrl-C may believe that it goes on.
+   */
+  public Optional<JobName> unfinishedTwin(StateFolder own, List<String> arguments) {
+    // Arguments may hold passwords.
+    Bytes call = Bytes.utf8(Path.of("").toAbsolutePath() + " " + ShellWords.quoted(arguments));
+    String digest = HexFormat.of().formatHex(ItemDigest.sha256(call));
+    own.write(CALL, digest);
+    return folders().stream()
+        .filter(
+            folder ->
+                !folder.path().equals(own.path()) && folder.note(CALL).equals(Optional.of(digest)))
+        .filter(folder -> LastSeen.read(folder).orElse(KILLED).status().equals(INTERRUPTED))
+        .max(Comparator.comparingLong(folder -> folder.file(CALL).toFile().lastModified()))
+        .map(StateFolder::job);
+  }
+
+  private List<StateFolder> folders() {
+    Path jobs = StateFolder.root(env).resolve("jobs");
+    try (Stream<Path> folders = Files.isDirectory(jobs) ? Files.list(jobs) : Stream.empty()) {
+      return folders
+          .filter(Files::isDirectory)
+          .map(folder -> folder.getFileName().toString())
+          .filter(JobName::isValid)
+          .sorted()
+          .map(name -> StateFolder.of(new JobName(name), env))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException("listing " + jobs, e);
+    }
+  }
+
+  private LastSeen seen(StateFolder folder) {
+    return EmbeddedServers.find(folder)
+        .or(() -> JobServers.wereStarted(folder) ? Optional.empty() : configured)
+        .flatMap(servers -> ask(servers, folder))
+        .or(() -> LastSeen.read(folder))
+        .orElseGet(() -> JobFiles.keepResults(folder) ? KILLED : withoutNotes(folder));
+  }
+
+  /** Release c732534 left only the ledger's data, or nothing if the servers were configured. */
+  private LastSeen withoutNotes(StateFolder folder) {
+    if (!JobServers.wereStarted(folder)) {
+      return UNKNOWN;
+    }
+    if (!Files.exists(folder.file("redis/appendonlydir"))) {
+      return KILLED;
+    }
+    try (EmbeddedServers own = EmbeddedServers.start(folder, env)) {
+      Optional<StoredJob> job = peek(own.endpoints(), folder.job());
+      LastSeen seen = job.map(LastSeen::ofStopped).orElse(KILLED);
+      if (seen.status().equals(Phase.COMPLETE.text())) {
+        // Any other Job may still be continued by the older release, which would not update this.
+        seen.write(folder);
+      }
+      return seen;
+    } catch (FolderInUseException e) {
+      return new LastSeen(RUNNING, "-", 0);
+    } catch (GleanerException e) {
+      return UNKNOWN;
+    }
+  }
+
+  private List<String> row(StateFolder folder, long nowMillis) {
+    LastSeen seen = seen(folder);
+    Duration age = Duration.ofMillis(nowMillis - seen.openedAt());
+    String shown = seen.openedAt() == 0 ? "-" : Ages.human(age);
+    return List.of(folder.job().value(), seen.status(), seen.done(), shown);
+  }
+
+  private static Optional<StoredJob> peek(Endpoints servers, JobName job) {
+    return RedisLedgers.peek(servers.ledger(), job.value(), "gleaner-status-" + job);
+  }
+
+  private static Optional<LastSeen> ask(Endpoints servers, StateFolder folder) {
+    JobName job = folder.job();
+    try {
+      Optional<StoredJob> stored = peek(servers, job);
+      if (stored.isEmpty() || stored.get().layout() != StoredJob.CURRENT_LAYOUT) {
+        return stored.map(other -> LastSeen.of(other, other.attended() ? RUNNING : INTERRUPTED));
+      }
+      try (RedisLedger ledger =
+          RedisLedgers.connect(servers.ledger(), job.value(), "gleaner-status-" + job)) {
+        return ledger.summary().map(summary -> LastSeen.of(folder, summary));
+      }
+    } catch (GleanerException e) {
+      // It has just ended, or is not to be reached: what was written down will do.
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * A Job as a list shows it, its items as in {@code 56/100}. A run that ends writes it into the
+   * Job's folder, as does {@code retry} afterwards; a run that begins removes it, so that a killed
+   * one leaves nothing that is wrong.
+   */
+  public record LastSeen(String status, String done, long openedAt) {
+    private static final String FILE = "last-seen";
+
+    static LastSeen of(StateFolder folder, JobSummary job) {
+      int before = new JobFiles(folder, job.uid()).doneBefore();
+      String total = job.total() < 0 ? "?" : Long.toString(before + job.total());
+      return new LastSeen(Texts.status(job), (before + job.done()) + "/" + total, job.openedAt());
+    }
+
+    public static LastSeen ofStopped(StoredJob job) {
+      return of(job, INTERRUPTED);
+    }
+
+    private static LastSeen of(StoredJob job, String statusIfActive) {
+      Phase phase = job.phase();
+      if (job.isNewer() || phase == null) {
+        return NEWER;
+      }
+      String total = job.total() < 0 ? "?" : Long.toString(job.total());
+      return new LastSeen(
+          phase.terminal() ? phase.text() : statusIfActive,
+          job.done() + "/" + total,
+          job.openedAt());
+    }
+
+    public static Optional<LastSeen> read(StateFolder folder) {
+      return folder
+          .note(FILE)
+          .filter(text -> text.matches("\\S+ \\S+ [0-9]{1,18}"))
+          .map(text -> text.split(" ", 3))
+          .map(words -> new LastSeen(words[0], words[1], Long.parseLong(words[2])));
+    }
+
+    public static void write(StateFolder folder, JobSession session) {
+      try {
+        JobSummary job = session.summary();
+        LastSeen seen = of(folder, job);
+        String status = job.ended() ? seen.status : INTERRUPTED;
+        new LastSeen(status, seen.done, seen.openedAt).write(folder);
+      } catch (GleanerException e) {
+        // Only the list misses it: the run has its result.
+      }
+    }
+
+    public void write(StateFolder folder) {
+      folder.write(FILE, status + " " + done + " " + openedAt + "\n");
+    }
+
+    public static void remove(StateFolder folder) {
+      folder.delete(FILE);
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.gleaner.coordinator.cli.jobs;
+
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.context.ControlPlane;
+import io.gleaner.coordinator.cli.context.FullScreen;
+import io.gleaner.coordinator.cli.context.JobServers;
+import io.gleaner.coordinator.cli.context.Verdict;
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.control.ObjectKey;
+import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.report.JobScreen;
+import io.gleaner.coordinator.report.Progress;
+import io.gleaner.coordinator.terminal.Terminal;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.JobWatch;
+import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.coordinator.fill.Republisher;
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "top",
+    description = {
+      "Watch a job at work: how far it is, what runs and for how long, and what failed.",
+      "Keys put failed items back, suspend and resume it, and change the number of its workers."
+    },
+    footer = "  gleaner top thumbs")
+public final class TopCommand extends CommonOptions implements Runnable {
+  private static final Duration EVERY = Duration.ofSeconds(1);
+
+  @Parameters(
+      paramLabel = "NAME",
+      arity = "0..1",
+      description = "The job's name. Without it, the one that runs on this machine.")
+  private @Nullable JobName job;
+
+  /** Whether it was applied: then a coordinator brings about what is written of it. */
+  private boolean applied;
+
+  @Override
+  public void run() {
+    JobName name = job != null ? job : only();
+    try {
+      JobServers.use(name, this, this::watch);
+    } catch (JobServers.ServersEndedException e) {
+      if (applied) {
+        throw e;
+      }
+      // Only a run without a name leaves nothing, and only when it is complete.
+      context.say("job %s is complete.".formatted(name));
+    }
+  }
+
+  private JobName only() {
+    List<String> running = new JobList(context.env(), endpoints()).running();
+    require(
+        !running.isEmpty(),
+        "No job runs on this machine: give its name, or look at gleaner status.");
+    require(
+        running.size() == 1,
+        "Several jobs run on this machine: give the name of one of them: "
+            + String.join(", ", running));
+    return new JobName(running.get(0));
+  }
+
+  private void watch(JobServers servers) {
+    applied = servers.haveApplied();
+    try (WatchedJob seen = new WatchedJob(servers, "top")) {
+      servers.requireRun(seen.session.summary());
+      JobPicture last =
+          Terminal.isStandardOutput()
+              ? onScreen(seen.watch(), new Keys(servers, seen.session, applied))
+              : inLines(seen.watch());
+      context.say(Verdict.sentence(last.job()));
+    } catch (IOException e) {
+      throw GleanerException.configuration("The terminal cannot be used: " + e.getMessage());
+    }
+  }
+
+  /** Until the Job has ended, or the person has seen enough. */
+  private JobPicture onScreen(JobWatch watch, Keys keys) throws IOException {
+    try (FullScreen screen = FullScreen.open(context.lines())) {
+      String said = "";
+      while (true) {
+        JobPicture picture = watch.look();
+        if (picture.job().ended()) {
+          return picture;
+        }
+        StopSignal next = new StopSignal(EVERY);
+        char key = 0;
+        while (key == 0 && !next.requested()) {
+          String last = said.isEmpty() ? keys.help(picture) : said;
+          Terminal.Window window = screen.window();
+          screen.draw(JobScreen.lines(picture, window.columns(), window.rows(), last));
+          key = screen.key(next);
+        }
+        if (key == 'q') {
+          return picture;
+        }
+        said = key == 0 ? "" : keys.press(key, picture);
+      }
+    }
+  }
+
+  /** For a pipe or a file. */
+  private JobPicture inLines(JobWatch watch) {
+    PrintStream out = context.lines();
+    Progress progress = context.progress(out, false);
+    StopSignal never = new StopSignal();
+    while (true) {
+      JobPicture picture = watch.look();
+      JobSummary job = picture.job();
+      progress.update(job, picture.total());
+      if (job.ended() || out.checkError() || !never.pause(EVERY)) {
+        return picture;
+      }
+    }
+  }
+
+  /** What keys do to the Job. */
+  private record Keys(JobServers servers, JobSession session, boolean applied) {
+    String help(JobPicture picture) {
+      return (picture.job().view().suspended() ? "q quit   s resume" : "q quit   s suspend")
+          + (picture.job().failed() > 0 ? "   r put failed items back" : "")
+          + (applied ? "   + - workers" : "");
+    }
+
+    String press(char key, JobPicture picture) {
+      boolean suspended = picture.job().view().suspended();
+      if (key == 'r' && picture.job().failed() > 0) {
+        return retry(picture.job());
+      } else if (key == 's') {
+        suspend(!suspended);
+        return suspended ? "resumed" : "suspended: what runs may finish";
+      } else if (applied && (key == '+' || key == '-')) {
+        return scale(key == '+' ? 1 : -1);
+      }
+      return "";
+    }
+
+    /** Whoever leads puts them into the queue; without anybody it is done here. */
+    private String retry(JobSummary job) {
+      if (!job.leader().isEmpty()) {
+        session.retry();
+        return "failed items are put back";
+      }
+      try (QueueAccess queue = servers.queue("top")) {
+        RetryLoop retry = new RetryLoop(session.calls().retry().stopToken(), sentence -> {});
+        return new Republisher(session, queue, retry).retry(List.of());
+      }
+    }
+
+    private void suspend(boolean wanted) {
+      if (applied) {
+        servers.suspendApplied(wanted);
+      } else {
+        session.suspend(wanted);
+      }
+    }
+
+    private String scale(int by) {
+      try (ControlPlane control = servers.control()) {
+        ObjectKey key = ControlPlane.key(servers.job());
+        int now = control.object(key).spec().path("parallelism").asInt(1);
+        int wanted = Math.max(0, now + by);
+        control.editor().scale(key, wanted);
+        return "%s workers are wanted".formatted(wanted);
+      }
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.gleaner.coordinator.cli.jobs;
+
+import io.gleaner.coordinator.cli.context.ControlPlane;
+import io.gleaner.coordinator.cli.context.JobServers;
+import io.gleaner.coordinator.picture.JobHistory;
+import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.JobWatch;
+import io.gleaner.ledger.ResultPage;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A Job as a program sees it that only looks at it. What its outcomes tell is read along from where
+ * they are kept on this machine, if they are.
+ */
+public final class WatchedJob implements AutoCloseable {
+  private static final long PAGE_BYTES = 4L << 20;
+  private static final long LEFT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  final JobSession session;
+  private final JobHistory history = new JobHistory();
+  private final JobWatch watch;
+  private final Results kept;
+  private volatile long watchedAt = System.nanoTime();
+
+  public WatchedJob(JobServers servers, String role) {
+    session = servers.attach(role);
+    watch = new JobWatch(session, OptionalLong::empty, this::history);
+    try (ControlPlane control = servers.control()) {
+      // A coordinator keeps them in a folder of its own.
+      JobFiles files =
+          control
+              .objects()
+              .get(ControlPlane.key(servers.job()))
+              .map(ControlPlane::files)
+              .filter(found -> found.uid().equals(session.uid()))
+              .orElseGet(() -> servers.files(session.uid()));
+      kept = files.followResults(files.results());
+    } catch (RuntimeException e) {
+      session.close();
+      throw e;
+    }
+  }
+
+  public JobWatch watch() {
+    watchedAt = System.nanoTime();
+    return watch;
+  }
+
+  /** Closes it if nobody looks at the Job any more. */
+  public boolean closeIfLeft() {
+    boolean left = System.nanoTime() - watchedAt > LEFT_NANOS;
+    if (left) {
+      close();
+    }
+    return left;
+  }
+
+  private JobHistory history() {
+    kept.refresh();
+    kept.recall(history);
+    return history;
+  }
+
+  /** The Job as it is now, with the outcomes that nobody has collected: they stay there. Once. */
+  public JobPicture lookToEnd() {
+    JobHistory known = history();
+    OptionalLong rest = OptionalLong.of(kept.next());
+    while (rest.isPresent()) {
+      long from = rest.getAsLong();
+      ResultPage page = session.read(ledger -> ledger.results(from, PAGE_BYTES));
+      page.stream().forEach(known);
+      rest = page.rest();
+    }
+    return watch.look();
+  }
+
+  @Override
+  public void close() {
+    kept.close();
+    session.close();
+  }
+}

@@ -1,0 +1,182 @@
+package io.gleaner.coordinator.cli.objects;
+
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.context.ControlPlane;
+import io.gleaner.coordinator.cli.context.JobServers;
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.ObjectKey;
+import io.gleaner.coordinator.control.StoredObject.Deletion;
+import io.gleaner.coordinator.control.client.ObjectNames;
+import io.gleaner.coordinator.control.client.WaitCondition;
+import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "delete",
+    description = {
+      "NAME ...: delete the jobs of runs with their queues, also what is not done or not collected.",
+      "TYPE/NAME, TYPE NAME or -f FILE: delete what was applied, and what belongs to it."
+    },
+    footer = {
+      "  gleaner delete thumbs",
+      "  gleaner delete job/pi cronjob/hello",
+      "  gleaner delete -f pi.yaml --cascade=orphan"
+    })
+public final class DeleteCommand extends CommonOptions implements Callable<Integer> {
+  @Parameters(paramLabel = "NAME", arity = "0..*", description = "What to delete.")
+  private final List<String> words = new ArrayList<>();
+
+  @Mixin private final ManifestFiles files = new ManifestFiles();
+
+  @Option(
+      names = "--cascade",
+      paramLabel = "HOW",
+      description =
+          "What becomes of what belongs to an object: background (the object goes first),"
+              + " foreground (it goes last) or orphan (it stays). Default: background.")
+  private Deletion.Policy cascade = Deletion.Policy.BACKGROUND;
+
+  @Option(names = "--force", description = "Delete a run's job although workers are registered.")
+  private boolean force;
+
+  @Mixin private final SelectorOption selector = new SelectorOption();
+
+  @Option(names = "--all", description = "Delete all applied objects of the given types.")
+  private boolean all;
+
+  @Option(names = "--ignore-not-found", description = "Exit 0 even if an object does not exist.")
+  private boolean ignoreNotFound;
+
+  @Option(names = "--wait", description = "Return only when the applied objects are gone.")
+  private boolean wait;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "D",
+      description = "How long --wait waits for each object. Default: 5m.")
+  private Duration timeout = Duration.ofMinutes(5);
+
+  @Override
+  public Integer call() {
+    if (!nameRuns()) {
+      deleteApplied();
+      return ExitCode.COMPLETE.code();
+    }
+    ExitCode code = ExitCode.COMPLETE;
+    for (JobName name : words.stream().map(JobName::new).toList()) {
+      if (ignoreNotFound && !folder(name).exists() && !ControlPlane.isKnown(this)) {
+        continue;
+      }
+      try {
+        JobServers.use(name, this, this::deleteRun);
+        EmbeddedServers.forget(folder(name));
+      } catch (GleanerException e) {
+        // As rm does, it goes on with the others.
+        code = context.tell(e, verbose);
+      }
+    }
+    return code.code();
+  }
+
+  /** One word without a slash has always been a run's job, whatever the word. */
+  private boolean nameRuns() {
+    return files.names.isEmpty()
+        && !selectsByType()
+        && !words.isEmpty()
+        && words.stream().noneMatch(word -> word.matches(".*[/,].*"))
+        && (words.size() == 1 || Kind.named(words.get(0)).isEmpty());
+  }
+
+  /** Without --ignore-not-found, all named objects must exist before the first is deleted. */
+  private void deleteApplied() {
+    require(files.names.isEmpty() || words.isEmpty(), "Give names or -f FILE, not both.");
+    require(
+        !selectsByType() || ObjectSelection.namesTypes(words),
+        "-l and --all take a type and no names, as in: gleaner delete jobs -l app=report.");
+    List<ObjectKey> named =
+        selectsByType()
+            ? List.of()
+            : files.names.isEmpty() ? ObjectNames.applied(words) : files.keys(context);
+    try (ControlPlane open = ControlPlane.open(this)) {
+      List<ObjectKey> keys = selectsByType() ? selected(open) : named;
+      if (!ignoreNotFound) {
+        named.forEach(open::object);
+      }
+      for (ObjectKey key : keys) {
+        if (open.editor().deleteIfPresent(key, cascade, Instant.now())) {
+          String type = key.kind().inGroup(key.kind().singular());
+          context.println("%s \"%s\" deleted".formatted(type, key.name()));
+        }
+      }
+      if (wait) {
+        new ObjectWaiter(open, new WaitCondition.Existence(false), timeout)
+            .awaitAll(keys, gone -> {});
+      }
+    }
+  }
+
+  private boolean selectsByType() {
+    return all || selector.isGiven();
+  }
+
+  /** Workers are left out, because they go with their Jobs. */
+  private List<ObjectKey> selected(ControlPlane open) {
+    ObjectSelection selection = ObjectSelection.parse(words, selector.parse());
+    require(
+        !selection.wanted().keySet().equals(Set.of(Kind.WORKER)),
+        "A worker cannot be deleted by itself: delete its Job.");
+    List<ObjectKey> keys =
+        selection.keys(open).stream().filter(key -> key.kind() != Kind.WORKER).toList();
+    if (keys.isEmpty()) {
+      context.err().println("No resources found");
+    }
+    return keys;
+  }
+
+  private void deleteRun(JobServers servers) {
+    JobName name = servers.job();
+    servers.requireNotApplied("delete", Kind.WORK_QUEUE_JOB);
+    boolean there = servers.summary("delete", new StopSignal()).isPresent();
+    if (there) {
+      // The ledger first: from then on workers stop. Killed before the queues are gone, the same
+      // command deletes them.
+      try (JobSession session = servers.attach("delete")) {
+        int workers = session.summary().workers().size();
+        require(
+            workers == 0 || force,
+            "Job %s has registered workers (%s): stop them first, or give --force."
+                .formatted(name, workers));
+        session.delete();
+      }
+    } else {
+      servers.requireNotApplied("delete", Kind.JOB, Kind.CRON_JOB);
+      // Else these are the coordinator's servers, where no run can have left queues.
+      if (endpoints().isEmpty() && !folder(name).exists()) {
+        require(ignoreNotFound, "There is no job " + name + ".");
+        return;
+      }
+    }
+    try (QueueAccess queue = servers.queue("delete")) {
+      queue.admin().delete();
+    }
+    context.say(
+        there
+            ? "job " + name + " is deleted."
+            : "there is no job " + name + " in the ledger; its queues, if any, are deleted.");
+  }
+}

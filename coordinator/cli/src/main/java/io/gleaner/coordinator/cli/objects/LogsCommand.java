@@ -1,0 +1,207 @@
+package io.gleaner.coordinator.cli.objects;
+
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.context.ControlPlane;
+import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.ObjectKey;
+import io.gleaner.coordinator.control.StoredObject.Owner;
+import io.gleaner.coordinator.control.WorkerRecord;
+import io.gleaner.coordinator.control.client.ObjectNames;
+import io.gleaner.coordinator.durable.LineReader;
+import io.gleaner.failure.GleanerException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "logs",
+    description = "Show what a worker wrote, or all workers of a job.",
+    footer = {
+      "  gleaner logs job/pi",
+      "  gleaner logs -f pi-x7k2p",
+      "  gleaner logs wqj/thumbs --item 7"
+    })
+public final class LogsCommand extends CommonOptions implements Runnable {
+  private static final Duration LOOK = Duration.ofMillis(300);
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "WORKER|TYPE/NAME",
+      description = "A worker's name, or a job.")
+  private @Nullable String word;
+
+  @Option(
+      names = {"-f", "--follow"},
+      description = "Go on until the workers have ended.")
+  private boolean follow;
+
+  @Option(
+      names = "--item",
+      paramLabel = "N",
+      description = "Only the lines of this item: those that begin with [item N …].")
+  private @Nullable Long item;
+
+  @Option(
+      names = "--tail",
+      paramLabel = "N",
+      description = "Show only the last N lines of each worker. Default: -1, which is all.")
+  private long tail = -1;
+
+  @Option(
+      names = "--prefix",
+      description =
+          "Begin each line with its worker's name. This is the default for a Job with several workers.")
+  private boolean prefixed;
+
+  // A worker has exactly one container, so these two options of kubectl select nothing else.
+  @Option(names = "--all-containers", hidden = true)
+  boolean allContainers;
+
+  @Option(
+      names = {"-c", "--container"},
+      hidden = true)
+  @Nullable String container;
+
+  @Mixin private final SelectorOption selector = new SelectorOption();
+
+  private final Map<String, Long> offsets = new HashMap<>();
+  private final Set<String> reportedWaiting = new HashSet<>();
+
+  /** Whether anybody still reads what is shown. */
+  private boolean read = true;
+
+  @Override
+  public void run() {
+    require(
+        (word == null) == selector.isGiven(), "Give either a worker, TYPE/NAME or -l SELECTOR.");
+    ObjectKey target =
+        word == null
+            ? null
+            : word.contains("/")
+                ? ObjectNames.keys(List.of(word)).get(0)
+                : new ObjectKey(Kind.WORKER, word);
+    try (ControlPlane open = ControlPlane.open(this)) {
+      Predicate<WorkerRecord> wanted = target == null ? selected(open) : wanted(open, target);
+      for (boolean first = true; ; first = false) {
+        List<WorkerRecord> workers = open.workers().workers().stream().filter(wanted).toList();
+        if (workers.isEmpty() && target != null && target.kind() == Kind.WORKER) {
+          throw ObjectNames.notFound(target);
+        }
+        // Asked before reading: what a worker wrote before its end is there once its end is known.
+        boolean ended =
+            (workers.isEmpty() && target != null)
+                ? open.object(target).end().isPresent()
+                : workers.stream().allMatch(it -> it.phase().isEnd());
+        boolean last = ended || !follow;
+        boolean named = prefixed || (target != null && workers.size() > 1);
+        for (WorkerRecord worker : workers) {
+          showWorker(worker, named ? "[" + worker.name() + "] " : "", first, last);
+        }
+        if (last || !read) {
+          return;
+        }
+        var unused = open.objects().awaitChange(Long.MAX_VALUE, LOOK);
+      }
+    }
+  }
+
+  /** Accepts the workers that match the selector now. */
+  private Predicate<WorkerRecord> selected(ControlPlane open) {
+    Set<ObjectKey> keys =
+        Set.copyOf(ObjectSelection.parse(List.of("workers"), selector.parse()).keys(open));
+    if (keys.isEmpty()) {
+      context.err().println("No resources found");
+    }
+    return worker -> keys.contains(new ObjectKey(Kind.WORKER, worker.name()));
+  }
+
+  private static Predicate<WorkerRecord> wanted(ControlPlane open, ObjectKey target) {
+    if (target.kind() == Kind.WORKER) {
+      return worker -> worker.name().equals(target.name());
+    }
+    Owner owner = open.object(target).asOwner();
+    GleanerException.refuseIf(
+        owner.key().kind() == Kind.CRON_JOB,
+        "A cronjob writes nothing itself: give one of its jobs (gleaner tree " + target + ").");
+    GleanerException.refuseIf(
+        owner.key().kind().holdsData(), target + " runs nothing, so it has no logs.");
+    return worker -> worker.owner().equals(owner);
+  }
+
+  /** Shows what is new in a worker's log, and the last time also an unfinished line. */
+  private void showWorker(WorkerRecord worker, String prefix, boolean first, boolean last) {
+    if (worker.configError() != null && reportedWaiting.add(worker.uid())) {
+      context.say(
+          "worker %s is waiting to start: %s.".formatted(worker.name(), worker.configError()));
+    }
+    Path file = Path.of(worker.logFile());
+    // A worker that was stopped before its first start has a run without a process.
+    boolean started = worker.run() != null && worker.run().pid() != 0;
+    if ((follow || !started) && !Files.exists(file)) {
+      return;
+    }
+    try (FileChannel log = FileChannel.open(file)) {
+      long from =
+          first && tail >= 0
+              ? startOfTail(new LineReader(file, log, 0))
+              : offsets.getOrDefault(worker.uid(), 0L);
+      LineReader lines = new LineReader(file, log, from);
+      while (read && lines.next()) {
+        show(lines.line(), prefix, "\n");
+      }
+      if (read && last && lines.line().length > 0) {
+        show(lines.line(), prefix, "");
+      }
+      offsets.put(worker.uid(), lines.end());
+    } catch (IOException e) {
+      throw GleanerException.permanent(
+          "The log %s cannot be read here: is it on another machine?".formatted(file), e);
+    }
+  }
+
+  /** Returns the offset of the last {@link #tail} lines. An unfinished line counts as one. */
+  private long startOfTail(LineReader lines) {
+    Deque<Long> starts = new ArrayDeque<>();
+    boolean whole = true;
+    while (whole) {
+      whole = lines.next();
+      if ((whole || lines.line().length > 0)
+          && isWanted(new String(lines.line(), StandardCharsets.ISO_8859_1))) {
+        starts.addLast(lines.offset());
+      }
+      if (starts.size() > tail) {
+        starts.removeFirst();
+      }
+    }
+    return starts.isEmpty() ? lines.end() + lines.line().length : starts.getFirst();
+  }
+
+  private boolean isWanted(String line) {
+    return item == null || line.startsWith("[item " + item + " ");
+  }
+
+  private void show(byte[] line, String prefix, String end) {
+    // One character a byte keeps them as they are.
+    String text = new String(line, StandardCharsets.ISO_8859_1);
+    if (isWanted(text)) {
+      read = context.print((prefix + text + end).getBytes(StandardCharsets.ISO_8859_1));
+    }
+  }
+}

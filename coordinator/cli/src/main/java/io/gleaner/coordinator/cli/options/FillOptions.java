@@ -1,0 +1,56 @@
+package io.gleaner.coordinator.cli.options;
+
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.notify.EndNotice.EndListener;
+import io.gleaner.options.MetricsOptions;
+import java.net.URI;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Options of who fills a Job from here, and may stay until its end. */
+public final class FillOptions {
+  @Mixin public final ItemOptions items = new ItemOptions();
+  @Mixin public final ResultOptions results = new ResultOptions();
+  @Mixin public final ProgressOptions progress = new ProgressOptions();
+  @Mixin public final MetricsOptions metrics = new MetricsOptions();
+  @Mixin public final JobOptions job = new JobOptions();
+
+  @Mixin public final PageOptions page = new PageOptions();
+
+  @Option(
+      names = "--on-end",
+      paramLabel = "COMMAND",
+      description =
+          "Run this in a shell when the job has ended, with its figures and the first failures as"
+              + " JSON on standard input; again until it exits with 0, for about ten minutes.")
+  private @Nullable String onEnd;
+
+  @Option(
+      names = "--on-end-url",
+      paramLabel = "URL",
+      description = "The same as a POST to a web server, until that answers with 2xx.")
+  private @Nullable URI onEndUrl;
+
+  public void check() {
+    results.check(items);
+    page.check();
+    CommonOptions.require(
+        onEnd == null || onEndUrl == null, "Give --on-end or --on-end-url, not both.");
+    var unused = endListener();
+    job.check();
+  }
+
+  /** An address may hold a password. */
+  public List<String> uris() {
+    return onEndUrl == null ? List.of() : List.of(onEndUrl.toString());
+  }
+
+  /** Who is to hear of the Job's end, if anybody is. */
+  public @Nullable EndListener endListener() {
+    return onEndUrl != null
+        ? EndListener.url(onEndUrl)
+        : onEnd != null ? EndListener.command(onEnd, null) : null;
+  }
+}

@@ -1,0 +1,365 @@
+package io.gleaner.coordinator.cli.options;
+
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
+import static io.gleaner.coordinator.cli.context.CommonOptions.require;
+
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.input.Combinations;
+import io.gleaner.coordinator.input.FileItemSource;
+import io.gleaner.coordinator.input.InputNotices;
+import io.gleaner.coordinator.input.InputPreview;
+import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemCut;
+import io.gleaner.coordinator.input.ItemFormat;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.KeyColumn;
+import io.gleaner.coordinator.input.Spool;
+import io.gleaner.coordinator.input.ValueSource;
+import io.gleaner.coordinator.terminal.Terminal;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Options that say where the items are, and the input that they open. */
+public final class ItemOptions {
+  private static final String STANDARD_INPUT = "-";
+  private static final String TYPING =
+      "reading items from the terminal, one a line; end them with Ctrl-D.";
+
+  @Option(
+      names = {"-a", "--items"},
+      paramLabel = "FILE",
+      description =
+          "Read the items from this file, one a line; - is standard input. Several files give all"
+              + " combinations of their lines. Default: -.")
+  private List<String> files = new ArrayList<>();
+
+  @Option(names = "--arg-file", paramLabel = "FILE", hidden = true)
+  private List<String> filesAlias = new ArrayList<>();
+
+  @Option(
+      names = {"--link", "--xapply"},
+      hidden = true)
+  private boolean link;
+
+  @Mixin private final CutOptions cutting = new CutOptions();
+
+  @Option(
+      names = "--update",
+      description =
+          "The list of the job has changed since it was run: run what is new in it, and what had"
+              + " failed. What is done stays done.")
+  public boolean update;
+
+  @Option(
+      names = "--key",
+      paramLabel = "COLUMN",
+      description = "With --update: an item is known by this column alone, a name or a number.")
+  public @Nullable KeyColumn key;
+
+  /** The input, if it can be read again. */
+  private @Nullable ItemSource source;
+
+  /** Where an input is kept that can be read only once, when it is. */
+  private volatile @Nullable Spool spool;
+
+  /** The only input, unless there are {@link #combined} ones. */
+  private String input = STANDARD_INPUT;
+
+  /** The sources that are held in memory; empty if the items come from one file or pipe. */
+  private List<ValueSource> combined = List.of();
+
+  /** An input that can be read only once, after {@link #preview} has opened it. */
+  private @Nullable InputStream previewed;
+
+  /** The rule of the Job, once it is known to differ from the one that the options ask for. */
+  private @Nullable InputRule keptRule;
+
+  private InputNotices notices = new InputNotices();
+  private Consumer<Bytes> firstCheck = first -> {};
+
+  /** Takes GNU parallel's {@code -n} and the number of items that run at once. Call it first. */
+  public void fitWorkers(ClusterOptions cluster, int parallelism) {
+    cutting.fitWorkers(cluster.takeMaxArgs(), parallelism);
+  }
+
+  /** Fits the items and the command to each other. Call it before {@link #combine}. */
+  void fitCommand(WorkOptions work) {
+    cutting.fitCommand(work);
+  }
+
+  /** Takes what stands behind the command, for {@link Sweep}, and checks whether all agrees. */
+  public void combine(List<String> words) {
+    cutting.check();
+    require(key == null || update, "--key tells what is new in a list: add --update.");
+    require(
+        key == null || !cutting.isBatched(),
+        "--key would stand for all lines of -N: leave one out.");
+    require(
+        files.isEmpty() || filesAlias.isEmpty(),
+        "-a and --arg-file are the same option: use one of the two for all files.");
+    Sweep sweep = Sweep.parse(files.isEmpty() ? filesAlias : files, words);
+    String table = cutting.csv();
+    if (table != null) {
+      require(
+          sweep.isEmpty(),
+          words.isEmpty()
+              ? "--csv names the file itself: leave -a out."
+              : "The items come from --csv or from what is behind :::, not from both.");
+      input = table;
+    } else if (sweep.onlyFile().isPresent()) {
+      input = sweep.onlyFile().get();
+    } else if (!sweep.isEmpty()) {
+      require(
+          format() != ItemFormat.BLOCKS,
+          "--pipe cuts one file or standard input into blocks: leave out ::: and further files.");
+      combined = sweep.read();
+      ItemSource unused = source();
+    }
+  }
+
+  boolean haveColumns() {
+    return combined.size() > 1 || cut().hasColumns();
+  }
+
+  public ItemFormat format() {
+    return cutting.format();
+  }
+
+  /** Returns the rule that the options ask for, which applies to a new Job. */
+  public InputRule rule() {
+    return cutting.rule();
+  }
+
+  /** Reads the input by the Job's own rule from now on, whatever the options ask for. */
+  public void follow(InputRule rule, CliContext context) {
+    if (rule.cleaned() == rule().cleaned() && rule.slots() == rule().slots()) {
+      return;
+    }
+    keptRule = rule;
+    notices = new InputNotices();
+    source = null;
+    if (rule.cleaned() && !rule().cleaned() && format().isText()) {
+      context.say(
+          "this job cleans its input, as it did when it was started, so --raw-items has no effect."
+              + " Use another --job to keep every byte.");
+    } else if (canReadAgain()) {
+      firstItem().ifPresent(this::warnIfNotCleaned);
+    }
+  }
+
+  private ItemCut cut() {
+    boolean regularFile = format() == ItemFormat.BLOCKS && canReadAgain();
+    long bytes = regularFile ? Path.of(input).toFile().length() : -1;
+    return cutting.cut(keptRule == null ? rule() : keptRule, notices, bytes);
+  }
+
+  private boolean standardInput() {
+    return combined.isEmpty() && input.equals(STANDARD_INPUT);
+  }
+
+  /** Whether a file has items, be it by the shell's {@code <}, or is one behind {@code :::}. */
+  boolean readFrom(Path file) {
+    Stream<String> names =
+        combined.isEmpty()
+            ? Stream.of(standardInput() ? "/dev/stdin" : input)
+            : combined.stream()
+                .flatMap(
+                    each ->
+                        each instanceof ValueSource.Arguments arguments
+                            ? arguments.values().stream().map(Bytes::text)
+                            : Stream.of(each.name()));
+    return Files.exists(file) && names.anyMatch(name -> isSame(name, file));
+  }
+
+  static boolean isSame(String name, Path file) {
+    try {
+      return Files.isSameFile(Path.of(name), file);
+    } catch (IOException | InvalidPathException e) {
+      // There is no file of that name.
+      return false;
+    }
+  }
+
+  /** Whether the input can be read more than once, and so need not be spooled. */
+  private boolean canReadAgain() {
+    return !combined.isEmpty() || (!standardInput() && FileItemSource.canReadAgain(Path.of(input)));
+  }
+
+  /**
+   * Shows items in order, without consuming them, until {@code wantsMore} returns false. Of a pipe
+   * it shows those that arrive promptly. A mistake in the input ends the preview silently.
+   */
+  void preview(CliContext context, Predicate<Bytes> wantsMore) {
+    if (typed()) {
+      return;
+    }
+    try (ItemCursor cursor = canReadAgain() ? source().items() : peek(context)) {
+      WorkItem item = cursor.next();
+      while (item != null && wantsMore.test(item.body())) {
+        item = cursor.next();
+      }
+    } catch (GleanerException e) {
+      // The real reading reports it. Here it may only be a line that has not arrived in full.
+    }
+  }
+
+  private ItemCursor peek(CliContext context) {
+    InputPreview stream = new InputPreview(stream(context));
+    previewed = stream;
+    ItemCut cut = cutting.cut(rule(), new InputNotices(), -1);
+    return cut.read(new ByteArrayInputStream(stream.peek()), input, first -> {});
+  }
+
+  /** Has this look at the first item, when it comes; now, if the input can be read again. */
+  public void check(CliContext context, Consumer<Bytes> first) {
+    firstCheck = first;
+    if (canReadAgain()) {
+      firstItem().ifPresent(this::checkFirst);
+    }
+  }
+
+  private Optional<WorkItem> firstItem() {
+    try (ItemCursor cursor = source().items()) {
+      return Optional.ofNullable(cursor.next());
+    }
+  }
+
+  /** Nobody sees these bytes, and a command that gets them fails in ways that do not name them. */
+  private void warnIfNotCleaned(WorkItem first) {
+    String text = first.body().text();
+    if (keptRule != null
+        && !keptRule.cleaned()
+        && rule().cleaned()
+        && (text.endsWith("\r") || text.startsWith("\uFEFF"))) {
+      notices.add(
+          "not cleaned",
+          "the first item has a carriage return or a byte order mark, and the command gets it too:"
+              + " this job keeps every byte, as it did when it was started. A new --job would clean"
+              + " the list.");
+    }
+  }
+
+  /** The input, which {@link #canReadAgain}. */
+  private ItemSource source() {
+    if (source == null) {
+      source =
+          combined.isEmpty()
+              ? FileItemSource.open(Path.of(input), cut())
+              : new Combinations(combined, cut(), link);
+    }
+    return source;
+  }
+
+  /** The input, to be read once. */
+  ItemCursor read(CliContext context, LongConsumer endCheck) {
+    notices.deliverTo(context::say);
+    if (canReadAgain()) {
+      return source().items();
+    }
+    InputStream in = previewed != null ? previewed : stream(context);
+    String name = standardInput() ? "standard input" : input;
+    return cut().read(ItemCut.checked(in, endCheck), name, this::checkFirst);
+  }
+
+  private InputStream stream(CliContext context) {
+    return standardInput() ? context.in() : FileItemSource.stream(Path.of(input));
+  }
+
+  private void checkFirst(WorkItem item) {
+    firstCheck.accept(item.body());
+    warnIfNotCleaned(item);
+    if (key != null) {
+      Bytes unused = key.require(item);
+    }
+  }
+
+  /** Whether somebody types the items, or would. */
+  public boolean typed() {
+    return standardInput() && Terminal.isStandardInput();
+  }
+
+  /** The input for who reads all of it before anything is filled. */
+  public ItemCursor readAll(CliContext context, LongConsumer endCheck) {
+    if (typed()) {
+      context.say(TYPING);
+    }
+    return read(context, endCheck);
+  }
+
+  /**
+   * Opens the input for filling; closed by the caller. What can be read only once is spooled; where
+   * the spool is complete from an earlier run, no second input is needed, but one that is given
+   * must be the same. The check throws if the end of what can be read only once is none.
+   */
+  public ItemSource open(JobFiles files, CliContext context, LongConsumer endCheck) {
+    notices.deliverTo(context::say);
+    // With an update, what is not done of the list was written down when the Job was opened.
+    boolean listed = update && files.haveEarlier();
+    if (!listed && canReadAgain()) {
+      return source() instanceof FileItemSource file ? file.countingAhead() : source();
+    }
+    Spool kept = new Spool(files.items());
+    try {
+      if (!listed && !(typed() && kept.complete())) {
+        say(kept, context);
+        kept.record(read(context, endCheck));
+      }
+      spool = kept;
+      return kept;
+    } catch (RuntimeException e) {
+      kept.close();
+      throw e;
+    }
+  }
+
+  private void say(Spool spool, CliContext context) {
+    if (spool.complete()) {
+      context.say(
+          "the items are kept from an earlier run; reading the input only to see that it is the"
+              + " same (give it </dev/null to skip this).");
+    } else if (typed()) {
+      require(
+          spool.count() == 0,
+          ("Only the first %s items of this job's input are kept: it was interrupted before their"
+                  + " end. Pipe the same input in again, from its beginning.")
+              .formatted(spool.count()));
+      context.say(TYPING);
+    }
+  }
+
+  /** What comes before the command that goes on: an input that is not all kept is needed again. */
+  public String toGoOn(StateFolder folder) {
+    Spool begun = spool;
+    // One that is kept may be of the last version of the list.
+    boolean kept = begun == null ? !update && JobFiles.keepWholeInput(folder) : begun.complete();
+    if (canReadAgain() || kept) {
+      return "Resume with: ";
+    }
+    String read =
+        begun == null
+            ? "not all was"
+            : begun.count() == 1 ? "1 item was" : begun.count() + " items were";
+    return "Of its input %s read: to go on, pipe the same input, from its beginning, into: "
+        .formatted(read);
+  }
+}

@@ -1,0 +1,71 @@
+package io.gleaner.coordinator.cli.options;
+
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.config.Authority;
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.page.PageServer;
+import io.gleaner.coordinator.page.Watched;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+public final class PageOptions {
+  @Option(
+      names = "--ui",
+      description = "Serve a page to watch it in a browser, and print its link.")
+  private boolean wanted;
+
+  @Option(
+      names = "--ui-address",
+      paramLabel = "HOST:PORT",
+      description =
+          "Where the page is served. Default: 127.0.0.1, port 4577 or the next one that is free.")
+  private @Nullable String address;
+
+  public boolean wanted() {
+    return wanted || address != null;
+  }
+
+  /** Refuses an address that is none, before anything is started. */
+  void check() {
+    InetSocketAddress unused = address();
+  }
+
+  /** Serves it until it is closed, and says where. */
+  public PageServer serve(Watched watched, CliContext context) {
+    PageServer server = PageServer.start(address(), key(context.env()), watched);
+    context.say("watch it at " + server.link());
+    return server;
+  }
+
+  private InetSocketAddress address() {
+    if (address == null) {
+      return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    }
+    String refusal = "--ui-address wants HOST:PORT, as in 127.0.0.1:4577, not " + address + ".";
+    List<Authority.Host> hosts =
+        Authority.parse(address, 0).map(Authority::hosts).orElse(List.of());
+    CommonOptions.require(hosts.size() == 1, refusal);
+    InetSocketAddress found = new InetSocketAddress(hosts.get(0).name(), hosts.get(0).port());
+    CommonOptions.require(!found.isUnresolved(), refusal);
+    return found;
+  }
+
+  /** One for each person: an open page goes on with the next run, or the next coordinator. */
+  private static String key(Map<String, String> env) {
+    // Not in the state folder itself: a volume's is another's, who alone may make it private.
+    Path own = StateFolder.root(env).resolve("page");
+    StateFolder folder = new StateFolder(new JobName("page"), own).create();
+    if (folder.note("key").isEmpty()) {
+      folder.write("key", UUID.randomUUID().toString().replace("-", "") + "\n");
+    }
+    return folder.note("key").orElseThrow();
+  }
+}

@@ -1,0 +1,174 @@
+package io.gleaner.coordinator.cli.options;
+
+import static io.gleaner.coordinator.cli.context.CommonOptions.require;
+
+import io.gleaner.config.Quantities;
+import io.gleaner.coordinator.runner.Halt;
+import io.gleaner.item.CommandWords.ReplacementValues;
+import io.gleaner.item.TextTemplate;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options of GNU parallel that {@code run} translates into its own. The help leaves them out. */
+public final class ParallelOptions {
+  private static final Pattern DELAY = Pattern.compile("(\\d{1,6}\\.?\\d*|\\.\\d+)([smhd]?)");
+
+  @Option(names = "--retries", paramLabel = "N", hidden = true)
+  private @Nullable Integer retries;
+
+  @Option(
+      names = {"--halt", "--halt-on-error", "--haltonerror"},
+      paramLabel = "WHEN",
+      hidden = true)
+  private String halt = "never";
+
+  @Option(names = "--delay", paramLabel = "SECONDS", hidden = true)
+  private @Nullable String delay;
+
+  @Option(
+      names = {"--tagstring", "--tag-string"},
+      paramLabel = "TEXT",
+      hidden = true)
+  private @Nullable String tagString;
+
+  @Option(names = "-t", hidden = true)
+  private boolean commandsToStandardError;
+
+  @Option(names = "-v", hidden = true)
+  private boolean commandsToStandardOutput;
+
+  @Option(names = "--resume", hidden = true)
+  private boolean resume;
+
+  @Option(
+      names = {"--resume-failed", "--resumefailed"},
+      hidden = true)
+  private boolean resumeFailed;
+
+  @Option(
+      names = {"--dryrun", "--dr"},
+      hidden = true)
+  public boolean dryRun;
+
+  @Option(names = "--keeporder", hidden = true)
+  private boolean keepOrder;
+
+  @Option(names = "--jl", paramLabel = "FILE", hidden = true)
+  private @Nullable Path jobLog;
+
+  /** These ask for what Gleaner always does. An array, because picocli allows those to repeat. */
+  @Option(
+      names = {
+        "--bar",
+        "--eta",
+        "--group",
+        "--gnu",
+        "--plain",
+        "--silent",
+        "--will-cite",
+        "--willcite",
+        "--no-notice",
+        "--nonotice",
+        "--nn"
+      },
+      hidden = true)
+  boolean[] alwaysInEffect = {};
+
+  /** Local commands inherit every exported variable and function, so these names are not needed. */
+  @Option(names = "--env", paramLabel = "NAME", hidden = true)
+  List<String> exportedNames = List.of();
+
+  // These two concern parallel's temporary files. IneffectiveOptions warns of them.
+  @Option(
+      names = {"--tmpdir", "--tempdir"},
+      paramLabel = "DIR",
+      hidden = true)
+  @Nullable String temporaryFolder;
+
+  @Option(names = "--compress", hidden = true)
+  boolean compress;
+
+  /**
+   * Sets the options that these stand for. The command must have been checked first.
+   *
+   * @param named whether the Job was given a name
+   * @param slots how many items run at once
+   */
+  public void applyTo(FillOptions options, WorkOptions work, boolean named, int slots) {
+    applyTo(options.job, slots);
+    ResultOptions results = options.results;
+    results.keepOrder |= keepOrder;
+    if (jobLog != null) {
+      require(results.jobLog == null, "--jl is short for --joblog: give only one of them.");
+      results.jobLog = jobLog;
+    }
+    if (tagString != null) {
+      TextTemplate text = work.template(tagString.replace("\\t", "\t"));
+      results.customTag = it -> text.expand(new ReplacementValues(it.item(), it.index(), 1));
+    }
+    results.commandsToStandardError = commandsToStandardError;
+    results.commandsToStandardOutput = commandsToStandardOutput;
+    results.parallelExitValues = work.usesShell();
+    if (resumes()) {
+      require(
+          named || results.jobLog != null,
+          "--resume needs to know what is done: add --joblog FILE, or --job NAME.");
+      require(!options.items.update, "--update already skips what is done: leave --resume out.");
+      boolean numbered =
+          work.decodedCommand().stream()
+              .anyMatch(word -> word.contains("{#}") || word.contains("PARALLEL_SEQ"));
+      results.resume = new ResultOptions.Resume(resumeFailed, numbered);
+    }
+    options.check();
+  }
+
+  public void applyTo(JobOptions job, int slots) {
+    if (retries != null) {
+      require(retries >= 1, "--retries counts all attempts at an item, and must be at least 1.");
+      require(
+          job.maxAttempts == null,
+          "--retries and --max-attempts set the same thing: give only one of them.");
+      job.maxAttempts = retries;
+      job.retryAtOnce();
+    }
+    if (delay != null) {
+      require(job.rate == null, "--delay and --rate set the same thing: give only one of them.");
+      job.stepMicros = delayMicros(delay);
+    }
+    Halt rule = Halt.parse(halt, slots);
+    if (rule != null) {
+      require(
+          job.maxFailedItems == null,
+          "--halt and --max-failed-items set the same thing: give only one of them.");
+      // Retries would let other items run on for seconds after the failure that is to stop them.
+      job.maxAttempts = job.maxAttempts == null ? 1 : job.maxAttempts;
+      job.maxFailedItems = rule.maxFailedItems();
+      job.stepMicros = Math.max(job.stepMicros, rule.leastStepMicros());
+      job.halt = rule;
+    }
+  }
+
+  /** Returns whether the same command, without a Job's name, continues where this one stops. */
+  public boolean resumes() {
+    return resume || resumeFailed;
+  }
+
+  private static long delayMicros(String text) {
+    Matcher delay = DELAY.matcher(text);
+    if (!delay.matches()) {
+      require(
+          text.matches("(\\d+(ms|[smhd]))+"),
+          "--delay %s is not supported: give a time such as 0.2, 5s or 1m.".formatted(text));
+      return TimeUnit.MILLISECONDS.toMicros(Quantities.duration(text).toMillis());
+    }
+    String unit = delay.group(2).isEmpty() ? "s" : delay.group(2);
+    long unitMicros = TimeUnit.MILLISECONDS.toMicros(Quantities.duration("1" + unit).toMillis());
+    return new BigDecimal(delay.group(1)).multiply(BigDecimal.valueOf(unitMicros)).longValue();
+  }
+}

@@ -1,0 +1,44 @@
+package io.gleaner.coordinator.cli.options;
+
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.report.Progress;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Stack;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+public final class ProgressOptions {
+  private enum ProgressFormat {
+    LINE,
+    JSON
+  }
+
+  @Option(
+      names = "--progress",
+      paramLabel = "FORMAT",
+      preprocessor = OptionalFormat.class,
+      description =
+          "How progress is told on standard error: line, or json, an object a second for programs."
+              + " Default: line.")
+  private ProgressFormat format = ProgressFormat.LINE;
+
+  /** Lets --progress stand alone, as in GNU parallel, without taking the command for its value. */
+  static final class OptionalFormat implements IParameterPreprocessor {
+    @Override
+    public boolean preprocess(
+        Stack<String> args, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+      boolean attached = Objects.equals(info.get("separator"), "=");
+      if (!attached && (args.isEmpty() || !args.peek().matches("(?i)line|json"))) {
+        args.push("line");
+      }
+      return false;
+    }
+  }
+
+  public Progress of(CliContext context) {
+    return format == ProgressFormat.JSON ? context.progress().asJson() : context.progress();
+  }
+}

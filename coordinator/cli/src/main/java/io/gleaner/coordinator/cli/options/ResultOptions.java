@@ -1,0 +1,252 @@
+package io.gleaner.coordinator.cli.options;
+
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.ShellWords;
+import static io.gleaner.coordinator.cli.context.CommonOptions.require;
+
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.output.OutputPlace;
+import io.gleaner.coordinator.output.OutputPrinter;
+import io.gleaner.coordinator.output.OutputPrinter.Screen;
+import io.gleaner.coordinator.output.ResultTable;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.output.SkippedItems;
+import io.gleaner.coordinator.terminal.Terminal;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ItemResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+public final class ResultOptions {
+  @Option(
+      names = "--results",
+      paramLabel = "FILE",
+      description =
+          "Write results to a file, not to standard output: a table if its name ends in .csv or"
+              + " .tsv, else JSON Lines.")
+  private @Nullable Path results;
+
+  @Option(
+      names = "--raw-cells",
+      description =
+          "Write the cells of a table unchanged. By default, a cell that a spreadsheet would run as"
+              + " a formula gets a leading apostrophe.")
+  private boolean rawCells;
+
+  @Option(
+      names = {"-k", "--keep-order"},
+      description = "Print results in the order of the input.")
+  boolean keepOrder;
+
+  @Option(names = "--tag", description = "Put the item and a tab before each line of its output.")
+  private boolean tag;
+
+  @Option(
+      names = "--joblog",
+      paramLabel = "FILE",
+      description = "Write a log of ended items, in GNU parallel's columns.")
+  @Nullable Path jobLog;
+
+  // ParallelOptions sets these.
+  @Nullable Function<ItemResult, Bytes> customTag;
+  boolean commandsToStandardError;
+  boolean commandsToStandardOutput;
+  boolean parallelExitValues;
+  @Nullable Resume resume;
+
+  /** What {@code --resume} leaves out of the Job whose results were opened last. */
+  private @Nullable SkippedItems skipped;
+
+  /**
+   * A request to skip the items that the job log lists.
+   *
+   * @param rerunFailed whether items that failed run again
+   * @param numbered whether the command uses the item's number
+   */
+  record Resume(boolean rerunFailed, boolean numbered) {}
+
+  /** Refuses options that do not go together; to be called before anything is started. */
+  public void check() {
+    // A table is in the order of the input anyway.
+    require(
+        results == null || !(tag || (keepOrder && !table())),
+        "--keep-order and --tag are for results on standard output; with --results each line names"
+            + " its item.");
+    require(
+        results == null || (customTag == null && !commandsToStandardOutput),
+        "--tagstring and -v are for results on standard output: leave them or --results out.");
+    require(
+        results == null || !results.equals(Path.of("-")),
+        "--results names a file; without it, results go to standard output.");
+    require(results == null || !results.equals(jobLog), "--results and --joblog need a file each.");
+    requireOwn("--joblog", jobLog, "stdout");
+    requireOwn("--joblog", jobLog, "stderr");
+    requireOwn("--results", results, "stderr");
+    if (results != null && table()) {
+      ResultTable.check(results);
+    }
+  }
+
+  /** Both would write to it, each at a place of its own. */
+  private static void requireOwn(String option, @Nullable Path file, String stream) {
+    require(
+        file == null || !Files.isRegularFile(file) || !ItemOptions.isSame("/dev/" + stream, file),
+        "%s needs a file of its own, but %s goes to %s too.".formatted(option, stream, file));
+  }
+
+  /** The same where there are items: a table is replaced, but not while it is the input. */
+  public void check(ItemOptions items) {
+    check();
+    require(
+        results == null || !items.readFrom(results),
+        "--results would replace the items, %s: name another file.".formatted(results));
+  }
+
+  public boolean given() {
+    return results != null || keepOrder || tag || jobLog != null;
+  }
+
+  public boolean toStandardOutput() {
+    return results == null;
+  }
+
+  public boolean toPipe() {
+    return toStandardOutput() && Terminal.isStandardOutputPiped();
+  }
+
+  private boolean table() {
+    return results != null && ResultTable.isMeantBy(results);
+  }
+
+  /** The shell's part of a line that resumes a run: its file gets what it has not. */
+  public String redirection() {
+    return Terminal.standardOutputFile()
+        .filter(file -> toStandardOutput())
+        .map(file -> " >>" + ShellWords.quoted(file.toString()))
+        .orElse("");
+  }
+
+  /** Opens where a run's results go: to its files, and once over all runs to a terminal. */
+  public Results openForRun(ShownJob job) {
+    Path log = job.files().results();
+    if (resume != null && jobLog != null && !Files.exists(log) && !Files.exists(skipNote(job))) {
+      beginResumedJob(resume, jobLog, job);
+    }
+    return shown(log, job.files().openResults(log), job, false);
+  }
+
+  private static void beginResumedJob(Resume resume, Path jobLog, ShownJob job) {
+    SkippedItems listed = SkippedItems.listedIn(jobLog, resume.rerunFailed());
+    if (listed.count() > 0) {
+      require(
+          !resume.numbered(),
+          "With --resume, {#} would begin at 1 again for the remaining items. Resume the earlier Job"
+              + " with --job NAME instead: gleaner status lists it.");
+      job.context()
+          .say("skipping %s listed in %s.".formatted(Texts.count(listed.count(), "item"), jobLog));
+    }
+    listed.save(skipNote(job));
+  }
+
+  private static Path skipNote(ShownJob job) {
+    return job.files().shown("job-log");
+  }
+
+  /** Returns the input without what {@code --resume} skips; the results must have been opened. */
+  public ItemSource remaining(ItemSource input) {
+    return skipped == null ? input : skipped.removeFrom(input);
+  }
+
+  /** Returns true if {@code --resume} leaves items out of the Job. */
+  boolean skipsItems() {
+    return skipped != null && skipped.count() > 0;
+  }
+
+  /** The same for a Job that runs elsewhere. */
+  public Results openForFill(ShownJob job) {
+    Path log = log(job.files());
+    return shown(log, job.files().openResults(log), job, false);
+  }
+
+  /** The same to see all of them each time; another process may be collecting them. */
+  public Results openAgain(ShownJob job) {
+    Path log = log(job.files());
+    return shown(log, job.files().followResults(log), job, true);
+  }
+
+  /** Of a Job that was not run here a file is the only copy: a pod may have no room for two. */
+  private Path log(JobFiles files) {
+    return results == null || table() || Files.exists(files.results()) ? files.results() : results;
+  }
+
+  private Results shown(Path log, Results kept, ShownJob job, boolean again) {
+    try {
+      skipped = SkippedItems.load(skipNote(job));
+      if (commandsToStandardError) {
+        kept.tell(outcome -> job.context().trace(job.command().apply(outcome).text()));
+      }
+      if (results == null) {
+        OutputPlace place =
+            job.context().isOwnOutput()
+                ? OutputPlace.ofStandardOutput(job.files()::shown, again)
+                : OutputPlace.UNKNOWN;
+        if (!again && place.hasOther() && kept.bytes() > 0 && !job.files().haveEarlier()) {
+          job.context()
+              .say(
+                  "standard output is a file with other content, or was edited: it gets all results,"
+                      + " also those that earlier runs have shown.");
+        }
+        boolean decorated = customTag != null || commandsToStandardOutput;
+        kept.printTo(
+            new OutputPrinter(job.context().out(), tag && !decorated, job.screen(), place),
+            keepOrder,
+            again);
+        if (decorated) {
+          kept.printAs(outcome -> decorate(outcome, job));
+        }
+      } else if (table()) {
+        kept.tabulateIn(new ResultTable(results, rawCells, job.files()::shown, job.context()::say));
+      } else if (!log.equals(results)) {
+        kept.copyTo(results);
+      }
+      if (jobLog != null && skipped != null) {
+        kept.continueList(jobLog, job.command(), parallelExitValues, skipped);
+      } else if (jobLog != null) {
+        kept.listIn(jobLog, job.command(), parallelExitValues);
+      }
+      return kept;
+    } catch (RuntimeException e) {
+      kept.close();
+      throw e;
+    }
+  }
+
+  /** Returns an output with its tags, and after its command if that was asked for. */
+  private Bytes decorate(ItemResult outcome, ShownJob job) {
+    Bytes text = outcome.output();
+    if (customTag != null) {
+      ItemResult inWholeInput =
+          outcome.moved(skipped == null ? 0 : skipped.before(outcome.index()));
+      text = OutputPrinter.tagged(customTag.apply(inWholeInput), text);
+    } else if (tag) {
+      text = OutputPrinter.tagged(OutputPrinter.name(outcome.item()), text);
+    }
+    return commandsToStandardOutput
+        ? Bytes.latin1(job.command().apply(outcome).latin1() + "\n" + text.latin1())
+        : text;
+  }
+
+  /** Whose results are to be shown, past what screen, and with which command line in the log. */
+  public record ShownJob(
+      JobFiles files, CliContext context, Screen screen, Function<ItemResult, Bytes> command) {
+    /** One whose commands are not known here, and with nothing in the way of printing. */
+    public static ShownJob of(JobFiles files, CliContext context) {
+      return new ShownJob(files, context, Screen.NONE, ItemResult::item);
+    }
+  }
+}

@@ -1,0 +1,220 @@
+package io.gleaner.coordinator.cli.options;
+
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemFormat;
+import io.gleaner.coordinator.input.Spool;
+import io.gleaner.coordinator.input.UsedKeys;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.GleanerMain;
+import io.gleaner.coordinator.cli.context.ShellWords;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.CommandStyle.ItemUse;
+import io.gleaner.item.CommandWords;
+import io.gleaner.item.CommandWords.ReplacementValues;
+import io.gleaner.item.TextTemplate;
+import io.gleaner.item.WorkItem;
+import io.gleaner.options.HandlerOptions;
+import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.OutputSettings;
+import io.gleaner.process.ImpliedShell;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import picocli.CommandLine.Option;
+
+/** Options that say what runs for each item; they go on to the workers. */
+public final class WorkOptions extends HandlerOptions {
+  @Option(
+      names = "--drain",
+      paramLabel = "D",
+      description =
+          "How long running items may take to finish when the run is interrupted. Default: 5s.")
+  private Duration drain = Duration.ofSeconds(5);
+
+  /** Gives the items what stands behind the command, and the command their columns. */
+  public void fit(ItemOptions items) {
+    List<String> words = super.decodedCommand();
+    items.fitCommand(this);
+    items.combine(words.subList(GleanerMain.sweepBegins(words), words.size()));
+    if (items.haveColumns()) {
+      readColumns();
+    }
+  }
+
+  @Override
+  public List<String> decodedCommand() {
+    List<String> words = super.decodedCommand();
+    return words.subList(0, GleanerMain.sweepBegins(words));
+  }
+
+  /** Returns the command's bytes. For items without columns, {1} is rewritten as {}. */
+  @Override
+  public List<Bytes> command() {
+    List<Bytes> words = orItem(super.command().subList(0, decodedCommand().size()));
+    return settings().columns()
+        ? words
+        : words.stream().map(word -> CommandWords.withoutFirstColumn(word, style())).toList();
+  }
+
+  /** Returns the column names that the placeholders of the command and its files could mean. */
+  Set<String> columnNames() {
+    return settings().columnNames(decodedCommand().stream().map(Bytes::utf8).toList());
+  }
+
+  /** Writes each item to standard input only, as --pipe does. */
+  void pipeItems(long defaultMaxResult) {
+    useStandardInput(defaultMaxResult);
+    omitItems();
+  }
+
+  /** Runs the command without its item, as -N0 does. */
+  void omitItems() {
+    useItems(ItemUse.OMITTED);
+  }
+
+  /** Repeats a word such as pre{}post for each value of an item, as -X does. */
+  void repeatWords() {
+    useItems(ItemUse.PER_COLUMN);
+  }
+
+  /** Returns whether a shell was asked for, or the command can only be meant for one. */
+  boolean usesShell() {
+    return style().shell();
+  }
+
+  /** Reads a text with the same placeholders as the command. */
+  TextTemplate template(String text) {
+    return new TextTemplate(Bytes.utf8(text), settings().columns(), style().replace());
+  }
+
+  public HandlerSettings settings() {
+    return settings(drain);
+  }
+
+  /** The command line of an item as a person reads it, with its file's own name. */
+  public Function<WorkItem, Bytes> lines() {
+    CommandWords words = words();
+    OutputSettings output = settings().output();
+    return item -> {
+      ReplacementValues values = new ReplacementValues(item.body(), item.index(), 1);
+      List<Bytes> line =
+          words.readable(output == null ? values : values.writing(output.line(values)));
+      return words.style().startsShell() ? line.get(0) : ShellWords.line(line);
+    };
+  }
+
+  /** The command with its replacement strings; without words for a Java handler. */
+  CommandWords words() {
+    return settings().words(command());
+  }
+
+  public void print(ItemOptions items, CliContext context) {
+    OutputStream out = new BufferedOutputStream(context.out());
+    // Also what came before a mistake in the input.
+    try (Closeable unused = out::flush;
+        ItemCursor cursor = items.read(context, bytes -> {})) {
+      Function<WorkItem, Bytes> lines = lines();
+      Set<String> keys = settings().keys();
+      for (WorkItem item = cursor.next(); item != null; item = cursor.next()) {
+        out.write(lines.apply(item).array());
+        out.write('\n');
+        warnOfMissingKeys(item, keys, context);
+      }
+    } catch (IOException e) {
+      CliContext.throwUnlessReaderLeft(e);
+    }
+  }
+
+  private static void warnOfMissingKeys(WorkItem item, Set<String> keys, CliContext context) {
+    if (keys.isEmpty()) {
+      return;
+    }
+    List<String> missing = CommandWords.withoutKey(keys, CommandWords.keysAmong(keys, item.body()));
+    if (!missing.isEmpty()) {
+      context.say(
+          "item %s would fail: it lacks the key %s, which other items have."
+              .formatted(item.index() + 1, Collections.min(missing)));
+    }
+  }
+
+  /** Checks a command that runs on this machine, and gives it a shell if it needs one. */
+  public void check(Map<String, String> env) {
+    boolean asked = usesShell();
+    if (ImpliedShell.isNeeded(decodedCommand(), style(), env)) {
+      useShell();
+    }
+    checkOptions();
+    if (!asked && style().workdir() == null && !decodedCommand().isEmpty()) {
+      CommandAdvice.requireProgram(decodedCommand(), words(), settings().isStream(), env);
+    }
+  }
+
+  /** Checks a command that runs elsewhere, so all but whether its program exists. */
+  public void checkWords() {
+    if (ImpliedShell.isCertain(decodedCommand())) {
+      useShell();
+    }
+    checkOptions();
+  }
+
+  private void checkOptions() {
+    check(
+        command().stream().map(Bytes::text).toList(),
+        "Give a command after --, as in: gleaner run -- ./process {}"
+            + (usesShell() ? "" : "%nTo run each line as a command, add --shell.".formatted()));
+    if (words().addsItem() && !usesShell()) {
+      CommandAdvice.refuseItemAsScriptName(decodedCommand());
+    }
+  }
+
+  /** Checks the command against the first item, now or when it arrives. */
+  public void checkItems(ItemOptions items, CliContext context) {
+    UsedKeys keys = keysToFind(items);
+    if (keys.isIncomplete()) {
+      items.preview(context, keys::add);
+      addKeys(keys.found());
+    }
+    items.check(context, first -> settings().checkFirst(command(), first).forEach(context::say));
+  }
+
+  /** Learns the keys of an input that an earlier run has kept, which need not be given again. */
+  void learnKeptKeys(ItemOptions items, StateFolder folder) {
+    UsedKeys keys = keysToFind(items);
+    if (keys.isIncomplete()) {
+      JobFiles.keptInputs(folder).forEach(file -> Spool.peek(file, keys::add));
+      addKeys(keys.found());
+    }
+  }
+
+  /** Only JSON lines can differ in their keys. */
+  private UsedKeys keysToFind(ItemOptions items) {
+    HandlerSettings handler = settings();
+    return new UsedKeys(
+        items.format() == ItemFormat.JSONL && handler.columns() && !handler.isStream()
+            ? Set.copyOf(CommandWords.withoutKey(columnNames(), handler.keys()))
+            : Set.of());
+  }
+
+  /** Warns of what is allowed but seldom meant. */
+  public void warn(CliContext context, Set<String> options) {
+    List<String> command = decodedCommand();
+    if (!usesShell()) {
+      CommandAdvice.operatorWarning(command).ifPresent(context::say);
+    }
+    super.decodedCommand().stream()
+        .skip(command.size())
+        .filter(word -> word.startsWith("--") && options.contains(word))
+        .forEach(
+            word -> context.say(word + " is taken for an item: options go before the command."));
+  }
+}

@@ -1,0 +1,184 @@
+package io.gleaner.coordinator.cli.run;
+
+import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.options.FillOptions;
+import io.gleaner.coordinator.cli.GleanerMain;
+import io.gleaner.coordinator.cli.context.Interruption;
+import io.gleaner.coordinator.cli.options.ItemOptions;
+import io.gleaner.coordinator.cli.context.JobServers;
+import io.gleaner.coordinator.cli.options.ResultOptions;
+import io.gleaner.coordinator.cli.context.Verdict;
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.description.JobParameters;
+import io.gleaner.coordinator.report.FailureTally;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.fill.Filler;
+import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.item.Chunk;
+import io.gleaner.ledger.LedgerSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "fill",
+    description = "Publish a job's items, and say that no more will come.",
+    footer = {
+      "  gleaner fill --job thumbs --items names.txt",
+      "  find . -name '*.png' -print0 | gleaner fill --job thumbs -0",
+      "  gleaner fill --job thumbs ::: a.png b.png c.png",
+      "  gleaner fill --job thumbs -a names.txt --follow --results out.jsonl"
+    })
+public final class FillCommand extends CommonOptions implements Callable<Integer> {
+  private static final Duration LONGEST_STOP = Duration.ofSeconds(5);
+
+  @Option(names = "--job", required = true, paramLabel = "NAME", description = "The job's name.")
+  private JobName job;
+
+  @Option(names = "--no-seal", description = "More items will come: do not seal the job.")
+  private boolean noSeal;
+
+  @Option(
+      names = "--missing",
+      description =
+          "Publish all again that is not done, as after the queue was purged; a copy does no harm.")
+  private boolean missing;
+
+  @Option(
+      names = "--follow",
+      description =
+          "Stay until the job has ended: show progress and results; exit 0 if it is complete, 3 if"
+              + " it failed. Workers are started elsewhere.")
+  private boolean follow;
+
+  @Mixin private final FillOptions options = new FillOptions();
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(
+      paramLabel = "::: ITEM",
+      arity = "0..*",
+      description =
+          "Items instead of lines, as gleaner run takes them; :::: FILE has a file's lines.")
+  private final List<String> sweep = new ArrayList<>();
+
+  @Override
+  public Integer call() {
+    if (!sweep.isEmpty()) {
+      String first = sweep.get(0);
+      require(GleanerMain.sweepBegins(sweep) == 0, "unexpected argument '%s'.".formatted(first));
+    }
+    ItemOptions items = options.items;
+    items.fitWorkers(cluster, 1);
+    items.combine(sweep);
+    options.check();
+    require(
+        !(follow && noSeal),
+        "--follow waits for the job's end, and with --no-seal it has none: leave one out.");
+    require(
+        follow || !options.results.given(),
+        "--results, --keep-order, --tag and --joblog say where results go: add --follow, or"
+            + " collect them with gleaner results.");
+    require(
+        !(noSeal && items.update),
+        "--update takes the whole list, and with --no-seal more will come: leave one out.");
+    require(follow || !options.page.wanted(), "--ui shows a job up to its end: add --follow.");
+    require(
+        follow || !(cluster.onKubernetes() || cluster.clusterGiven()),
+        "--on kubernetes says whose workers to watch: add --follow, or leave it out.");
+    require(
+        follow || (options.endListener() == null && !options.metrics.given()),
+        "--on-end, --on-end-url and --metrics are for who stays until the end: add --follow.");
+    items.check(context, first -> {});
+    Interruption interruption = Interruption.listen(context, LONGEST_STOP, this::farewell);
+    return interruption.overOrFarewell(() -> run(interruption)).code();
+  }
+
+  private String farewell() {
+    return "interrupted; what is published is kept%s. Resume with the same command and the same input."
+        .formatted(follow ? ", and workers go on with it" : "");
+  }
+
+  private ExitCode run(Interruption interruption) {
+    LedgerSpec spec = options.job.spec(JobParameters.text(options.items.format()), Chunk.SIZE);
+    try (JobServers servers = JobServers.configured(job, this);
+        QueueAccess queue = servers.queue(options.job.queueType, "fill");
+        JobSession session =
+            new ListUpdate(options, servers, queue, interruption).open("fill", spec, false)) {
+      ForegroundRun run = new ForegroundRun(options, servers, queue, session, interruption);
+      try (ItemSource input = run.open()) {
+        session.lead(run.files);
+        interruption.during(run.progress, () -> {});
+        if (!follow) {
+          return fill(run.filler(input), run);
+        }
+        if (session.summary().ended() && !options.items.typed()) {
+          run.filler(input).requireSameInput();
+        }
+        return run.tellEnd(follow(run, input, servers), () -> "the same command.");
+      }
+    }
+  }
+
+  private ExitCode fill(Filler filler, ForegroundRun run) {
+    filler.whenMarked(run.progress::filling);
+    Filler.FillResult filled;
+    try {
+      filled = filler.fill(!noSeal);
+      if (missing && filled.complete()) {
+        filler.publishMissing("As you asked, %s");
+      }
+    } finally {
+      run.progress.end();
+    }
+    if (!filled.complete()) {
+      return run.interruption.code;
+    }
+    String items = Texts.count(filled.items(), "item");
+    context.say("job %s has %s and is %ssealed.".formatted(job, items, noSeal ? "not " : ""));
+    return ExitCode.COMPLETE;
+  }
+
+  private ExitCode follow(ForegroundRun run, ItemSource input, JobServers servers) {
+    ForegroundRun.Workers workers =
+        (uid, listener) -> cluster.workers(servers, run.session, seen -> Optional.empty());
+    try (Results collected = results(run)) {
+      FailureTally failures = run.failures(collected);
+      JobRunner.End end = run.work(run.filler(input), collected, workers, line -> {});
+      // Who read a part of the results and left had what he wanted, unless a signal ended him.
+      if (!end.job().view().isOver() || (!end.shown() && run.interruption.signalled())) {
+        return run.interruption.code;
+      }
+      failures.summary(end.job().failed()).ifPresent(context::say);
+      context.say(Verdict.sentence(end.job()));
+      return Verdict.exitCode(end.job());
+    }
+  }
+
+  /** If there are results already, the ledger has lost the Job: then the new one must not stay. */
+  private Results results(ForegroundRun run) {
+    try {
+      ResultOptions.ShownJob shown = ResultOptions.ShownJob.of(run.files, context);
+      // What was done must be known here for the next version of the list.
+      return options.items.update
+          ? options.results.openForRun(shown)
+          : options.results.openForFill(shown);
+    } catch (RuntimeException e) {
+      if (run.session.opened().created()) {
+        run.session.delete();
+      }
+      throw e;
+    }
+  }
+}

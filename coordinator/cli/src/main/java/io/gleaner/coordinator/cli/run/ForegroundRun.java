@@ -1,0 +1,254 @@
+package io.gleaner.coordinator.cli.run;
+
+import io.gleaner.coordinator.cli.options.FillOptions;
+import io.gleaner.coordinator.cli.context.Interruption;
+import io.gleaner.coordinator.cli.context.JobServers;
+import io.gleaner.coordinator.cli.options.ResultOptions;
+import io.gleaner.coordinator.cli.context.Verdict;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.report.FailureTally;
+import io.gleaner.coordinator.report.JobMetrics;
+import io.gleaner.coordinator.output.OutputPrinter.Screen;
+import io.gleaner.coordinator.report.Progress;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.report.RunSummary;
+import io.gleaner.coordinator.terminal.Terminal;
+import io.gleaner.coordinator.collect.Collector;
+import io.gleaner.coordinator.notify.EndNotice;
+import io.gleaner.coordinator.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.fill.Filler;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.metrics.MetricsServer;
+import java.time.Duration;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** One run in the foreground of a Job that is open, to its verdict. */
+final class ForegroundRun {
+  final JobSession session;
+  final JobFiles files;
+  final Progress progress;
+  final Interruption interruption;
+  private final FillOptions options;
+  private final JobServers servers;
+  private final QueueAccess queue;
+
+  /** Whether the Job has ended, and this was told. */
+  volatile boolean ended;
+
+  /** Makes the pool for the Job of a uid. */
+  interface Workers extends BiFunction<String, WorkerListener, WorkerPool> {}
+
+  /** Prepares the Job's folder, and begins nothing else. */
+  ForegroundRun(
+      FillOptions options,
+      JobServers servers,
+      QueueAccess queue,
+      JobSession session,
+      Interruption interruption) {
+    this.options = options;
+    this.servers = servers;
+    this.queue = queue;
+    this.session = session;
+    this.interruption = interruption;
+    this.files = servers.files(session.uid()).prepare();
+    this.progress = options.progress.of(servers.context());
+  }
+
+  ExitCode run(Function<WorkItem, Bytes> lines, Workers workers) {
+    long began = System.nanoTime();
+    session.lead(files);
+    JobSummary before = session.summary();
+    ResultOptions.ShownJob shown =
+        new ResultOptions.ShownJob(
+            files,
+            servers.context(),
+            screen(),
+            outcome -> lines.apply(new WorkItem(outcome.index(), outcome.item())));
+    try (Results collected = options.results.openForRun(shown)) {
+      FailureTally failures = failures(collected);
+      ExitCode code;
+      if (before.ended()) {
+        if (!options.items.typed()) {
+          // Whoever gives another input under this name must not be told that it is done.
+          try (ItemSource input = open()) {
+            filler(input).requireSameInput();
+          }
+        }
+        boolean whole = Collector.showAll(session, collected);
+        code = unlessUnread(endedBefore(before), whole);
+      } else {
+        if (before.view().suspended()) {
+          say("the job is suspended: it waits for gleaner resume %s.".formatted(session.job()));
+        }
+        try (ItemSource input = open()) {
+          JobRunner.End end = work(filler(input), collected, workers, progress::tell);
+          code = unlessUnread(verdict(before, end.job(), failures, began), end.shown());
+        }
+      }
+      if (code == ExitCode.COMPLETE || code == ExitCode.JOB_FAILED) {
+        files.noteShown(collected.bytes());
+      }
+      return code;
+    }
+  }
+
+  ItemSource open() {
+    return options.results.remaining(
+        options.items.open(files, servers.context(), bytes -> interruption.checkEnd()));
+  }
+
+  Filler filler(ItemSource input) {
+    return new Filler(session, queue, input, files, interruption.stop, progress::tell);
+  }
+
+  FailureTally failures(Results collected) {
+    FailureTally failures = new FailureTally(progress::tell, session::errorTail);
+    collected.tell(failures);
+    return failures;
+  }
+
+  /** Has the Job filled, worked on and collected, as {@link JobRunner} does, and watched. */
+  JobRunner.End work(Filler filler, Results results, Workers workers, Consumer<String> notices) {
+    StopSignal stop = interruption.stop;
+    JobRunner runner =
+        new JobRunner(
+            session,
+            stop,
+            (job, total) -> {
+              progress.update(job, total, filler.checked());
+              if (options.job.halt != null) {
+                options.job.halt.enforce(session, job, total);
+              }
+            },
+            notices);
+    JobMetrics text = new JobMetrics();
+    try (RunPage page =
+            options.page.wanted()
+                ? new RunPage(
+                    this, results, filler, it -> options.page.serve(it, servers.context()))
+                : null;
+        ProgressDetails details = ProgressDetails.show(progress, session, results);
+        MetricsServer answering = options.metrics.serve(() -> text.text(runner.seen()));
+        WorkerPool pool = workers.apply(session.uid(), runner)) {
+      interruption.during(progress, pool::killAll);
+      try {
+        return runner.run(filler, results, pool);
+      } catch (StoppedException e) {
+        if (servers.own()) {
+          // The ledger is gone, and nobody else could take what workers would still finish.
+          pool.killAll();
+        }
+        throw e;
+      }
+    } finally {
+      progress.end();
+    }
+  }
+
+  /**
+   * A reader in our pipeline may have died of the same Ctrl-C, with results in the pipe: a Job that
+   * has ended is then no success yet. {@code | head} has what it wanted.
+   */
+  private ExitCode unlessUnread(ExitCode verdict, boolean whole) {
+    boolean missed =
+        whole
+            ? interruption.stop.requested() && options.results.toPipe()
+            : !ended || interruption.signalled();
+    return missed ? interruption.code : verdict;
+  }
+
+  /** Tells of the Job's end, if it has come to one; returns the verdict, if that was told. */
+  ExitCode tellEnd(ExitCode verdict, Supplier<String> again) {
+    EndListener listener = options.endListener();
+    if (listener == null || (verdict != ExitCode.COMPLETE && verdict != ExitCode.JOB_FAILED)) {
+      return verdict;
+    }
+    // A reader of the results who left when he had enough, as head does, has stopped the run too.
+    boolean left = interruption.stop.requested() && !interruption.signalled();
+    StopSignal stop = left ? new StopSignal() : interruption.stop;
+    if (new EndNotice(listener, stop, this::say).tell(session)) {
+      return verdict;
+    }
+    if (interruption.signalled()) {
+      return interruption.code;
+    }
+    servers
+        .context()
+        .sayAsItIs("nobody has taken the end of the job. To tell it again: " + again.get());
+    return ExitCode.ERROR;
+  }
+
+  /** Whether an error refuses this Job, of which nothing was done yet. */
+  boolean isRefused(GleanerException error) {
+    if (error.kind() != ErrorKind.CONFIGURATION
+        || !session.opened().created()
+        || files.haveEarlier()) {
+      return false;
+    }
+    JobSummary job = session.summary();
+    return job.done() + job.failed() == 0;
+  }
+
+  /** Results and progress share a screen when both go to the terminal, be it through a pipe. */
+  private Screen screen() {
+    if (!options.results.toStandardOutput() || !Terminal.isStandardError()) {
+      return Screen.NONE;
+    }
+    boolean piped = Terminal.isStandardOutputPiped();
+    return Terminal.isStandardOutput() ? progress : piped ? progress.pipe() : Screen.NONE;
+  }
+
+  private ExitCode endedBefore(JobSummary summary) {
+    say(Verdict.sentence(summary) + " Nothing was run.");
+    ended = true;
+    if (options.results.toStandardOutput() && Terminal.isStandardOutput()) {
+      say("gleaner results %s shows its results again.".formatted(session.job()));
+    }
+    if (Verdict.exitCode(summary) == ExitCode.JOB_FAILED) {
+      say(
+          "gleaner retry %s puts its failed items back, gleaner delete %s forgets it."
+              .formatted(session.job(), session.job()));
+    }
+    return Verdict.exitCode(summary);
+  }
+
+  private ExitCode verdict(JobSummary before, JobSummary end, FailureTally failures, long began) {
+    if (end.failed() > 0) {
+      failures.summary(end.failed()).ifPresent(this::say);
+      String again =
+          options.items.update
+              ? "The same command tries again."
+              : "To try again: gleaner retry %s, then the same run with --job %s."
+                  .formatted(session.job(), session.job());
+      say("gleaner dead-letters %s tells more. %s".formatted(session.job(), again));
+    }
+    long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
+    // That nothing of the list was left has been said.
+    if (end.total() != 0 || !(files.haveEarlier() || options.results.skipsItems())) {
+      say(RunSummary.of(end, before.done() + before.failed(), millis));
+    }
+    ended = end.ended();
+    boolean stopped = !ended && interruption.stop.requested();
+    return stopped ? interruption.code : Verdict.exitCode(end);
+  }
+
+  private void say(String sentence) {
+    servers.context().say(sentence);
+  }
+}

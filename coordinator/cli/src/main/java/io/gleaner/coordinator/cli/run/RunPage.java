@@ -1,0 +1,80 @@
+package io.gleaner.coordinator.cli.run;
+
+import io.gleaner.coordinator.page.PageServer;
+import io.gleaner.coordinator.page.Watched;
+import io.gleaner.coordinator.picture.JobHistory;
+import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.fill.Filler;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.JobWatch;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.failure.GleanerException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** What the page of a run shows, and what its buttons do. */
+final class RunPage implements Watched, AutoCloseable {
+  private final JobSession session;
+  private final JobWatch watch;
+  private final StopSignal stop;
+  private final PageServer server;
+  private volatile boolean over;
+
+  /** Serves it until it is closed; the run, which its button can stop, has not begun to collect. */
+  RunPage(ForegroundRun run, Results results, Filler filler, Function<Watched, PageServer> serve) {
+    JobHistory history = new JobHistory();
+    // Those of earlier runs; from here on it hears of each as it is collected.
+    results.recall(history);
+    results.tell(history);
+    session = run.session;
+    watch = new JobWatch(session, filler::total, () -> history);
+    stop = run.interruption.stop;
+    server = serve.apply(this);
+  }
+
+  @Override
+  public Sight look(String at) {
+    boolean last = over;
+    JobPicture picture = watch.share(last);
+    return new OfJob(picture, last ? List.of() : actions(picture), last);
+  }
+
+  private static List<String> actions(JobPicture picture) {
+    List<String> actions = new ArrayList<>();
+    if (!picture.job().ended()) {
+      if (picture.job().failed() > 0) {
+        actions.add("retry");
+      }
+      actions.add(picture.job().view().suspended() ? "resume" : "suspend");
+      actions.add("stop");
+    }
+    return actions;
+  }
+
+  @Override
+  public String act(String at, String action, int count) {
+    switch (action) {
+      case "suspend" -> session.suspend(true);
+      case "resume" -> session.suspend(false);
+      case "retry" -> {
+        session.retry();
+        return "What has failed is put back.";
+      }
+      case "stop" -> stop.request();
+      default -> throw GleanerException.configuration("A run cannot be told to " + action + ".");
+    }
+    return "";
+  }
+
+  /** Lets those who watch see the end. */
+  @Override
+  public void close() {
+    over = true;
+    if (!stop.requested()) {
+      server.awaitLastLook();
+    }
+    server.close();
+  }
+}

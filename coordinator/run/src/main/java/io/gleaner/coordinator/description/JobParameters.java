@@ -1,0 +1,94 @@
+package io.gleaner.coordinator.description;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.input.ItemFormat;
+import io.gleaner.item.Bytes;
+import io.gleaner.options.HandlerSettings;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.StringJoiner;
+
+/**
+ * What makes a Job this Job to the ledger, in one JSON text: it is not resumed with another.
+ * Without a mapper, which would be a twentieth of a short run.
+ */
+public final class JobParameters {
+  private JobParameters() {}
+
+  /** Of a Job whose workers are started elsewhere. */
+  public static String text(ItemFormat format) {
+    return items(format).toString();
+  }
+
+  /** Of a Job with its workers; the command is not looked at for a Java handler. */
+  public static String text(ItemFormat format, HandlerSettings handler, List<Bytes> command) {
+    StringJoiner json = items(format);
+    if (handler.classpath() != null) {
+      return json.add(field("handler", Objects.toString(handler.handler(), ""))).toString();
+    }
+    StringJoiner words = new StringJoiner(",", "[", "]");
+    for (Bytes word : command) {
+      String base64 = Base64.getEncoder().encodeToString(word.array());
+      words.add(quoted(word.isUtf8() ? word.text() : "base64:" + base64));
+    }
+    json.add("\"command\":" + words).add("\"stdin\":" + handler.stdin());
+    if (handler.columns()) {
+      json.add("\"columns\":true");
+    }
+    List<String> style = handler.style().workerOptions();
+    if (!style.isEmpty()) {
+      json.add(field("style", String.join(" ", style)));
+    }
+    if (handler.isStream()) {
+      json.add(field("handler", HandlerSettings.STREAM));
+    }
+    if (handler.output() != null) {
+      json.add(field("output", handler.output().file()));
+    }
+    return json.toString();
+  }
+
+  /** Adds a Job's input rule to its parameters. {@link InputRule#RAW} leaves them unchanged. */
+  public static String withInputRule(String parameters, InputRule rule) {
+    if (rule.equals(InputRule.RAW)) {
+      return parameters;
+    }
+    String members =
+        "\"cleaned\":%s,\"slots\":%s,\"updated\":%s"
+            .formatted(rule.cleaned(), rule.slots(), rule.updated());
+    return parameters.substring(0, parameters.length() - 1) + ",\"input\":{" + members + "}}";
+  }
+
+  /** Returns the input rule in a Job's parameters, which is the raw one if they have none. */
+  public static InputRule inputRule(String parameters) {
+    try {
+      JsonNode rule = new JsonMapper().readTree(parameters).path("input");
+      return new InputRule(
+          rule.path("cleaned").asBoolean(),
+          rule.path("slots").asInt(),
+          rule.path("updated").asBoolean());
+    } catch (JsonProcessingException e) {
+      // Another program has opened the Job. The comparison of the parameters will refuse it.
+      return InputRule.RAW;
+    }
+  }
+
+  private static StringJoiner items(ItemFormat format) {
+    String name = format.name().toLowerCase(Locale.ROOT);
+    return new StringJoiner(",", "{", "}").add(field("items", name));
+  }
+
+  private static String field(String name, String value) {
+    return quoted(name) + ":" + quoted(value);
+  }
+
+  private static String quoted(String text) {
+    return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+  }
+}

@@ -1,0 +1,98 @@
+package io.gleaner.coordinator.fill;
+
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.queue.ItemPublisher;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/**
+ * Puts dead letters back into the queue: the ledger first notes that they must be published, and
+ * only forgets that once they are. Killed at any point, the next coordinator resumes the list.
+ */
+public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry) {
+
+  /**
+   * Puts dead letters back (all if none are named) and what an earlier call left unfinished;
+   * reopens a Job that has ended. Returns a sentence; a configuration error if the Job cannot be
+   * reopened yet.
+   */
+  public String retry(List<Long> indexes) {
+    long before = session.summary().generation();
+    LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Retry(token, indexes));
+    if (reply instanceof LedgerReply.Busy busy) {
+      String workers = busy.workers() == 1 ? "1 worker is" : busy.workers() + " workers are";
+      throw GleanerException.configuration(
+          ("Job %s has ended, but %s still registered or finishing: wait until it is"
+                  + " quiescent, then retry.")
+              .formatted(session.job(), workers));
+    }
+    if (!(reply instanceof LedgerReply.Retrying)) {
+      throw JobSession.unexpected(reply);
+    }
+    // Not from the reply: where it was asked twice, the first one did the work.
+    boolean reopened = session.summary().generation() > before;
+    long items = resume();
+    String open = reopened ? "; job " + session.job() + " is open again" : "";
+    return "%s item%s put back%s.".formatted(items, items == 1 ? "" : "s", open);
+  }
+
+  /** Publishes what is to be published again, and returns how many items that are. */
+  public long resume() {
+    return LongStream.generate(this::publishSome).takeWhile(items -> items > 0).sum();
+  }
+
+  /** All together may be larger than the heap. */
+  private long publishSome() {
+    List<WorkItem> items = session.read(LedgerReading::toRepublish);
+    if (items.isEmpty()) {
+      return 0;
+    }
+    retry.insist(queue.admin()::create);
+    retry.insistOn(
+        () -> {
+          try (ItemPublisher publisher =
+              queue.publishers().open(session.uid(), /* awaitsRoom= */ false)) {
+            items.forEach(publisher::publish);
+            publisher.flush();
+          }
+        });
+    List<Long> indexes = items.stream().map(WorkItem::index).toList();
+    session.asLeader(token -> new LedgerRequest.Republished(token, indexes));
+    return items.size();
+  }
+
+  /** Publishes what items have found and is not settled: only the ledger has it. Says how many. */
+  long publishFound(BitSet settled) {
+    JobSummary job = session.summary();
+    long count = 0;
+    if (job.total() <= job.mark()) {
+      return count;
+    }
+    try (ItemPublisher publisher = queue.waitingPublisher(session, retry.stopToken())) {
+      for (long from = job.mark(); from < job.total(); ) {
+        long first = from;
+        List<WorkItem> some = session.read(it -> it.found(first, job.total()));
+        from = some.isEmpty() ? job.total() : some.get(some.size() - 1).index() + 1;
+        for (WorkItem item : some) {
+          if (!settled.get(Math.toIntExact(item.index()))) {
+            publisher.publish(item);
+            count++;
+          }
+        }
+        session.calls().retry().stopToken().goOnOrThrow(Duration.ZERO);
+      }
+      publisher.flush();
+    }
+    return count;
+  }
+}

@@ -1,0 +1,273 @@
+package io.gleaner.coordinator.input;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.gleaner.coordinator.durable.AppendChannel;
+import io.gleaner.coordinator.durable.FileErrors;
+import io.gleaner.coordinator.durable.LineReader;
+import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An input that can be read only once, made readable again: each item is in a file before it is
+ * handed on, so that a kill of this process loses none. Once the input's end was seen the spool is
+ * complete, and a resumed run needs no input. Killed before that, it has a prefix of the items; the
+ * input must be given again, and repeat this prefix.
+ *
+ * <p>One line an item, in base64 behind a checksum, then one with the total and the digest. A line
+ * that is not sound ends the spool: it is cut off with what follows when the spool is opened, and
+ * the input is needed again. Safe for several threads, but one cursor at a time may read beyond
+ * what was read before.
+ */
+public final class Spool implements ItemSource {
+  private static final byte[] TITLE = "gleaner-spool 2".getBytes(ISO_8859_1);
+  private static final byte[] NEWLINE = {'\n'};
+  private static final int CHECKSUM_DIGITS = 8;
+
+  /** Begins the last line, behind the checksum. No base64 begins so. */
+  private static final String END = "=";
+
+  private static final int LONGEST_END = 100;
+
+  private final AppendChannel lines;
+  private final ItemDigest digest = new ItemDigest();
+  private @Nullable ItemCursor input;
+  private SpoolCursor repeated;
+  private volatile long count;
+  private volatile boolean complete;
+
+  /** How many items can be read from the file: of an input only those that it has repeated. */
+  private volatile long taken;
+
+  /** Opens or creates a spool, and reads it; throws if it is none, or in use by another run. */
+  public Spool(Path file) {
+    lines = new AppendChannel(file);
+    try {
+      replay(lines.lines(0));
+    } catch (RuntimeException e) {
+      lines.close();
+      throw e;
+    }
+    taken = count;
+    repeated = new SpoolCursor();
+  }
+
+  private void replay(LineReader reader) {
+    boolean titled = reader.next();
+    if (titled ? !Arrays.equals(reader.line(), TITLE) : !reader.isTorn(TITLE)) {
+      throw GleanerException.configuration(
+          lines.path() + " was not written by this version of Gleaner. Move it away.");
+    }
+    if (!titled) {
+      // Killed in the middle of its very first write.
+      lines.truncate(0);
+      lines.append(TITLE, NEWLINE);
+      lines.flush();
+      return;
+    }
+    long end = reader.end();
+    while (!complete && reader.next() && note(reader.line())) {
+      end = reader.end();
+    }
+    lines.truncate(end);
+  }
+
+  /** Takes in a line of the file; false if it is not sound. */
+  private boolean note(byte[] line) {
+    String content = content(line);
+    if (content == null || content.startsWith(END)) {
+      complete = summary().equals(content);
+      return complete;
+    }
+    add(item(line));
+    return true;
+  }
+
+  /** Whether a file ends with the end of its input, by a quick look at its last bytes. */
+  public static boolean hasEnd(Path file) {
+    try (FileChannel channel = FileChannel.open(file)) {
+      LineReader reader = new LineReader(file, channel, Math.max(0, channel.size() - LONGEST_END));
+      String last = null;
+      while (reader.next()) {
+        last = content(reader.line());
+      }
+      return last != null && last.startsWith(END);
+    } catch (IOException | GleanerException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Shows a spool's items until {@code wantsMore} returns false or the file cannot be read further.
+   * Call it before this process opens the spool, whose lock it would release.
+   */
+  public static void peek(Path file, Predicate<Bytes> wantsMore) {
+    try (FileChannel channel = FileChannel.open(file)) {
+      LineReader reader = new LineReader(file, channel, TITLE.length + 1);
+      while (reader.next()) {
+        String content = content(reader.line());
+        if (content == null || content.startsWith(END) || !wantsMore.test(item(reader.line()))) {
+          return;
+        }
+      }
+    } catch (IOException | GleanerException e) {
+      // The run reports it when it opens the spool.
+    }
+  }
+
+  private static byte[] line(String content) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(content.getBytes(ISO_8859_1));
+    return (HexFormat.of().toHexDigits((int) checksum.getValue()) + content).getBytes(ISO_8859_1);
+  }
+
+  /** What a line has behind its checksum; null if they do not go together. */
+  private static @Nullable String content(byte[] line) {
+    int from = Math.min(CHECKSUM_DIGITS, line.length);
+    String content = new String(line, from, line.length - from, ISO_8859_1);
+    return Arrays.equals(line, line(content)) ? content : null;
+  }
+
+  private static Bytes item(byte[] line) {
+    byte[] content = Arrays.copyOfRange(line, CHECKSUM_DIGITS, line.length);
+    return Bytes.wrap(Base64.getDecoder().decode(content));
+  }
+
+  private void add(Bytes item) {
+    digest.add(item);
+    count = digest.count();
+  }
+
+  /** What the line has that ends a spool of the items so far. */
+  private String summary() {
+    return END + count + " " + digest.hex();
+  }
+
+  /** Whether the end of the input was seen: if so the input is not needed any more. */
+  public boolean complete() {
+    return complete;
+  }
+
+  /** How many items are in the file. */
+  public long count() {
+    return count;
+  }
+
+  @Override
+  public OptionalLong total() {
+    return complete ? OptionalLong.of(count) : OptionalLong.empty();
+  }
+
+  /**
+   * Has the items come from an input, recorded on the way, and closed with the spool. What an
+   * earlier run recorded must be repeated: else its cursors throw a configuration error. Where that
+   * was all, an empty input will do.
+   */
+  public Spool record(ItemCursor from) {
+    input = from;
+    repeated = new SpoolCursor();
+    taken = 0;
+    return this;
+  }
+
+  @Override
+  public ItemCursor items() {
+    return new SpoolCursor();
+  }
+
+  /** The next item of the input: compared with what is in the file, or else recorded there. */
+  private synchronized @Nullable WorkItem read(ItemCursor from) {
+    WorkItem item = from.next();
+    if (item == null) {
+      end();
+      return null;
+    }
+    if (taken < count) {
+      Bytes before = repeated.kept().body();
+      if (!before.equals(item.body())) {
+        throw HighWaterMark.otherInput(
+            "item %s was \"%s\", and now it is \"%s\".".formatted(taken + 1, before, item.body()));
+      }
+    } else if (complete) {
+      throw HighWaterMark.otherInput("it has more than the " + count + " items of the first run.");
+    } else {
+      lines.append(line(Base64.getEncoder().encodeToString(item.body().array())), NEWLINE);
+      lines.flush();
+      add(item.body());
+    }
+    taken++;
+    return item;
+  }
+
+  private void end() {
+    if (complete && taken == 0) {
+      taken = count;
+    }
+    if (taken < count) {
+      throw HighWaterMark.otherInput(
+          "it ends after " + taken + " items; there were " + count + " before.");
+    }
+    if (!complete) {
+      lines.append(line(summary()), NEWLINE);
+      lines.sync();
+      complete = true;
+    }
+  }
+
+  /** Hands what was recorded to the disk: it survives a power cut. */
+  @Override
+  public synchronized void sync() {
+    lines.sync();
+  }
+
+  @Override
+  public void close() {
+    try (lines) {
+      if (input != null) {
+        input.close();
+      }
+    }
+  }
+
+  /** What was read before comes from the file, the rest from the input. */
+  private final class SpoolCursor implements ItemCursor {
+    private LineReader file = lines.lines(TITLE.length + 1);
+    private long next;
+
+    @Override
+    public @Nullable WorkItem next() {
+      if (next == taken && input != null) {
+        WorkItem item = read(input);
+        if (item != null) {
+          next = taken;
+          return item;
+        }
+      }
+      return next < taken ? kept() : null;
+    }
+
+    WorkItem kept() {
+      if (!file.next()) {
+        // Others have read on since.
+        file = lines.lines(file.offset());
+        if (!file.next()) {
+          String why = "item " + (next + 1) + " is damaged";
+          throw FileErrors.reading(lines.path(), new IOException(why));
+        }
+      }
+      return new WorkItem(next++, item(file.line()));
+    }
+  }
+}

@@ -1,0 +1,368 @@
+package io.gleaner.coordinator.output;
+
+import io.gleaner.coordinator.store.ItemOffsets;
+import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.terminal.Texts;
+import de.siegmar.fastcsv.writer.CsvWriter;
+import de.siegmar.fastcsv.writer.LineDelimiter;
+import io.gleaner.coordinator.durable.AppendChannel;
+import io.gleaner.coordinator.durable.FileErrors;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Columns;
+import io.gleaner.ledger.ItemResult;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringWriter;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The newest outcomes of a {@link ResultLog} as a table for spreadsheets and data frames: one row
+ * an item that has ended, in the order of the input. It is CSV (RFC 4180, but lines end as on Unix)
+ * in UTF-8, or has tabs for commas where its name ends in {@code .tsv}.
+ *
+ * <p>Its columns are {@code number}, {@code status}, {@code exitCode}, {@code seconds} and {@code
+ * error}, then what the item consists of, then the output, with columns of its own if it is JSON.
+ * As they are known only when all outcomes are, the table is written at the end.
+ *
+ * <p>Cells that a spreadsheet would run as formulas are escaped, unless raw cells are asked for.
+ */
+public final class ResultTable {
+  /** A table begins with them: so one of an earlier run is known from a file of something else. */
+  private static final List<String> FIRST =
+      List.of("number", "status", "exitCode", "seconds", "error");
+
+  private final Path file;
+  private final char separator;
+  private final boolean rawCells;
+  private final TableOwnership ownership;
+  private final Consumer<String> notices;
+
+  /**
+   * Creates a table that is not written yet.
+   *
+   * @param rawCells whether formulas are left as they are
+   * @param notes gives the path of a note in the Job's state folder, by the note's name
+   * @param notices is told when cells are altered or another Job's table is replaced
+   */
+  public ResultTable(
+      Path file, boolean rawCells, Function<String, Path> notes, Consumer<String> notices) {
+    this.file = target(file);
+    this.separator = separator(file);
+    this.rawCells = rawCells;
+    this.ownership = new TableOwnership(this.file, notes);
+    this.notices = notices;
+  }
+
+  /** Returns the file that is replaced: a symbolic link stays one. */
+  private static Path target(Path file) {
+    return Files.exists(file) ? real(file) : file.toAbsolutePath();
+  }
+
+  private static char separator(Path file) {
+    return ending(file).equals("tsv") ? '\t' : ',';
+  }
+
+  private static Path real(Path file) {
+    try {
+      return file.toRealPath();
+    } catch (IOException e) {
+      throw FileErrors.opening(file, e);
+    }
+  }
+
+  /** Whether a file is to be a table: whether its name ends in .csv or .tsv. */
+  public static boolean isMeantBy(Path file) {
+    return Set.of("csv", "tsv").contains(ending(file));
+  }
+
+  private static String ending(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Refuses, as a configuration error, a place where no table can be written, and a file that is
+   * anything but a table of an earlier run: that one is replaced.
+   */
+  public static void check(Path file) {
+    check(target(file), separator(file));
+  }
+
+  private static void check(Path file, char separator) {
+    Path folder = file.getParent();
+    boolean there = Files.exists(file);
+    String why = "";
+    if (folder == null || !Files.isDirectory(folder)) {
+      why = "there is no folder " + folder;
+    } else if (!Files.isWritable(folder) || (there && !Files.isWritable(file))) {
+      why = "permission denied";
+    } else if (there && !Files.isRegularFile(file)) {
+      why = "it is no regular file";
+    } else if (there && !isTable(file, separator)) {
+      why = "it exists, and is no table of results";
+    }
+    GleanerException.refuseIf(
+        !why.isEmpty(),
+        "Cannot write a table to %s: %s. Name another file with --results.".formatted(file, why));
+  }
+
+  private static boolean isTable(Path file, char separator) {
+    byte[] ours = String.join(String.valueOf(separator), FIRST).getBytes(StandardCharsets.US_ASCII);
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] there = in.readNBytes(ours.length);
+      return there.length == 0 || Arrays.equals(there, ours);
+    } catch (IOException e) {
+      throw FileErrors.opening(file, e);
+    }
+  }
+
+  /** Gives a notice if the file holds a table that this Job did not write; once for each table. */
+  public void announceReplacement(ResultLog log) {
+    if (ownership.discoversForeignTable(out -> render(log, new Rows(out, /* raw= */ true)))) {
+      notices.accept(
+          "%s holds the results of another Job, or was edited: this Job's table replaces it."
+              .formatted(file));
+    }
+  }
+
+  /** Writes all that there is, whole or not at all, and tells what it had to alter. */
+  void write(ResultLog log) {
+    try {
+      check(file, separator);
+      announceReplacement(log);
+      Rows rows = replace(log);
+      ownership.claim();
+      rows.tellAlterations();
+    } catch (GleanerException e) {
+      throw GleanerException.permanent(
+          "%s The results are kept: gleaner results %s --results FILE writes them."
+              .formatted(e.getMessage(), log.job()),
+          e);
+    }
+  }
+
+  /** Readers see the old table or the new one; what a kill leaves is written over next time. */
+  private Rows replace(ResultLog log) {
+    Path draft = file.resolveSibling("." + file.getFileName() + ".gleaner");
+    try (AppendChannel out = new AppendChannel(draft)) {
+      try {
+        out.truncate(0);
+        if (Files.exists(file)) {
+          keepPermissions(draft);
+        }
+        Rows rows = new Rows(out::append, rawCells);
+        render(log, rows);
+        out.sync();
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        return rows;
+      } finally {
+        Files.deleteIfExists(draft);
+      }
+    } catch (IOException e) {
+      throw FileErrors.writing(file, e);
+    }
+  }
+
+  /** What was private stays so. Some file systems know no permissions, and refuse to set any. */
+  private void keepPermissions(Path draft) throws IOException {
+    Set<PosixFilePermission> before = Files.getPosixFilePermissions(file);
+    if (!Files.getPosixFilePermissions(draft).equals(before)) {
+      Files.setPosixFilePermissions(draft, before);
+    }
+  }
+
+  private static void render(ResultLog log, Rows out) {
+    ItemOffsets rows = new ItemOffsets();
+    Cells items = new Cells("item", false);
+    Cells outputs = new Cells("output", true);
+    long unused =
+        log.read(
+            0,
+            entry -> {
+              if (log.isNewest(entry)) {
+                items.see(entry.outcome().item(), true);
+                outputs.see(entry.outcome().output(), entry.outcome().done());
+                long unusedBefore = rows.put(entry.outcome().index(), entry.offset());
+              }
+            });
+    Set<String> taken = new HashSet<>(FIRST);
+    items.claimName(taken);
+    outputs.claimName(taken);
+    out.append(FIRST, items.names(taken), outputs.names(taken));
+    rows.forEach(
+        index -> {
+          ItemResult outcome = log.at(rows.get(index));
+          if (!Bytes.utf8(Cells.cell(outcome.output())).equals(outcome.output())) {
+            out.binaryOutputs++;
+          }
+          List<String> first =
+              List.of(
+                  String.valueOf(index + 1),
+                  outcome.done() ? "done" : "failed",
+                  String.valueOf(outcome.exitCode()),
+                  BigDecimal.valueOf(outcome.durationMillis(), 3).toPlainString(),
+                  outcome.done() ? "" : outcome.error());
+          out.append(first, items.cells(outcome.item()), outputs.cells(outcome.output()));
+        });
+  }
+
+  /** Writes rows, and counts what is altered on the way. */
+  private final class Rows {
+    private final Consumer<byte[]> out;
+    private final boolean raw;
+    private long binaryOutputs;
+    private long escapedCells;
+
+    Rows(Consumer<byte[]> out, boolean raw) {
+      this.out = out;
+      this.raw = raw;
+    }
+
+    void append(List<String> first, List<String> items, List<String> outputs) {
+      StringWriter line = new StringWriter();
+      CsvWriter.builder()
+          .fieldSeparator(separator)
+          .lineDelimiter(LineDelimiter.LF)
+          .bufferSize(0)
+          .build(line)
+          .writeRecord(
+              Stream.of(first, items, outputs).flatMap(List::stream).map(this::asText).toList());
+      out.accept(line.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private String asText(String cell) {
+      if (raw || !SpreadsheetCells.isFormula(cell)) {
+        return cell;
+      }
+      escapedCells++;
+      return SpreadsheetCells.escape(cell);
+    }
+
+    void tellAlterations() {
+      if (binaryOutputs > 0) {
+        notices.accept(
+            "not text, and so altered in the table: %s. A file of JSON Lines has every byte: --results FILE.jsonl."
+                .formatted(Texts.count(binaryOutputs, "output")));
+      }
+      if (escapedCells > 0) {
+        notices.accept(
+            "added a leading ' to %s of %s that a spreadsheet would run as a formula. --raw-cells writes cells unchanged."
+                .formatted(Texts.count(escapedCells, "cell"), file.getFileName()));
+      }
+    }
+  }
+
+  /**
+   * The columns that have the items, or their outputs: one with the text, or where every text has
+   * {@link Columns} of its own, these. All texts are seen first; then there are names and cells.
+   */
+  private static final class Cells {
+    /** With more, the names are data: a table would be mostly empty, and of any size. */
+    private static final int MOST = 1_000;
+
+    private final String name;
+    private final boolean output;
+    private final Set<String> members = new LinkedHashSet<>();
+    private boolean split = true;
+    private boolean texts;
+
+    /** Of outputs only objects have columns of their own: printed lists differ in their length. */
+    Cells(String name, boolean output) {
+      this.name = name;
+      this.output = output;
+    }
+
+    /** Takes a text into account. If it {@code matters} and cannot be split, none is. */
+    void see(Bytes text, boolean matters) {
+      if (!split || text.size() == 0) {
+        return;
+      }
+      Map<String, String> own = split(text);
+      texts |= own == null;
+      members.addAll(own == null ? Set.of() : own.keySet());
+      if ((own == null && matters) || members.size() > MOST) {
+        split = false;
+        members.clear();
+      }
+    }
+
+    /** A text's own columns; null if it has none. */
+    private @Nullable Map<String, String> split(Bytes text) {
+      Columns columns = Columns.of(text);
+      List<String> names = columns.names();
+      List<Bytes> values = columns.values();
+      if (names.isEmpty() && (output ? !values.isEmpty() : values.equals(List.of(text)))) {
+        return null;
+      }
+      Map<String, String> own = new LinkedHashMap<>();
+      for (int i = 0; i < values.size(); i++) {
+        own.put(names.isEmpty() ? String.valueOf(i + 1) : names.get(i), cell(values.get(i)));
+      }
+      return own;
+    }
+
+    private boolean hasTexts() {
+      return texts || members.isEmpty();
+    }
+
+    /** Takes the name of the column with texts, if there is one: it always means that. */
+    void claimName(Set<String> taken) {
+      if (hasTexts()) {
+        taken.add(name);
+      }
+    }
+
+    /** Those of the columns. A taken one begins with what it is about, as {@code output.number}. */
+    List<String> names(Set<String> taken) {
+      List<String> names = new ArrayList<>();
+      for (String member : members) {
+        String free = member;
+        while (!taken.add(free)) {
+          free = name + "." + free;
+        }
+        names.add(free);
+      }
+      if (hasTexts()) {
+        names.add(name);
+      }
+      return names;
+    }
+
+    List<String> cells(Bytes text) {
+      Map<String, String> own = members.isEmpty() ? null : split(text);
+      List<String> cells = new ArrayList<>();
+      for (String member : members) {
+        cells.add(own == null ? "" : own.getOrDefault(member, ""));
+      }
+      if (hasTexts()) {
+        String cell = own == null ? cell(text) : "";
+        cells.add(output && cell.endsWith("\n") ? cell.substring(0, cell.length() - 1) : cell);
+      }
+      return cells;
+    }
+
+    /** Readers of tables stumble over NUL characters. */
+    private static String cell(Bytes text) {
+      return text.textOrLatin1().replace('\0', '\uFFFD');
+    }
+  }
+}

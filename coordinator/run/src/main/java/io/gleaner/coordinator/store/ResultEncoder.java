@@ -1,0 +1,168 @@
+package io.gleaner.coordinator.store;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.core.io.NumberOutput;
+import io.gleaner.coordinator.durable.AppendChannel;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ItemResult;
+import java.util.Arrays;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the lines that {@link ResultLine} reads. By hand, without a generator or a text in
+ * between: one thread writes all results. Not thread-safe.
+ */
+final class ResultEncoder {
+  private static final byte[] DONE = utf8(",\"status\":\"done\"");
+
+  /** With room to become "retried" in its place. */
+  private static final byte[] FAILED = utf8(",\"status\":\"failed\" ");
+
+  private static final byte[] ATTEMPT = utf8(",\"attempt\":");
+  private static final byte[] STARTED_AT = utf8(",\"startedAtMillis\":");
+  private static final byte[] DURATION = utf8(",\"durationMillis\":");
+  private static final byte[] OUTPUT = utf8(",\"output\":");
+  private static final byte[] END = utf8("}\n");
+
+  /** So much more than a string's quotes is round bytes in base64. */
+  private static final int BASE64_BEGINNING = "{\"base64\":}".length();
+
+  /** Kept free behind what is put, for a number or a quote. */
+  private static final int SPARE = 32;
+
+  /** How a byte is written in a string; null if as itself. */
+  private static final byte[][] ESCAPES = new byte[256][];
+
+  static {
+    for (char c = 0; c <= '\\'; c++) {
+      byte[] escaped = JsonStringEncoder.getInstance().quoteAsUTF8(String.valueOf(c));
+      ESCAPES[c] = escaped.length > 1 ? escaped : null;
+    }
+  }
+
+  private final byte[] beforeNumber;
+  private final byte[] beforeItem;
+  private @Nullable String worker;
+  private byte[] beforeExitCode = {};
+  private byte[] line = {};
+  private int size;
+
+  /** Neither a uid nor a Job's name has anything to be escaped. */
+  ResultEncoder(String job, String uid) {
+    beforeNumber = utf8(",\"uid\":\"" + uid + "\",\"number\":");
+    beforeItem = utf8(",\"job\":\"" + job + "\",\"item\":");
+  }
+
+  /** Appends the line of an outcome, with its newline. */
+  void append(ItemResult outcome, AppendChannel out) {
+    size = 0;
+    put(ResultLine.BEGINNING).number(outcome.index());
+    put(outcome.done() ? DONE : FAILED);
+    put(beforeNumber).number(outcome.number());
+    put(beforeItem).bytes(outcome.item());
+    put(ATTEMPT).number(outcome.attempt());
+    put(beforeExitCode(outcome.worker())).number(outcome.exitCode());
+    put(STARTED_AT).number(outcome.startedAt());
+    put(DURATION).number(outcome.durationMillis());
+    put(OUTPUT).bytes(outcome.output());
+    if (outcome.file().isThere()) {
+      put(utf8(",\"file\":")).bytes(outcome.file().name());
+    }
+    if (!outcome.error().isEmpty() && !outcome.done()) {
+      put(utf8(",\"error\":")).text(Bytes.utf8(outcome.error()), Long.MAX_VALUE);
+    }
+    if (!outcome.earlier().isEmpty()) {
+      put(utf8(",\"earlier\":" + ResultLine.Trees.JSON.valueToTree(outcome.earlier())));
+    }
+    put(END);
+    out.append(line, size);
+  }
+
+  /** The same for all results of a chunk. */
+  private byte[] beforeExitCode(String id) {
+    if (!id.equals(worker)) {
+      worker = id;
+      String escaped = new String(JsonStringEncoder.getInstance().quoteAsString(id));
+      beforeExitCode = utf8(",\"worker\":\"" + escaped + "\",\"exitCode\":");
+    }
+    return beforeExitCode;
+  }
+
+  private void number(long number) {
+    size = NumberOutput.outputLong(number, line, size);
+  }
+
+  private void bytes(Bytes bytes) {
+    int before = size;
+    if (!text(bytes, bytes.size())) {
+      size = before;
+      put(utf8("{\"base64\":\"")).put(Base64.getEncoder().encode(bytes.array())).put(utf8("\"}"));
+    }
+  }
+
+  /**
+   * Puts a string; gives up with false on what is not UTF-8, or has too many control characters for
+   * a text of {@code length} bytes. Each takes six bytes here. Those that texts have are not
+   * counted, so that a text stays one: they end lines and columns, and begin colors.
+   */
+  private boolean text(Bytes text, long length) {
+    byte[] all = text.array();
+    line[size++] = '"';
+    int from = 0;
+    int bits = 0;
+    long controls = 0;
+    long colors = 0;
+    for (int at = plainBeginning(all); at < all.length; at++) {
+      byte b = all[at];
+      bits |= b;
+      if (ESCAPES[b & 0xff] != null) {
+        colors += b == '\033' ? 1 : 0;
+        controls += "\n\r\t\033\"\\".indexOf(b) < 0 ? 1 : 0;
+        // No color takes less than three bytes.
+        if (3 * colors > length || 5 * controls > length / 3 + BASE64_BEGINNING) {
+          return false;
+        }
+        put(all, from, at - from).put(ESCAPES[b]);
+        from = at + 1;
+      }
+    }
+    put(all, from, all.length - from);
+    line[size++] = '"';
+    return bits >= 0 || text.isUtf8();
+  }
+
+  /** How many bytes are ASCII and stand for themselves; a loop without calls is quicker. */
+  private static int plainBeginning(byte[] text) {
+    int at = 0;
+    for (byte b : text) {
+      if (b < ' ' || b == '"' || b == '\\') {
+        break;
+      }
+      at++;
+    }
+    return at;
+  }
+
+  private ResultEncoder put(byte[] bytes) {
+    return put(bytes, 0, bytes.length);
+  }
+
+  private ResultEncoder put(byte[] bytes, int from, int length) {
+    if (size + length + SPARE > line.length) {
+      line = Arrays.copyOf(line, size + length + size / 4 + SPARE * SPARE);
+    }
+    System.arraycopy(bytes, from, line, size, length);
+    size += length;
+    return this;
+  }
+
+  private static byte[] utf8(String text) {
+    return Bytes.utf8(text).array();
+  }
+
+  /** How a failed item's line begins once a newer one follows: to be written over it. */
+  static byte[] retried(long index) {
+    return utf8("{\"index\":" + index + ",\"status\":\"retried\"");
+  }
+}

@@ -1,0 +1,139 @@
+package io.gleaner.coordinator.store;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.config.JobName;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.OutputFile;
+import io.gleaner.ledger.FailedAttempt;
+import io.gleaner.ledger.ItemResult;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A line of a {@link ResultLog}, as far as it is read when the log is opened. Its status is "done",
+ * "failed", or "retried", once a newer outcome of an item that failed follows.
+ */
+record ResultLine(String uid, long index, long number, String status) {
+  /** How every line begins: what is read without the rest comes first. */
+  static final byte[] BEGINNING = "{\"index\":".getBytes(StandardCharsets.US_ASCII);
+
+  private static final Set<String> STATUSES = Set.of("done", "failed", "retried");
+
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+          .build();
+
+  /** Whether nobody has chosen the name of a line's Job. */
+  static boolean isUnnamed(byte[] line) {
+    try {
+      return new JobName(Trees.JSON.readTree(line).path("job").asText()).isUnchosen();
+    } catch (IOException e) {
+      throw new UncheckedIOException("reading from memory", e);
+    }
+  }
+
+  /** Reads the beginning of a line; null if it does not begin as ours do. */
+  static @Nullable ResultLine parse(byte[] head) {
+    try (JsonParser json = JSON.createParser(head)) {
+      json.nextToken();
+      long index = isNext(json, "index", JsonToken.VALUE_NUMBER_INT) ? json.getLongValue() : -1;
+      String status = isNext(json, "status", JsonToken.VALUE_STRING) ? json.getText() : "";
+      String uid = isNext(json, "uid", JsonToken.VALUE_STRING) ? json.getText() : "";
+      long number = isNext(json, "number", JsonToken.VALUE_NUMBER_INT) ? json.getLongValue() : -1;
+      boolean ours = index >= 0 && number >= 0 && STATUSES.contains(status) && !uid.isEmpty();
+      return ours ? new ResultLine(uid, index, number, status) : null;
+    } catch (IOException e) {
+      return null;
+    }
+  }
+
+  private static boolean isNext(JsonParser json, String name, JsonToken type) throws IOException {
+    return name.equals(json.nextFieldName()) && json.nextToken() == type;
+  }
+
+  /** The item in a line, without a look at what comes behind it. */
+  static Bytes item(byte[] line) throws IOException {
+    try (JsonParser json = JSON.createParser(line)) {
+      json.nextToken();
+      return bytes(at("item", json));
+    }
+  }
+
+  /** Whether a line is a whole JSON object, so that only its newline is missing. */
+  static boolean isWhole(byte[] line) {
+    try {
+      return Trees.JSON
+          .reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .readTree(line)
+          .isObject();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  static ItemResult decode(byte[] line) throws IOException {
+    try (JsonParser json = JSON.createParser(line)) {
+      json.nextToken();
+      long index = at("index", json).getLongValue();
+      boolean done = at("status", json).getText().equals("done");
+      long number = at("number", json).getLongValue();
+      Bytes item = bytes(at("item", json));
+      int attempt = at("attempt", json).getIntValue();
+      String worker = at("worker", json).getText();
+      int code = at("exitCode", json).getIntValue();
+      long start = at("startedAtMillis", json).getLongValue();
+      long millis = at("durationMillis", json).getLongValue();
+      Bytes output = bytes(at("output", json));
+      OutputFile file = OutputFile.NONE;
+      String error = "";
+      List<FailedAttempt> earlier = List.of();
+      while (json.nextValue() != JsonToken.END_OBJECT) {
+        switch (json.currentName()) {
+          case "file" -> file = OutputFile.at(bytes(json));
+          case "error" -> error = json.getText();
+          case "earlier" -> earlier = List.of(Trees.JSON.readValue(json, FailedAttempt[].class));
+          default -> json.skipChildren();
+        }
+      }
+      return new ItemResult(
+          number, index, item, attempt, worker, done, code, start, millis, output, error, file,
+          earlier);
+    }
+  }
+
+  /** Goes on to a field's value: they are read in the order in which they are written. */
+  private static JsonParser at(String name, JsonParser json) throws IOException {
+    while (json.nextValue() != null) {
+      if (name.equals(json.currentName())) {
+        return json;
+      }
+      json.skipChildren();
+    }
+    throw new IOException("a result has no " + name);
+  }
+
+  private static Bytes bytes(JsonParser json) throws IOException {
+    if (json.hasToken(JsonToken.VALUE_STRING)) {
+      return Bytes.utf8(json.getText());
+    }
+    byte[] bytes = at("base64", json).getBinaryValue();
+    json.nextToken();
+    return Bytes.wrap(bytes);
+  }
+
+  /** For what is rare: a mapper is slow to be made, and to read. */
+  static final class Trees {
+    static final JsonMapper JSON = new JsonMapper(ResultLine.JSON.copy());
+  }
+}

@@ -1,0 +1,186 @@
+package io.gleaner.coordinator.collect;
+
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.LedgerCalls;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.session.MemoryServers;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gleaner.coordinator.store.EarlierResults;
+import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.disk.PrivateFile;
+import io.gleaner.disk.RawPath;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.OutputFile;
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.Claim;
+import io.gleaner.ledger.ClaimOutcome.Granted;
+import io.gleaner.ledger.Commit;
+import io.gleaner.ledger.Grant;
+import io.gleaner.ledger.ItemResult;
+import io.gleaner.ledger.LedgerReply.Exchanged;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.WorkerInfo;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files of items on their way from a worker to their names, and collectors that are killed. */
+@NullMarked
+class OutputFileMoverTest {
+  private final MemoryServers stage = new MemoryServers();
+  private final JobSession session = stage.open("collector");
+  private final LedgerCalls worker = stage.connect();
+  private final List<ItemResult> collected = new ArrayList<>();
+
+  @TempDir private Path folder;
+  @TempDir private Path state;
+
+  @BeforeEach
+  void fill() {
+    stage.filler(session, MemoryServers.input(3)).fill(true);
+    worker.send(
+        new LedgerRequest.Register(
+            new WorkerInfo("w", "host", 1, "running", 0, 1, 1, Collections.emptySortedMap())));
+  }
+
+  @AfterEach
+  void close() {
+    worker.close();
+    session.close();
+  }
+
+  @Test
+  void onlyTheAttemptThatCountsGetsTheName() throws IOException {
+    Path target = Files.writeString(folder.resolve("a.txt"), "of an earlier run");
+    PrivateFile superseded = written(target, 0, 1, "half a fi");
+    done(0, 2, OutputFile.at(RawPath.name(written(target, 0, 2, "whole").path())));
+
+    collect();
+
+    assertThat(target).hasContent("whole");
+    assertThat(superseded.path()).doesNotExist();
+    assertThat(names()).containsExactly("a.txt");
+    assertThat(collected).extracting(ItemResult::file).containsExactly(OutputFile.at(name(target)));
+  }
+
+  @Test
+  void whatAKilledCollectorHasLeftIsDoneByTheNext() throws IOException {
+    PrivateFile moved = written(folder.resolve("moved"), 0, 1, "moved");
+    done(0, 1, OutputFile.at(name(moved.path())));
+    // Killed before the result was kept.
+    assertThat(moved.moveHome()).isTrue();
+    collect();
+    assertThat(moved.target()).hasContent("moved");
+
+    PrivateFile kept = written(folder.resolve("kept"), 1, 1, "kept");
+    done(1, 1, OutputFile.at(name(kept.path())));
+    List<ItemResult> waiting = session.read(ledger -> ledger.results(1, 1)).stream().toList();
+    assertThat(kept.moveHome()).isTrue();
+    // Killed when it was kept, but not discarded.
+    try (Results results = results()) {
+      waiting.forEach(results::add);
+      results.sync();
+    }
+    collect();
+
+    assertThat(names()).containsExactly("kept", "moved");
+    assertThat(collected).extracting(ItemResult::index).containsExactly(0L);
+    assertThat(session.summary().waitingResults()).isZero();
+  }
+
+  @Test
+  void aFileThatIsNotHereIsNotForgotten() {
+    Path elsewhere = PrivateFile.of(folder.resolve("a.txt"), "primes", 0, 7).path();
+    done(0, 1, OutputFile.at(name(elsewhere)));
+    assertThatThrownBy(this::collect)
+        .hasMessageContaining(elsewhere + ", which worker w has written for item 1")
+        .hasMessageContaining("--send-output");
+    assertThat(session.summary().waitingResults()).isEqualTo(1);
+  }
+
+  @Test
+  void aFileThatWasSentLandsBelowTheCurrentFolder() throws IOException {
+    Path here = Path.of("target", "sent-" + folder.getFileName());
+    done(0, 1, new OutputFile(Bytes.utf8(here + "/a.txt"), Bytes.utf8("sent")));
+    collect();
+    assertThat(here.resolve("a.txt")).hasContent("sent");
+    try (Stream<Path> inside = Files.list(here)) {
+      assertThat(inside).hasSize(1);
+    }
+    done(1, 1, new OutputFile(Bytes.utf8("target/../../a.txt"), Bytes.utf8("sent")));
+    assertThatThrownBy(this::collect).hasMessageContaining("which is not below this folder");
+  }
+
+  @Test
+  void itemsOfOneNameAreToldOnceAndCountedInTheEnd() throws IOException {
+    Path target = folder.resolve("a.txt");
+    for (int i = 0; i < 3; i++) {
+      done(i, 1, OutputFile.at(name(written(target, i, 1, "of " + i).path())));
+    }
+    try (Results results = results()) {
+      assertThat(new Collector(session, results, error -> {}).finish(new StopSignal())).isTrue();
+    }
+    assertThat(target).hasContent("of 2");
+    assertThat(stage.notices)
+        .satisfiesExactly(
+            first -> assertThat(first).contains("item 2", "has replaced " + target),
+            last -> assertThat(last).contains("overwritten", "2 files"));
+  }
+
+  private static PrivateFile written(Path target, long index, long token, String content)
+      throws IOException {
+    PrivateFile file = PrivateFile.of(target, "primes", index, token);
+    file.makeFolders();
+    Files.writeString(file.path(), content);
+    return file;
+  }
+
+  private static Bytes name(Path file) {
+    return RawPath.name(file);
+  }
+
+  private void done(long index, int attempt, OutputFile file) {
+    Exchanged reply =
+        (Exchanged)
+            worker.send(
+                new LedgerRequest.Exchange(
+                    "w", List.of(), List.of(new Claim(index, 0, null, false))));
+    Grant grant = new Grant(index, ((Granted) reply.claims().get(0)).token());
+    AttemptOutcome outcome =
+        new AttemptOutcome(
+                AttemptOutcome.Kind.DONE, 0, Bytes.EMPTY, "", "", 0, 5, List.of(), OutputFile.NONE)
+            .with(file);
+    Commit commit = new Commit(grant, attempt, Bytes.utf8("item"), outcome, 0);
+    worker.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
+  }
+
+  private Results results() {
+    return new Results(
+        ResultLog.open(state.resolve("log"), "primes", EarlierResults.none(session.uid())));
+  }
+
+  private void collect() {
+    try (Results results = results()) {
+      results.tell(collected::add);
+      Collector.showNow(session, results);
+    }
+  }
+
+  private List<String> names() throws IOException {
+    try (Stream<Path> inside = Files.list(folder)) {
+      return inside.map(file -> file.getFileName().toString()).sorted().toList();
+    }
+  }
+}
