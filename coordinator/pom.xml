@@ -18,6 +18,7 @@
     <module>run</module>
     <module>service</module>
     <module>kubernetes</module>
+    <module>api</module>
     <module>cli</module>
   </modules>
 

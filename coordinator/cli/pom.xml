@@ -15,6 +15,11 @@
   <dependencies>
     <dependency>
       <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-api</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
       <artifactId>gleaner-worker</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -1,7 +1,7 @@
 import static java.util.stream.Collectors.joining;
 
-import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.GleanerMain;
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /** Writes that wait while their disk is full. The person is told once, however many wait. */
 public final class DiskSpace {
@@ -37,7 +38,7 @@ public final class DiskSpace {
 
   private static volatile Consumer<Duration> pause = DiskSpace::sleep;
   private static volatile Consumer<String> notices =
-      sentence -> System.err.println("gleaner: " + sentence);
+      sentence -> LoggerFactory.getLogger(DiskSpace.class).warn("{}", sentence);
   private static int waiters;
 
   private DiskSpace() {}

@@ -3,7 +3,6 @@ package io.gleaner.options;
 import static io.gleaner.failure.GleanerException.refuseIf;
 
 import io.gleaner.config.SizeLimits;
-import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.CommandStyle;
 import io.gleaner.item.CommandStyle.ItemUse;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -231,21 +229,6 @@ public class HandlerOptions {
     return concurrency == null && handlerClasspath == null;
   }
 
-  /** Returns the fewest workers that can run this many items at once and hold their results. */
-  public int workersFor(int items) {
-    if (!mayShare()) {
-      return items;
-    }
-    return IntStream.rangeClosed(1, items)
-        .filter(workers -> fitsInOneWorker(-Math.floorDiv(-items, workers)))
-        .findFirst()
-        .orElse(items);
-  }
-
-  private boolean fitsInOneWorker(int slots) {
-    return slots <= HandlerSettings.MOST_CONCURRENT && SizeLimits.fitsIn(maxResult(), slots);
-  }
-
   /** Refuses what can mean nothing; {@code how} says what to do if there is no command. */
   public void check(List<String> words, String how) {
     refuseIf(words.isEmpty() && handlerClasspath == null, "What shall run for each item? " + how);
@@ -271,11 +254,6 @@ public class HandlerOptions {
     if (handler == null) {
       UnsupportedPlaceholders.refuse(words, shell);
     }
-    settings(Duration.ZERO)
-        .check(
-            words,
-            (wrong, why) -> {
-              throw GleanerException.configuration(wrong.option + " " + why);
-            });
+    settings(Duration.ZERO).check(words, Setting::refuseOption);
   }
 }

@@ -85,24 +85,6 @@ public record HandlerSettings(
         LINGER);
   }
 
-  /** Each of them that can be wrong, by its name on the command line and in a manifest. */
-  public enum Setting {
-    CONCURRENCY("--concurrency", "concurrency"),
-    STDIN("--stdin", "stdin"),
-    ITEM_TIMEOUT("--item-timeout", "itemTimeout"),
-    MAX_RESULT("--max-result", "maxResultBytes"),
-    CLASSPATH("--handler-classpath", "classpath"),
-    OUTPUT("--output", "output");
-
-    public final String option;
-    public final String field;
-
-    Setting(String option, String field) {
-      this.option = option;
-      this.field = field;
-    }
-  }
-
   /** Tells what is wrong with them for a command, each time the rest of a sentence about one. */
   public void check(List<String> command, BiConsumer<Setting, String> wrong) {
     if (concurrency < 1 || concurrency > MOST_CONCURRENT) {
@@ -111,7 +93,7 @@ public record HandlerSettings(
     }
     SizeLimits.wrongResult(maxResult, concurrency)
         .ifPresent(why -> wrong.accept(Setting.MAX_RESULT, why));
-    if (itemTimeout != null && itemTimeout.isZero()) {
+    if (itemTimeout != null && itemTimeout.toMillis() <= 0) {
       wrong.accept(Setting.ITEM_TIMEOUT, "must be more than 0; leave it out for no limit.");
     }
     if (classpath != null && !command.isEmpty()) {
@@ -139,6 +121,11 @@ public record HandlerSettings(
   /** Whether a command stays, and is given one item after the other. */
   public boolean isStream() {
     return classpath == null && Objects.equals(handler, STREAM);
+  }
+
+  /** Returns whether one worker can run this many items at once and hold their results. */
+  public boolean fitsInOneWorker(int slots) {
+    return slots <= MOST_CONCURRENT && SizeLimits.fitsIn(maxResult, slots);
   }
 
   /** How many items a {@link Chunk} should have for such a handler. */

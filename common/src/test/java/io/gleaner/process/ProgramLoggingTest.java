@@ -66,9 +66,9 @@ class ProgramLoggingTest {
   }
 
   @Test
-  void aProgramThatDoesNotInstallItFindsIt() {
+  void onlyAProgramThatRegistersItIsConfiguredByIt() {
     assertThat(ServiceLoader.load(Configurator.class))
-        .hasAtLeastOneElementOfType(ProgramLogging.Found.class);
+        .doesNotHaveAnyElementsOfTypes(ProgramLogging.Found.class);
     assertThat(new ProgramLogging.Found().configure(logging))
         .isEqualTo(Configurator.ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY);
     assertThat(said("io.lettuce.X")).isEqualTo(error());

@@ -1,7 +1,5 @@
 package io.gleaner.worker.cli;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.ServerWait;
@@ -16,6 +14,7 @@ import io.gleaner.options.HandlerOptions;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.MetricsOptions;
 import io.gleaner.options.ServerOptions;
+import io.gleaner.process.LogLevels;
 import io.gleaner.process.RawArguments;
 import io.gleaner.process.ThisHost;
 import io.gleaner.worker.handler.Handler;
@@ -32,7 +31,6 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -132,8 +130,8 @@ final class WorkerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (verbose && LoggerFactory.getLogger("io.gleaner") instanceof Logger logger) {
-      logger.setLevel(Level.DEBUG);
+    if (verbose) {
+      LogLevels.set("io.gleaner", "DEBUG");
     }
     JobName name = new JobName(job);
     List<Bytes> command = command();

@@ -15,13 +15,18 @@ import picocli.CommandLine;
 
 /** The program {@code gleaner worker}. */
 public final class WorkerMain {
+  /** If this system property is true, logging is left as the class path configures it. */
+  public static final String KEEP_LOGGING_PROPERTY = "gleaner.keepLogging";
+
   private WorkerMain() {}
 
   /** Runs a worker and exits with its exit code. */
   public static void main(String[] args) {
     CallerEnvironment.applyMachineProperties();
     Signals.stopOnSchedulerWarnings();
-    ProgramLogging.install();
+    if (!Boolean.getBoolean(KEEP_LOGGING_PROPERTY)) {
+      ProgramLogging.install();
+    }
     String[] own =
         args.length > 0 && args[0].equals("worker")
             ? Arrays.copyOfRange(args, 1, args.length)

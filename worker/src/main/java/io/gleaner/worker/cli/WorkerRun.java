@@ -1,7 +1,5 @@
 package io.gleaner.worker.cli;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.ServerWait;
@@ -13,6 +11,7 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.process.LogLevels;
 import io.gleaner.process.ThisHost;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.amqp.AmqpConnections;
@@ -26,7 +25,6 @@ import io.gleaner.worker.state.WorkerSettings;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
-import org.slf4j.LoggerFactory;
 
 /**
  * A worker from its first connection to its end, in a process of its own or on a thread of another
@@ -71,8 +69,8 @@ public record WorkerRun(
 
   /** Connects, has the work done, and closes all; fails if the worker cannot begin, or gives up. */
   public ExitCode run(ServerWait wait, PrintStream err, Work work) throws InterruptedException {
-    if (launched && LoggerFactory.getLogger(Ledger.class) instanceof Logger logger) {
-      logger.setLevel(Level.ERROR);
+    if (launched) {
+      LogLevels.set(Ledger.class.getName(), "ERROR");
     }
     if (!launched) {
       // Who launches workers has just connected to the same broker.

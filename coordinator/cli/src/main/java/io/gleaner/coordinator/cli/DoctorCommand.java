@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.doctor.Machine;
 import io.gleaner.coordinator.doctor.QueuePolicies;
 import io.gleaner.coordinator.launch.process.WorkerProgram;

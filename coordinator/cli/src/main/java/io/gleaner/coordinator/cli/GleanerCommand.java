@@ -1,18 +1,18 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.context.ControlPlane;
+import io.gleaner.coordinator.cli.jobs.WatchedJob;
 import io.gleaner.coordinator.cli.objects.CreateCommand;
-import io.gleaner.coordinator.cli.context.JobServers;
 import io.gleaner.coordinator.cli.objects.ListedObjects;
 import io.gleaner.coordinator.cli.objects.ObjectSelection;
 import io.gleaner.coordinator.cli.objects.SelectorOption;
-import io.gleaner.coordinator.cli.context.Verdict;
-import io.gleaner.coordinator.cli.jobs.WatchedJob;
-import io.gleaner.config.JobName;
-import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions.AppliedCluster;
+import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.client.Verdict;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
@@ -90,7 +90,7 @@ final class GleanerCommand {
               paramLabel = "N",
               description = "How many items there must be. Default: as many as were filled.")
           @Nullable Long total) {
-    JobServers.use(job, common, servers -> seal(servers, total));
+    common.locator().use(job, servers -> seal(servers, total));
   }
 
   private void seal(JobServers servers, @Nullable Long total) {
@@ -122,17 +122,18 @@ final class GleanerCommand {
               required = true,
               description = "The file to write. One that is there is replaced.")
           Path file) {
-    JobServers.use(
-        job,
-        common,
-        servers -> {
-          try (WatchedJob seen = new WatchedJob(servers, "report")) {
-            Files.writeString(file, HtmlReport.of(seen.lookToEnd()));
-            context.say("%s shows job %s.".formatted(file, job));
-          } catch (IOException e) {
-            throw FileErrors.opening(file, e);
-          }
-        });
+    common
+        .locator()
+        .use(
+            job,
+            servers -> {
+              try (WatchedJob seen = new WatchedJob(servers, "report")) {
+                Files.writeString(file, HtmlReport.of(seen.lookToEnd()));
+                context.say("%s shows job %s.".formatted(file, job));
+              } catch (IOException e) {
+                throw FileErrors.opening(file, e);
+              }
+            });
   }
 
   @Command(
@@ -146,7 +147,7 @@ final class GleanerCommand {
       @Parameters(paramLabel = "TYPE/NAME", arity = "1..*", description = "What to describe.")
           List<String> words) {
     List<String> texts = new ArrayList<>();
-    try (ControlPlane open = ControlPlane.open(common)) {
+    try (ControlPlane open = common.controlPlane()) {
       for (ListedObjects listed :
           ObjectSelection.parse(words, selector.parse()).read(open, false)) {
         listed.objects().forEach(object -> texts.add(open.describe(object)));
@@ -166,7 +167,7 @@ final class GleanerCommand {
       @Mixin CommonOptions common,
       @Parameters(paramLabel = "TYPE/NAME", arity = "1..*", description = "The object.")
           List<String> words) {
-    try (ControlPlane open = ControlPlane.open(common)) {
+    try (ControlPlane open = common.controlPlane()) {
       for (ObjectKey key : open.keys(words)) {
         List<StoredObject> all = open.objects().list();
         List<WorkerRecord> workers = open.workers().workers();
@@ -205,7 +206,7 @@ final class GleanerCommand {
               required = true,
               description = "So many workers, 0 or more.")
           int parallelism) {
-    try (ControlPlane open = ControlPlane.open(common)) {
+    try (ControlPlane open = common.controlPlane()) {
       CommonOptions.require(parallelism >= 0, "--parallelism must not be negative.");
       for (ObjectKey key : open.keys(words)) {
         open.editor().scale(key, parallelism);
@@ -243,24 +244,24 @@ final class GleanerCommand {
       String first = words.get(0);
       // What is called like a type is taken for one, as everywhere.
       if (words.size() == 1 && !first.contains("/") && Kind.named(first).isEmpty()) {
-        JobServers.use(
-            new JobName(first),
-            this,
-            servers -> {
-              if (servers.haveApplied()) {
-                servers.suspendApplied(suspended);
-              } else {
-                job(servers, suspended, word);
-              }
-              String effect =
-                  suspended
-                      ? ": its workers stop, and what they hold is given back."
-                      : "." + servers.toGoOn();
-              context.say("job %s is %s%s".formatted(first, word, effect));
-            });
+        locator()
+            .use(
+                new JobName(first),
+                servers -> {
+                  if (servers.haveApplied()) {
+                    servers.suspendApplied(suspended);
+                  } else {
+                    job(servers, suspended, word);
+                  }
+                  String effect =
+                      suspended
+                          ? ": its workers stop, and what they hold is given back."
+                          : "." + servers.toGoOn();
+                  context.say("job %s is %s%s".formatted(first, word, effect));
+                });
         return;
       }
-      try (ControlPlane open = ControlPlane.open(this)) {
+      try (ControlPlane open = controlPlane()) {
         for (ObjectKey key : open.keys(words)) {
           open.editor().suspend(key, suspended);
           context.println(key + " " + word);

@@ -1,25 +1,24 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.cli.objects.ApplyCommand;
-import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.objects.CoordinatorCommand;
-import io.gleaner.coordinator.cli.jobs.DeadLettersCommand;
-import io.gleaner.coordinator.cli.objects.DeleteCommand;
-import io.gleaner.coordinator.cli.run.FillCommand;
-import io.gleaner.coordinator.cli.objects.GetCommand;
-import io.gleaner.coordinator.cli.context.Interruption;
-import io.gleaner.coordinator.cli.objects.LogsCommand;
-import io.gleaner.coordinator.cli.context.Preloading;
-import io.gleaner.coordinator.cli.jobs.ResultsCommand;
-import io.gleaner.coordinator.cli.jobs.RetryCommand;
-import io.gleaner.coordinator.cli.run.RunCommand;
-import io.gleaner.coordinator.cli.jobs.StatusCommand;
-import io.gleaner.coordinator.cli.options.Sweep;
-import io.gleaner.coordinator.cli.jobs.TopCommand;
-import io.gleaner.coordinator.cli.objects.WaitCommand;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.context.Interruption;
+import io.gleaner.coordinator.cli.context.Preloading;
+import io.gleaner.coordinator.cli.jobs.DeadLettersCommand;
+import io.gleaner.coordinator.cli.jobs.ResultsCommand;
+import io.gleaner.coordinator.cli.jobs.RetryCommand;
+import io.gleaner.coordinator.cli.jobs.StatusCommand;
+import io.gleaner.coordinator.cli.jobs.TopCommand;
+import io.gleaner.coordinator.cli.objects.ApplyCommand;
+import io.gleaner.coordinator.cli.objects.CoordinatorCommand;
+import io.gleaner.coordinator.cli.objects.DeleteCommand;
+import io.gleaner.coordinator.cli.objects.GetCommand;
+import io.gleaner.coordinator.cli.objects.LogsCommand;
+import io.gleaner.coordinator.cli.objects.WaitCommand;
+import io.gleaner.coordinator.cli.run.FillCommand;
+import io.gleaner.coordinator.cli.run.RunCommand;
 import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.manifest.Spelling;
 import io.gleaner.failure.ExitCode;
@@ -53,8 +52,6 @@ public final class GleanerMain {
                   + " describe tree logs suspend resume scale create coordinator doctor")
               .split(" "));
 
-  private static final Set<String> SWEEP_SIGNS = Set.of(":::", ":::+", "::::", "::::+");
-
   private GleanerMain() {}
 
   /** Runs the command and exits with its code. */
@@ -77,11 +74,6 @@ public final class GleanerMain {
             : args;
     Supplier<CommandLine> line = () -> commandLine(context, given[0]);
     return (given[0].equals("run") ? Preloading.beside(line) : line.get()).execute(given);
-  }
-
-  /** Where the first sign of a {@link Sweep} is, or the end. Here, so that nobody loads that. */
-  public static int sweepBegins(List<String> words) {
-    return (int) words.stream().takeWhile(word -> !SWEEP_SIGNS.contains(word)).count();
   }
 
   /** The program with its subcommands, or only that of the first word: to describe all is slow. */

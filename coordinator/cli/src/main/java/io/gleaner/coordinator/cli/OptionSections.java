@@ -1,23 +1,24 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.coordinator.cli.backend.Backends;
 import io.gleaner.coordinator.cli.options.BlockOptions;
-import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.options.CutOptions;
-import io.gleaner.coordinator.cli.run.FillCommand;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ItemOptions;
 import io.gleaner.coordinator.cli.options.JobOptions;
 import io.gleaner.coordinator.cli.options.PageOptions;
-import io.gleaner.coordinator.cli.backend.kubernetes.PodOptions;
+import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.ProgressOptions;
 import io.gleaner.coordinator.cli.options.ResultOptions;
-import io.gleaner.coordinator.cli.run.RunCommand;
 import io.gleaner.coordinator.cli.options.WorkOptions;
+import io.gleaner.coordinator.cli.run.FillCommand;
+import io.gleaner.coordinator.cli.run.RunCommand;
 import io.gleaner.options.HandlerOptions;
 import io.gleaner.options.MetricsOptions;
 import java.lang.reflect.Member;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -34,7 +35,12 @@ final class OptionSections {
 
   static String render(Help help) {
     OptionSections sections = new OptionSections(help);
-    return sections.take("The job", RunCommand.class, FillCommand.class)
+    return sections.take(
+            "The job",
+            RunCommand.class,
+            FillCommand.class,
+            ParallelismOptions.class,
+            Backends.class)
         + sections.take("Items", ItemOptions.class, CutOptions.class, BlockOptions.class)
         + sections.take("The command", WorkOptions.class, HandlerOptions.class)
         + sections.take("Results", ResultOptions.class)
@@ -45,18 +51,38 @@ final class OptionSections {
             PageOptions.class,
             MetricsOptions.class,
             FillOptions.class)
-        + sections.take("Kubernetes", ClusterOptions.class, PodOptions.class)
+        + sections.takeBackends()
         + sections.list("Servers and help", sections.left);
   }
 
   private String take(String heading, Class<?>... owners) {
-    List<OptionSpec> theirs = new ArrayList<>(left);
-    theirs.removeIf(
-        it ->
-            !List.of(owners)
-                .contains(((Member) it.userObject()).getDeclaringClass().getNestHost()));
-    left.removeAll(theirs);
-    return list(heading, theirs);
+    return take(heading, option -> List.of(owners).contains(owner(option)));
+  }
+
+  private String take(String heading, Predicate<OptionSpec> belongs) {
+    List<OptionSpec> taken = left.stream().filter(belongs).toList();
+    left.removeAll(taken);
+    return list(heading, taken);
+  }
+
+  /** Gives each backend a section that is named after the package of its options. */
+  private String takeBackends() {
+    String prefix = Backends.class.getPackageName() + ".";
+    StringBuilder text = new StringBuilder();
+    for (String name :
+        left.stream().map(option -> owner(option).getPackageName()).distinct().toList()) {
+      if (name.startsWith(prefix)) {
+        String heading =
+            Character.toUpperCase(name.charAt(prefix.length()))
+                + name.substring(prefix.length() + 1);
+        text.append(take(heading, option -> owner(option).getPackageName().equals(name)));
+      }
+    }
+    return text.toString();
+  }
+
+  private static Class<?> owner(OptionSpec option) {
+    return ((Member) option.userObject()).getDeclaringClass().getNestHost();
   }
 
   private String list(String heading, List<OptionSpec> options) {

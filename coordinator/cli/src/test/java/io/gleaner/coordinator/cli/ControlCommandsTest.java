@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.cli.context.ControlPlane;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.control.Json;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.MemoryStore;

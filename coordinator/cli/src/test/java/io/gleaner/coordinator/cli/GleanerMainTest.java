@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.cli.context.CliContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.cli.context.CliContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.cli.context.CliContext;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.cli.context.CliContext;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

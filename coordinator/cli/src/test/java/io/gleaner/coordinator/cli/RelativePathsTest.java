@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.coordinator.cli.objects.ManifestFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gleaner.coordinator.cli.objects.ManifestFiles;
 import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.coordinator.manifest.ManifestReader;
 import java.nio.charset.StandardCharsets;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.GleanerMain;
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
 import io.gleaner.worker.cli.WorkerMain;

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.collect;
 
 import io.gleaner.coordinator.concurrent.Background;
-import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.output.OutputPrinter.OutputClosedException;
 import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReading;

@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.collect;
 
-import io.gleaner.coordinator.session.JobSession;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.DSYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
+import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.PrivateFile;

@@ -2,8 +2,8 @@ package io.gleaner.coordinator.embedded;
 
 import io.gleaner.config.PackagedFile;
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

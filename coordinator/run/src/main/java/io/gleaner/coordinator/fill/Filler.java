@@ -1,16 +1,16 @@
 package io.gleaner.coordinator.fill;
 
 import io.gleaner.coordinator.concurrent.Background;
-import io.gleaner.coordinator.session.JobFiles;
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.fill.LostItemsCheck.Audit;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.fill.LostItemsCheck.Audit;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;

@@ -1,15 +1,15 @@
 package io.gleaner.coordinator.fill;
 
-import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.input.Spool;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;

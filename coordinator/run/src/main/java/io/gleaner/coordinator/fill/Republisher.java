@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.fill;
 
+import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.QueueAccess;
-import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;

@@ -1,5 +1,10 @@
 package io.gleaner.coordinator.launch;
 
+import io.gleaner.options.HandlerSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
 /**
  * Divides the slots of a run among its workers, as evenly as possible. Slots are numbered from 1
  * across all workers. A worker's <em>position</em>, counted from 0, selects its range of slots; a
@@ -14,6 +19,31 @@ public record SlotPlan(int workers, int slots, boolean onDemand) {
     if (workers < 1 || slots < workers) {
       throw new IllegalArgumentException(slots + " slots for " + workers + " workers");
     }
+  }
+
+  /** The largest value of {@code -p}. */
+  public static final int MAX_PARALLELISM = 10_000;
+
+  /** Returns a plan for a number of workers that each run the handler's number of items at once. */
+  public static SlotPlan ofWorkers(int workers, HandlerSettings handler) {
+    return new SlotPlan(workers, workers * handler.concurrency(), false);
+  }
+
+  /** Returns a plan with the fewest workers that can run these slots and hold their results. */
+  public static SlotPlan ofSlots(int slots, HandlerSettings handler, boolean onDemand) {
+    int workers =
+        IntStream.rangeClosed(1, slots)
+            .filter(count -> handler.fitsInOneWorker(-Math.floorDiv(-slots, count)))
+            .findFirst()
+            .orElse(slots);
+    return new SlotPlan(workers, slots, onDemand);
+  }
+
+  /** Returns the options of {@code gleaner worker} for the worker at this position. */
+  public List<String> workerOptions(HandlerSettings handler, int position) {
+    List<String> options = new ArrayList<>(handler.withConcurrency(size(position)).workerOptions());
+    options.add("--first-slot=" + first(position));
+    return options;
   }
 
   /** Returns how many slots the worker at this position has. */

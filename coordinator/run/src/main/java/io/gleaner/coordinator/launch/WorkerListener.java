@@ -1,16 +1,29 @@
 package io.gleaner.coordinator.launch;
 
 /**
- * What a launcher tells of its workers, on threads of its own: several workers at once, one after
- * the other for each worker. Implementations are quick and do not call the launcher back.
+ * Receives a backend's reports about its workers. Calls come from the backend's threads, and are in
+ * order for each worker. Implementations must return quickly and must not call the backend.
  */
 public interface WorkerListener {
   /**
-   * A worker has ended with this code (128 + n by signal n), and with it everything that it had
-   * started: nothing could still run one of its items. Told once a worker, after its last line.
+   * Reports that a worker has exited, and that all commands it had started are gone too. Only this
+   * report allows the worker's leases to be revoked early. It is the last report about the worker.
+   *
+   * @param exitCode the worker's exit code, or 128 + n after signal n
    */
-  void ended(String workerId, int exitCode);
+  void exited(String workerId, int exitCode);
 
-  /** A worker has written a line to its standard error; here it is without its end. */
+  /**
+   * Reports that the backend can no longer see a worker. The worker may still be running, so its
+   * leases must expire by themselves. It is the last report about the worker.
+   *
+   * @param reason a clause for the user, such as "its pod is gone"
+   */
+  void contactLost(String workerId, String reason);
+
+  /**
+   * Reports a line of a worker's standard error, without its newline. The backend's own notices
+   * have an empty worker id.
+   */
   void line(String workerId, String line);
 }

@@ -5,31 +5,26 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The workers of one Job, and whoever keeps them running by the rules of a Job with a work queue:
- * this program's own reconciler, or a cluster's controller. For one thread, but for {@link
- * #killAll}.
+ * The workers of one Job on a {@link WorkerBackend}. The pool keeps them running by the rules of a
+ * Kubernetes Job with a work queue. Only {@link #killAll} may be called from other threads.
  */
 public interface WorkerPool extends AutoCloseable {
   /**
-   * Does what is due, to be called several times a second; throws if there can be no workers any
-   * more. While the Job is suspended there are to be none, and none is started before its queue is
-   * {@code ready}.
+   * Starts and stops workers as the Job's state requires. It is called several times a second, and
+   * throws if no worker can be started any more. A suspended Job has no workers.
+   *
+   * @param ready whether the Job's queue exists; no worker starts before it does
    */
   void tick(JobSummary job, boolean ready, Instant now);
 
+  /** Returns the pool's state as of the last call. */
   Status status();
 
-  /** Asks all workers to stop gracefully, and starts none; to be called until there are none. */
+  /** Asks all workers to stop gracefully and starts no more. It is called until none is left. */
   void dismiss(Instant now);
 
-  /** A worker has ended, as the {@link WorkerListener} was told. */
-  default void ended(String workerId, int exitCode, Instant now) {}
-
-  /**
-   * Called instead of {@link #ended} for a worker that one of its items may have killed. It is to
-   * be replaced at once, and counts neither towards the back-off limit nor towards the back-off.
-   */
-  default void excuse(String workerId, Instant now) {}
+  /** Applies the run's verdict on a worker that was reported to the {@link WorkerListener}. */
+  default void settle(String workerId, WorkerEnd end, Instant now) {}
 
   /** Counts an excused worker towards the back-off limit, because none of its items killed it. */
   default void countExcused(String workerId, Instant now) {}
@@ -40,16 +35,19 @@ public interface WorkerPool extends AutoCloseable {
         .formatted(workerId);
   }
 
-  /** Ends all workers as soon as can be, and does not wait. From any thread. */
+  /** Kills all workers without waiting for them. */
   default void killAll() {}
 
-  /** Leaves nothing behind but what is meant to stay. It is bounded. */
+  /** Stops the remaining workers and removes what the pool created, within a bounded time. */
   @Override
   default void close() {}
 
   /**
-   * How many workers have not ended, whether none will be started any more because the Job is over,
-   * and why it cannot go on, as a reason of its condition; empty while it can.
+   * The state of a pool.
+   *
+   * @param atWork how many workers have not ended
+   * @param finished whether the pool will start no more workers because the Job is over
+   * @param failure why the Job cannot continue, such as {@code BackoffLimitExceeded}
    */
   record Status(long atWork, boolean finished, Optional<String> failure) {}
 }

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.notify;
 
-import io.gleaner.coordinator.concurrent.Background;
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.concurrent.StopToken;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.JobSummary;

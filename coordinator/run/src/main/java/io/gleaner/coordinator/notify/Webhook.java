@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.notify;
 
-import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.config.Authority;
+import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.output;
 
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.LineReader;
+import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
@@ -14,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A {@link JobLog} under {@code --resume}: it keeps the lines of earlier Jobs, and appends. */
-final class ContinuedJobLog implements Results.Sink {
+final class ContinuedJobLog implements ResultSink {
   private static final Pattern IDENTITY = Pattern.compile("(?:[^\t]*\t){4}");
 
   private final AppendChannel lines;

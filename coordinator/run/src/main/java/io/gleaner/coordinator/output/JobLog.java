@@ -1,8 +1,9 @@
 package io.gleaner.coordinator.output;
 
-import io.gleaner.coordinator.store.DeliveredResults;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.LineReader;
+import io.gleaner.coordinator.store.DeliveredResults;
+import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * For a command ended by a signal, Exitval is 128 + Signal. With {@code parallelExitValues} it is 0
  * as in parallel, or -1 after a timeout.
  */
-final class JobLog implements Results.Sink {
+final class JobLog implements ResultSink {
   static final String HEADER =
       "Seq\tHost\tStarttime\tJobRuntime\tSend\tReceive\tExitval\tSignal\tCommand";
 

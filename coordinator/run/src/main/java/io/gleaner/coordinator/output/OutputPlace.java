@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.output;
 
+import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Terminal;
-import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.GleanerException;
 import java.io.FileDescriptor;

@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.output;
 
-import io.gleaner.coordinator.store.ItemOffsets;
-import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.terminal.Texts;
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
+import io.gleaner.coordinator.store.ItemOffsets;
+import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;

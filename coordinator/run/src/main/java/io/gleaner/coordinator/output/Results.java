@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.output;
 
 import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.nio.file.Path;
@@ -172,10 +173,10 @@ public final class Results implements AutoCloseable {
   }
 
   private final class Copy {
-    private final Sink file;
+    private final ResultSink file;
     private long at;
 
-    Copy(Sink file, long at) {
+    Copy(ResultSink file, long at) {
       this.file = file;
       this.at = at;
     }
@@ -191,21 +192,5 @@ public final class Results implements AutoCloseable {
               });
       file.sync();
     }
-  }
-
-  /**
-   * A file that outcomes are written to, in the order of their numbers. One that it has already may
-   * come again, and is written once; so may one that could not be written, for which all throws.
-   */
-  public interface Sink extends AutoCloseable {
-    /** Takes an outcome; it need not be written yet when this returns. */
-    void accept(ItemResult outcome);
-
-    /** Makes everything accepted so far durable. */
-    void sync();
-
-    /** Lets go of the file. Does not make anything durable: {@link #sync} does. */
-    @Override
-    void close();
   }
 }

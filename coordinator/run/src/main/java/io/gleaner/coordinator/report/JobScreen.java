@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.report;
 
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.picture.FailedItems;
 import io.gleaner.coordinator.picture.FailedItems.Group;
 import io.gleaner.coordinator.picture.JobPicture;
 import io.gleaner.coordinator.picture.WorkerAtWork;
 import io.gleaner.coordinator.picture.WorkerAtWork.Running;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.JobSummary;
 import java.util.ArrayList;

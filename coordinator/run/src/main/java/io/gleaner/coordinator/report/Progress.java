@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.report;
 
-import io.gleaner.coordinator.picture.RateMeter;
 import io.gleaner.coordinator.output.OutputPrinter.Screen;
+import io.gleaner.coordinator.picture.RateMeter;
 import io.gleaner.item.TerminalText;
 import io.gleaner.ledger.JobSummary;
 import java.io.IOException;

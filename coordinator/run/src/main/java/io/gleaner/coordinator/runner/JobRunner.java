@@ -1,17 +1,18 @@
 package io.gleaner.coordinator.runner;
 
-import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.collect.Collector;
-import io.gleaner.coordinator.fill.Filler;
-import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.fill.Filler;
+import io.gleaner.coordinator.launch.WorkerEnd;
 import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.output.OutputPrinter.OutputClosedException;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.runner.ExcusedDeaths.Outcomes;
+import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReply;
@@ -125,12 +126,21 @@ public final class JobRunner implements WorkerListener {
     }
   }
 
-  /** Ends the filler, in whatever it waits for; its pacing must have said to stop. */
-  public void endFiller() {
+  /**
+   * Interrupts the filler, whose stop token must already say to stop, and waits for it.
+   *
+   * @param timeout how long to wait, or zero for no limit
+   */
+  public void endFiller(Duration timeout) {
     if (filling != null) {
       filling.interrupt();
-      Background.join(filling, Duration.ZERO);
+      Background.join(filling, timeout);
     }
+  }
+
+  /** Waits until the filler has noticed its stop token. It may be waiting for its input. */
+  void awaitFiller() {
+    Background.join(filling, Duration.ZERO);
   }
 
   /**
@@ -211,8 +221,29 @@ public final class JobRunner implements WorkerListener {
   }
 
   @Override
-  public void ended(String workerId, int exitCode) {
+  public void exited(String workerId, int exitCode) {
     events.add(() -> workerEnded(workerId, exitCode));
+  }
+
+  @Override
+  public void contactLost(String workerId, String reason) {
+    events.add(() -> workerLost(workerId, reason));
+  }
+
+  /** The worker may still be running its items, so its leases are not revoked. */
+  private void workerLost(String id, String reason) {
+    WorkerPool workers = Objects.requireNonNull(pool, "events are handled only while watching");
+    if (leaving || stop.requested()) {
+      workers.dismiss(time.instant());
+    } else {
+      JobSummary job = look();
+      if (!job.ended() && !job.view().suspended()) {
+        notices.accept(
+            "lost contact with worker %s: %s. Any items that it still holds go to other workers when their leases expire."
+                .formatted(id, reason));
+      }
+    }
+    workers.settle(id, new WorkerEnd.ContactLost(), time.instant());
   }
 
   @Override
@@ -223,7 +254,7 @@ public final class JobRunner implements WorkerListener {
   private void workerEnded(String id, int exitCode) {
     WorkerPool workers = Objects.requireNonNull(pool, "events are handled only while watching");
     if (exitCode == 0) {
-      workers.ended(id, exitCode, time.instant());
+      workers.settle(id, new WorkerEnd.Exited(exitCode), time.instant());
       return;
     }
     // Its handlers are dead by now: what it held may go to others at once.
@@ -231,7 +262,7 @@ public final class JobRunner implements WorkerListener {
     WorkerDeath death = WorkerDeath.of(id, exitCode, revoked, session.spec().chunk());
     if (leaving || stop.requested()) {
       workers.dismiss(time.instant());
-      workers.ended(id, exitCode, time.instant());
+      workers.settle(id, new WorkerEnd.Exited(exitCode), time.instant());
       return;
     }
     JobSummary job = look();
@@ -240,14 +271,14 @@ public final class JobRunner implements WorkerListener {
     }
     if (death.hasSuspects() && !job.ended()) {
       excused.add(death);
-      workers.excuse(id, time.instant());
+      workers.settle(id, new WorkerEnd.Excused(), time.instant());
       return;
     }
     if (exitCode == ExitCode.STOPPED.code()) {
       // Before its end is counted: a worker that stopped for a suspended Job has not failed.
       workers.tick(job, ready, time.instant());
     }
-    workers.ended(id, exitCode, time.instant());
+    workers.settle(id, new WorkerEnd.Exited(exitCode), time.instant());
   }
 
   /** Something beside the loop has failed: the run cannot go on. From any thread. */

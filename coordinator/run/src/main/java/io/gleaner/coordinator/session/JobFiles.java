@@ -1,13 +1,13 @@
 package io.gleaner.coordinator.session;
 
-import io.gleaner.coordinator.fill.NextList;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
+import io.gleaner.coordinator.fill.NextList;
 import io.gleaner.coordinator.input.Spool;
+import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.upgrade.FolderUpgrade;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ErrorKind;

@@ -131,6 +131,15 @@ public record JobSession(
     throw gone(job);
   }
 
+  /** Returns this session with {@link #opened} read again. Only one of the two is to be closed. */
+  public JobSession refreshed() {
+    LedgerReply.Opened now = attach(calls, job, leadership.holder).opened;
+    if (now.uid().equals(uid())) {
+      return new JobSession(calls, job, spec, now, leadership);
+    }
+    throw gone(job);
+  }
+
   /** The Job's identity. */
   public String uid() {
     return opened.uid();

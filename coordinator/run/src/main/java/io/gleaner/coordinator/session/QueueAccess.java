@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.session;
 
-import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.queue.FullQueuePolicy;

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.store;
 
-import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.durable.LineReader;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * appended, and the old one's status becomes "retried": so every item counts once. The next list of
  * the Job begins with that, and goes on in the log.
  */
-public final class ResultLog implements Results.Sink {
+public final class ResultLog implements ResultSink {
   private final Path file;
   private final String job;
   private final EarlierResults earlier;
@@ -319,6 +318,11 @@ public final class ResultLog implements Results.Sink {
       }
     }
     return parse(at, to, reader);
+  }
+
+  /** Reads like {@link #read}, but stops at the first entry that ends {@code bytes} or more on. */
+  long readSome(long from, int bytes, Consumer<Entry> reader) {
+    return parse(from, Math.min(end(), from + bytes), reader);
   }
 
   private long parse(long from, long to, Consumer<Entry> reader) {

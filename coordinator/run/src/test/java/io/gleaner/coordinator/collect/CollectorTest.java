@@ -1,16 +1,16 @@
 package io.gleaner.coordinator.collect;
 
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.LedgerCalls;
-import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.session.MemoryServers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.output.OutputPlace;
 import io.gleaner.coordinator.output.OutputPrinter;
 import io.gleaner.coordinator.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.LedgerCalls;
+import io.gleaner.coordinator.session.MemoryServers;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;

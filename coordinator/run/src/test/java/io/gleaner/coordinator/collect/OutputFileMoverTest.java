@@ -1,15 +1,15 @@
 package io.gleaner.coordinator.collect;
 
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.LedgerCalls;
-import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.session.MemoryServers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.LedgerCalls;
+import io.gleaner.coordinator.session.MemoryServers;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.output.Results;
 import io.gleaner.disk.PrivateFile;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;

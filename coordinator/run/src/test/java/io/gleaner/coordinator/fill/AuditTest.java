@@ -1,15 +1,15 @@
 package io.gleaner.coordinator.fill;
 
-import io.gleaner.coordinator.runner.JobRunner;
-import io.gleaner.coordinator.session.JobSession;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.launch.WorkersElsewhere;
+import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.MemoryServers;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import io.gleaner.ledger.Claim;
 import io.gleaner.ledger.ClaimOutcome.Granted;
 import io.gleaner.ledger.Commit;

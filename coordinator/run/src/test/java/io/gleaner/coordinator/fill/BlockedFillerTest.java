@@ -1,21 +1,22 @@
 package io.gleaner.coordinator.fill;
 
-import io.gleaner.coordinator.concurrent.Background;
-import io.gleaner.coordinator.runner.JobRunner;
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.QueueAccess;
-import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.launch.WorkersElsewhere;
-import io.gleaner.coordinator.session.MemoryServers;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.MemoryServers;
+import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.Phase;
 import io.gleaner.queue.ItemPublisher;
 import io.gleaner.queue.QueueAdmin;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,7 @@ class BlockedFillerTest {
       blocked.reached.await();
       stop.request();
       assertThat(end.get().job().view().phase()).isEqualTo(Phase.ACTIVE);
-      runner.endFiller();
+      runner.endFiller(Duration.ZERO);
     }
   }
 

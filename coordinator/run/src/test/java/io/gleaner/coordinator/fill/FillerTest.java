@@ -1,14 +1,14 @@
 package io.gleaner.coordinator.fill;
 
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.QueueAccess;
-import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.concurrent.StoppedException;
-import io.gleaner.coordinator.session.MemoryServers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.MemoryServers;
+import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;

@@ -1,17 +1,17 @@
 package io.gleaner.coordinator.fill;
 
-import io.gleaner.coordinator.session.JobFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.fill.NextList.Difference;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.fill.NextList.Difference;
+import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.item.WorkItem;

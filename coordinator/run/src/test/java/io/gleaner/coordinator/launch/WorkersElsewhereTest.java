@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.launch;
 
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.MemoryServers;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.MemoryServers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.gleaner.coordinator.notify;
 
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.session.MemoryServers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpServer;
+import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.MemoryServers;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerRequest;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.output;
 
-import io.gleaner.coordinator.store.EarlierResults;
-import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.store.ItemResults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.coordinator.store.EarlierResults;
+import io.gleaner.coordinator.store.ItemResults;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;

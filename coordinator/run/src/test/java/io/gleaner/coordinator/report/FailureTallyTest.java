@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.report;
 
-import io.gleaner.coordinator.store.ItemResults;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.store.ItemResults;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.report;
 
-import io.gleaner.coordinator.output.OutputPlace;
-import io.gleaner.coordinator.output.OutputPrinter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.output.OutputPlace;
 import io.gleaner.coordinator.output.OutputPlace.Shown;
+import io.gleaner.coordinator.output.OutputPrinter;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.report;
 
-import io.gleaner.coordinator.terminal.Texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerSpec;

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.runner;
 
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.launch.WorkersElsewhere;
-import io.gleaner.coordinator.session.MemoryServers;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.launch.WorkersElsewhere;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.MemoryServers;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Phase;

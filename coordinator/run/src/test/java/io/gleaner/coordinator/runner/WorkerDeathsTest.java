@@ -1,16 +1,16 @@
 package io.gleaner.coordinator.runner;
 
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.session.MemoryServers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.launch.ReconciledPool;
 import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerPool;
-import io.gleaner.coordinator.launch.process.LocalWorkerPool;
 import io.gleaner.coordinator.launch.process.ProcessLauncher;
 import io.gleaner.coordinator.launch.process.StartedWorker;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.MemoryServers;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.ClaimOutcome;
@@ -146,8 +146,8 @@ class WorkerDeathsTest {
           workers.add(worker);
           return worker;
         };
-    try (LocalWorkerPool pool =
-        new LocalWorkerPool(
+    try (ReconciledPool pool =
+        new ReconciledPool(
             new ProcessLauncher(starter, logs, Duration.ZERO, runner),
             FakeWorker::order,
             new SlotPlan(2, 4, false),

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.session;
 
-import io.gleaner.coordinator.concurrent.StoppedException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.ledger.LedgerReading;
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.session;
 
-import io.gleaner.coordinator.fill.Filler;
-import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.fill.Filler;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.item.Bytes;

@@ -1,10 +1,12 @@
 package io.gleaner.coordinator.manifest;
 
-import io.gleaner.coordinator.description.JobParameters;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.Quantities;
 import io.gleaner.config.SizeLimits;
+import io.gleaner.coordinator.description.JobDescription;
+import io.gleaner.coordinator.description.JobParameters;
+import io.gleaner.coordinator.description.JobPolicy;
 import io.gleaner.coordinator.input.Cleaning;
 import io.gleaner.coordinator.input.InputNotices;
 import io.gleaner.coordinator.input.InputRule;
@@ -14,10 +16,6 @@ import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.TableRule;
 import io.gleaner.coordinator.input.UsedKeys;
-import io.gleaner.coordinator.input.Cleaning;
-import io.gleaner.coordinator.input.InputNotices;
-import io.gleaner.coordinator.input.ItemCut;
-import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.JobSpec;
 import io.gleaner.coordinator.job.PodFailurePolicy;
 import io.gleaner.coordinator.job.manifest.GoJson;
@@ -27,14 +25,13 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.OutputSettings;
-import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.FailureRule;
-import io.gleaner.retry.RetryPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,13 +40,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param job the Job of its workers, with defaults
  * @param command what runs for each, with its replacement strings; empty for a Java handler
+ * @param rule the input rule that the ledger stores
  */
 public record WorkQueueSpec(
     JobSpec job,
     Items items,
     List<String> command,
-    HandlerSettings handler,
-    LedgerSpec ledger,
+    JobDescription description,
+    InputRule rule,
     @Nullable String onEnd,
     @Nullable String onEndUrl) {
   /** Its fields that are a Job's too. */
@@ -83,15 +81,26 @@ public record WorkQueueSpec(
         new ItemCut(format, most)
             .with(cleaning(cleaned))
             .with(TableRule.forCommand(null, false, handler.columnNames(words), command));
-    String parameters = JobParameters.text(format, handler, words);
+    List<FailureRule> rules =
+        json.path("onExit").valueStream().map(rule -> FailureRule.parse(rule(rule))).toList();
     return new WorkQueueSpec(
         job,
         new Items(items.path("file").textValue(), texts(items.path("list")), cut),
         command,
-        handler,
-        ledger(json, parameters, watched ? null : job.activeDeadlineSeconds()),
+        describe(json, format, rules, watched ? null : job.activeDeadlineSeconds()),
+        InputRule.RAW,
         json.path("onEnd").textValue(),
         json.path("onEndUrl").textValue());
+  }
+
+  /** Returns how the workers run the items. */
+  public HandlerSettings handler() {
+    return description.handler();
+  }
+
+  /** Returns what the ledger stores for this Job. */
+  public LedgerSpec ledger() {
+    return description.ledgerSpec(rule);
   }
 
   private static Cleaning cleaning(boolean automatic) {
@@ -111,32 +120,37 @@ public record WorkQueueSpec(
         job,
         new Items(items.file(), items.list(), items.cut().with(cleaning(rule.cleaned()))),
         command,
-        handler,
-        ledger.withParameters(JobParameters.withInputRule(ledger.parameters(), rule)),
+        description,
+        rule,
         onEnd,
         onEndUrl);
   }
 
   /** Returns a copy whose workers know the keys that the command names and some item has. */
   public WorkQueueSpec withKeysOf(ItemSource source) {
+    HandlerSettings handler = handler();
     if (!handler.columns() || handler.isStream() || items.cut().format() == ItemFormat.CSV) {
       return this;
     }
-    UsedKeys keys = new UsedKeys(handler.columnNames(command.stream().map(Bytes::utf8).toList()));
+    UsedKeys keys = new UsedKeys(handler.columnNames(description.command()));
     try (ItemCursor cursor = source.items()) {
       keys.addAll(cursor);
     }
     return new WorkQueueSpec(
-        job, items, command, handler.withKeys(keys.found()), ledger, onEnd, onEndUrl);
+        job,
+        items,
+        command,
+        description.with(handler.withKeys(keys.found())),
+        rule,
+        onEnd,
+        onEndUrl);
   }
 
   /** Checks the command against the first item, if there is one, and returns any warnings. */
   public List<String> check(ItemSource source) {
     try (ItemCursor cursor = source.items()) {
       WorkItem first = cursor.next();
-      return first == null
-          ? List.of()
-          : handler.checkFirst(command.stream().map(Bytes::utf8).toList(), first.body());
+      return first == null ? List.of() : handler().checkFirst(description.command(), first.body());
     }
   }
 
@@ -177,27 +191,29 @@ public record WorkQueueSpec(
             : null);
   }
 
-  private static LedgerSpec ledger(JsonNode spec, String parameters, @Nullable Long deadline) {
-    RetryPolicy retry = RetryPolicy.DEFAULT;
-    long delay = retryDelay(spec).toMillis();
-    Duration longest = Duration.ofMillis(Math.max(retry.maxDelayMillis(), delay));
-    List<FailureRule> rules =
-        spec.path("onExit").valueStream().map(rule -> FailureRule.parse(rule(rule))).toList();
-    return new LedgerSpec(
-        parameters,
-        lease(spec).toMillis(),
-        new RetryPolicy(
-            (int) spec.path("maxAttempts").asLong(retry.maxAttempts()),
-            delay,
-            duration(spec.path("maxRetryDelay"), longest).toMillis(),
-            new FailurePolicy(rules)),
-        spec.path("maxFailedItems").asLong(LedgerSpec.UNSET),
-        spec.path("tolerateFailedItems").asLong(LedgerSpec.UNSET),
-        deadline == null ? LedgerSpec.UNSET : deadline * 1000,
-        bytes(spec.path("maxWaitingResultBytes"), LedgerSpec.DEFAULT_MAX_WAITING_RESULT_BYTES),
-        spec.path("speculate").asBoolean(),
-        spec.path("speculate").asBoolean() ? 0 : handler(spec).chunk(),
-        spec.has("rate") ? Quantities.stepMicros(spec.get("rate").asText()) : 0);
+  /** Returns the description of a spec whose format and rules have been read. It may be invalid. */
+  static JobDescription describe(
+      JsonNode spec, ItemFormat format, List<FailureRule> rules, @Nullable Long deadlineSeconds) {
+    JobPolicy policy =
+        new JobPolicy(
+            field(spec, "lease", Quantities::duration),
+            spec.has("maxAttempts") ? spec.get("maxAttempts").asInt() : null,
+            field(spec, "retryDelay", Quantities::duration),
+            field(spec, "maxRetryDelay", Quantities::duration),
+            rules,
+            spec.has("rate") ? Quantities.stepMicros(spec.get("rate").asText()) : 0,
+            spec.has("maxFailedItems") ? spec.get("maxFailedItems").asLong() : null,
+            spec.has("tolerateFailedItems") ? spec.get("tolerateFailedItems").asLong() : null,
+            deadlineSeconds == null ? null : Duration.ofSeconds(deadlineSeconds),
+            field(spec, "maxWaitingResultBytes", Quantities::bytes),
+            spec.path("speculate").asBoolean(),
+            /* chunk= */ null);
+    return new JobDescription(
+        format, command(spec).stream().map(Bytes::utf8).toList(), handler(spec), policy);
+  }
+
+  private static <T> @Nullable T field(JsonNode spec, String name, Function<String, T> parser) {
+    return spec.has(name) ? parser.apply(spec.get(name).asText()) : null;
   }
 
   static List<String> command(JsonNode spec) {
@@ -205,15 +221,6 @@ public record WorkQueueSpec(
     return Stream.of("command", "args")
         .flatMap(part -> texts(container.path(part)).stream())
         .toList();
-  }
-
-  static Duration lease(JsonNode spec) {
-    return duration(spec.path("lease"), Duration.ofMillis(LedgerSpec.DEFAULT_LEASE_MILLIS));
-  }
-
-  static Duration retryDelay(JsonNode spec) {
-    return duration(
-        spec.path("retryDelay"), Duration.ofMillis(RetryPolicy.DEFAULT.initialDelayMillis()));
   }
 
   /** A rule in the words of {@code --on-exit}. */

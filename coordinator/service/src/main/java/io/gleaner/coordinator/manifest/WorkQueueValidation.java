@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.manifest;
 
 import static io.gleaner.coordinator.manifest.WorkQueueSpec.bytes;
-import static io.gleaner.coordinator.manifest.WorkQueueSpec.duration;
 import static io.gleaner.coordinator.manifest.WorkQueueSpec.texts;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,13 +8,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
 import io.gleaner.config.SizeLimits;
 import io.gleaner.coordinator.control.RetryRequest;
+import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.notify.EndNotice.EndListener;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.retry.FailureRule;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -33,9 +31,9 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
     LocalPodValidation.ofTemplate(
         object.get("spec").get("template"), !check.spec.path("handler").has("classpath"));
     check.items();
+    check.description();
     check.handler();
-    check.retries();
-    check.limits();
+    check.exitRules();
     check.end();
     check.retryRequest();
   }
@@ -93,9 +91,6 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
   }
 
   private void handler() {
-    WorkQueueSpec.handler(spec)
-        .check(
-            WorkQueueSpec.command(spec), (setting, why) -> wrong("handler." + setting.field, why));
     JsonNode handler = spec.path("handler");
     boolean java = handler.has("classpath");
     must(
@@ -112,28 +107,18 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
         "compares a file with what output names: give that too.");
   }
 
-  private void retries() {
-    long attempts = spec.path("maxAttempts").asLong(1);
-    must(attempts >= 1, "maxAttempts", "must be at least 1, not %s.".formatted(attempts));
-    Duration delay = WorkQueueSpec.retryDelay(spec);
-    Duration longest = duration(spec.path("maxRetryDelay"), delay);
-    must(longest.compareTo(delay) >= 0, "maxRetryDelay", "must not be shorter than retryDelay.");
+  /**
+   * The format and the exit rules are checked separately, and the description does not check them.
+   */
+  private void description() {
+    WorkQueueSpec.describe(spec, ItemFormat.LINES, List.of(), null)
+        .check((setting, why) -> wrong(setting.field, why));
+  }
+
+  private void exitRules() {
     for (ManifestField rule : object.get("spec").get("onExit").parts()) {
       read(rule, () -> FailureRule.parse(WorkQueueSpec.rule(rule.json())));
     }
-  }
-
-  private void limits() {
-    Duration lease = WorkQueueSpec.lease(spec);
-    must(lease.compareTo(LedgerSpec.SHORTEST_LEASE) >= 0, "lease", "must be at least 3s.");
-    Duration grace = duration(spec.path("handler").path("grace"), Duration.ZERO);
-    boolean fits = grace.multipliedBy(5).compareTo(lease) <= 0;
-    must(fits, "handler.grace", "must be at most a fifth of the lease.");
-    for (String field : List.of("maxFailedItems", "tolerateFailedItems")) {
-      must(spec.path(field).asLong(0) >= 0, field, "must be greater than or equal to 0");
-    }
-    long waiting = bytes(spec.path("maxWaitingResultBytes"), 1);
-    must(waiting >= 1, "maxWaitingResultBytes", "must be at least 1 byte.");
   }
 
   private void retryRequest() {

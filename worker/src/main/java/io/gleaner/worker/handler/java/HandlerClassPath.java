@@ -40,6 +40,10 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
 
   /** The handler of that name, or the only one there is; else a configuration error. */
   WorkHandler find(@Nullable String name) {
+    Class<?> type = name == null ? null : classNamed(name);
+    if (type != null && WorkHandler.class.isAssignableFrom(type)) {
+      return instantiate(type.asSubclass(WorkHandler.class));
+    }
     List<WorkHandler> all = loadAll();
     refuseIf(
         all.isEmpty(),
@@ -63,6 +67,31 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
       loader.close();
     } catch (IOException e) {
       throw GleanerException.unreachable("cannot close " + text, e);
+    }
+  }
+
+  private @Nullable Class<?> classNamed(String name) {
+    try {
+      return Class.forName(name, /* initialize= */ false, loader);
+    } catch (ClassNotFoundException | LinkageError e) {
+      // It may be the name of a registered handler.
+      return null;
+    }
+  }
+
+  /** Creates a handler that was named by its class, and so need not be registered as a service. */
+  private WorkHandler instantiate(Class<? extends WorkHandler> type) {
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    thread.setContextClassLoader(loader);
+    try {
+      return type.getConstructor().newInstance();
+    } catch (ReflectiveOperationException | LinkageError e) {
+      Throwable reason = e.getCause() == null ? e : e.getCause();
+      throw GleanerException.configuration(
+          "the handler %s cannot be created: %s.".formatted(type.getName(), reason), e);
+    } finally {
+      thread.setContextClassLoader(before);
     }
   }
 

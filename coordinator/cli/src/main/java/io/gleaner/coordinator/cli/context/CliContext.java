@@ -1,14 +1,15 @@
 package io.gleaner.coordinator.cli.context;
 
+import io.gleaner.coordinator.client.Caller;
+import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.terminal.Terminal;
-import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.disk.WaitingOutput;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.TerminalText;
-import io.gleaner.process.ThisHost;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -17,9 +18,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -41,7 +40,8 @@ public record CliContext(
     OutputStream out,
     PrintStream err,
     @Nullable ControlPlane control,
-    AtomicReference<Progress> drawn) {
+    AtomicReference<Progress> drawn)
+    implements Caller {
   /** The program as it was called, which the script that starts it tells. */
   public static final String PROGRAM = System.getProperty("gleaner.called", "gleaner");
 
@@ -113,6 +113,7 @@ public record CliContext(
   }
 
   /** Tells the person something; of several threads one at a time. */
+  @Override
   public void say(String sentence) {
     sayAsItIs(callable(sentence, PROGRAM));
   }
@@ -147,11 +148,5 @@ public record CliContext(
             ? String.valueOf(error.getMessage())
             : "internal error: " + error + ". Run it with --verbose, and report what it shows.");
     return error instanceof StoppedException ? ExitCode.STOPPED : ExitCode.of(error);
-  }
-
-  /** A name of this process that no other has: {@code pid 4711 on myhost (1f2e3d4c)}. */
-  public String holder() {
-    String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
-    return "pid %s on %s (%s)".formatted(ProcessHandle.current().pid(), ThisHost.name(), unique);
   }
 }

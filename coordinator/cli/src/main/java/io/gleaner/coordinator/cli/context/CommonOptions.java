@@ -1,9 +1,12 @@
 package io.gleaner.coordinator.cli.context;
 
-import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.cli.GleanerMain;
+import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobLocator;
+import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.options.ServerOptions;
 import java.util.Optional;
@@ -27,6 +30,35 @@ public class CommonOptions extends ServerOptions {
 
   public Optional<Endpoints> endpoints() {
     return endpoints(context.env());
+  }
+
+  /** Returns what finds the servers of a Job. */
+  public JobLocator locator() {
+    return new JobLocator(context, endpoints(), awaitServers());
+  }
+
+  /** Connects to the applied objects: on the configured servers, or the local coordinator's. */
+  public ControlPlane controlPlane() {
+    ControlPlane given = context.control();
+    if (given != null) {
+      return given;
+    }
+    return ControlPlane.at(
+        controlServers()
+            .orElseThrow(
+                refusal(
+                    "No coordinator runs on this machine, and no servers are configured: start"
+                        + " gleaner coordinator, or give --broker and --ledger.")),
+        "cli");
+  }
+
+  /** Returns whether servers are configured or a coordinator runs on this machine. */
+  public boolean hasControlPlane() {
+    return context.control() != null || controlServers().isPresent();
+  }
+
+  private Optional<Endpoints> controlServers() {
+    return endpoints().or(() -> EmbeddedServers.find(ControlPlane.folder(context.env())));
   }
 
   /** What this machine keeps of a Job. */

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.cli.context;
 
-import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.terminal.Terminal;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;

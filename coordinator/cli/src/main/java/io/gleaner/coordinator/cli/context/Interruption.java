@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.cli.context;
 
-import io.gleaner.coordinator.output.OutputPrinter.OutputClosedException;
-import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.output.OutputPrinter.OutputClosedException;
+import io.gleaner.coordinator.report.Progress;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
@@ -51,7 +51,8 @@ public final class Interruption {
   }
 
   /** Listens from now on; the farewell says what is kept, and how to go on. */
-  public static Interruption listen(CliContext context, Duration patience, Supplier<String> farewell) {
+  public static Interruption listen(
+      CliContext context, Duration patience, Supplier<String> farewell) {
     Interruption made = new Interruption(context, patience, farewell);
     List.of("INT", "TERM", "HUP").forEach(name -> onSignal(name, () -> made.hear(name)));
     DiskSpace.waitBy(made.stop::goOnOrThrow, context::say);

@@ -1,13 +1,13 @@
 package io.gleaner.coordinator.cli.jobs;
 
-import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.context.JobServers;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.FailedAttempt;
@@ -38,7 +38,7 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
 
   @Override
   public void run() {
-    JobServers.use(job, this, this::list);
+    locator().use(job, this::list);
   }
 
   private void list(JobServers servers) {

@@ -1,21 +1,19 @@
 package io.gleaner.coordinator.cli.jobs;
 
-import io.gleaner.coordinator.cli.context.JobServers;
-import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.cli.context.ShellWords;
+import io.gleaner.coordinator.client.JobLocator;
+import io.gleaner.coordinator.client.LastSeen;
 import io.gleaner.coordinator.display.Ages;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.embedded.EmbeddedServers.FolderInUseException;
 import io.gleaner.coordinator.input.ItemDigest;
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.session.JobFiles;
-import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
-import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
@@ -40,10 +38,9 @@ import java.util.stream.Stream;
  */
 public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   private static final String CALL = "call";
-  private static final String INTERRUPTED = "Interrupted";
+  private static final String INTERRUPTED = LastSeen.INTERRUPTED;
   private static final String RUNNING = "Running";
   private static final LastSeen UNKNOWN = new LastSeen("Unknown", "-", 0);
-  private static final LastSeen NEWER = new LastSeen("NewerVersion", "-", 0);
   private static final LastSeen KILLED = new LastSeen(INTERRUPTED, "-", 0);
 
   Table table(long nowMillis) {
@@ -94,7 +91,7 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
 
   private LastSeen seen(StateFolder folder) {
     return EmbeddedServers.find(folder)
-        .or(() -> JobServers.wereStarted(folder) ? Optional.empty() : configured)
+        .or(() -> JobLocator.hasEmbeddedData(folder) ? Optional.empty() : configured)
         .flatMap(servers -> ask(servers, folder))
         .or(() -> LastSeen.read(folder))
         .orElseGet(() -> JobFiles.keepResults(folder) ? KILLED : withoutNotes(folder));
@@ -102,7 +99,7 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
 
   /** Release c732534 left only the ledger's data, or nothing if the servers were configured. */
   private LastSeen withoutNotes(StateFolder folder) {
-    if (!JobServers.wereStarted(folder)) {
+    if (!JobLocator.hasEmbeddedData(folder)) {
       return UNKNOWN;
     }
     if (!Files.exists(folder.file("redis/appendonlydir"))) {
@@ -148,64 +145,6 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
     } catch (GleanerException e) {
       // It has just ended, or is not to be reached: what was written down will do.
       return Optional.empty();
-    }
-  }
-
-  /**
-   * A Job as a list shows it, its items as in {@code 56/100}. A run that ends writes it into the
-   * Job's folder, as does {@code retry} afterwards; a run that begins removes it, so that a killed
-   * one leaves nothing that is wrong.
-   */
-  public record LastSeen(String status, String done, long openedAt) {
-    private static final String FILE = "last-seen";
-
-    static LastSeen of(StateFolder folder, JobSummary job) {
-      int before = new JobFiles(folder, job.uid()).doneBefore();
-      String total = job.total() < 0 ? "?" : Long.toString(before + job.total());
-      return new LastSeen(Texts.status(job), (before + job.done()) + "/" + total, job.openedAt());
-    }
-
-    public static LastSeen ofStopped(StoredJob job) {
-      return of(job, INTERRUPTED);
-    }
-
-    private static LastSeen of(StoredJob job, String statusIfActive) {
-      Phase phase = job.phase();
-      if (job.isNewer() || phase == null) {
-        return NEWER;
-      }
-      String total = job.total() < 0 ? "?" : Long.toString(job.total());
-      return new LastSeen(
-          phase.terminal() ? phase.text() : statusIfActive,
-          job.done() + "/" + total,
-          job.openedAt());
-    }
-
-    public static Optional<LastSeen> read(StateFolder folder) {
-      return folder
-          .note(FILE)
-          .filter(text -> text.matches("\\S+ \\S+ [0-9]{1,18}"))
-          .map(text -> text.split(" ", 3))
-          .map(words -> new LastSeen(words[0], words[1], Long.parseLong(words[2])));
-    }
-
-    public static void write(StateFolder folder, JobSession session) {
-      try {
-        JobSummary job = session.summary();
-        LastSeen seen = of(folder, job);
-        String status = job.ended() ? seen.status : INTERRUPTED;
-        new LastSeen(status, seen.done, seen.openedAt).write(folder);
-      } catch (GleanerException e) {
-        // Only the list misses it: the run has its result.
-      }
-    }
-
-    public void write(StateFolder folder) {
-      folder.write(FILE, status + " " + done + " " + openedAt + "\n");
-    }
-
-    public static void remove(StateFolder folder) {
-      folder.delete(FILE);
     }
   }
 }

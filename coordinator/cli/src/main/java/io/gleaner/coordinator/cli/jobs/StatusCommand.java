@@ -1,20 +1,20 @@
 package io.gleaner.coordinator.cli.jobs;
 
-import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
-import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.context.JobServers;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions.AppliedCluster;
+import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
+import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterJobState;
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.session.QueueAccess;
-import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
@@ -57,7 +57,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
   @Override
   public void run() {
     if (job != null) {
-      JobServers.use(job, this, this::show);
+      locator().use(job, this::show);
       return;
     }
     require(format != Format.JSON, "-o json is for one job: give its name.");

@@ -1,22 +1,23 @@
 package io.gleaner.coordinator.cli.jobs;
 
-import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.context.ControlPlane;
-import io.gleaner.coordinator.cli.context.FullScreen;
-import io.gleaner.coordinator.cli.context.JobServers;
-import io.gleaner.coordinator.cli.context.Verdict;
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.context.FullScreen;
+import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobLocator;
+import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.client.Verdict;
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.ObjectKey;
+import io.gleaner.coordinator.fill.Republisher;
 import io.gleaner.coordinator.picture.JobPicture;
 import io.gleaner.coordinator.report.JobScreen;
 import io.gleaner.coordinator.report.Progress;
-import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.JobWatch;
 import io.gleaner.coordinator.session.QueueAccess;
-import io.gleaner.coordinator.fill.Republisher;
-import io.gleaner.coordinator.concurrent.RetryLoop;
-import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.io.IOException;
@@ -50,8 +51,8 @@ public final class TopCommand extends CommonOptions implements Runnable {
   public void run() {
     JobName name = job != null ? job : only();
     try {
-      JobServers.use(name, this, this::watch);
-    } catch (JobServers.ServersEndedException e) {
+      locator().use(name, this::watch);
+    } catch (JobLocator.ServersEndedException e) {
       if (applied) {
         throw e;
       }

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.cli.jobs;
 
-import io.gleaner.coordinator.cli.context.ControlPlane;
-import io.gleaner.coordinator.cli.context.JobServers;
+import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.picture.JobHistory;
 import io.gleaner.coordinator.picture.JobPicture;
-import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.JobWatch;

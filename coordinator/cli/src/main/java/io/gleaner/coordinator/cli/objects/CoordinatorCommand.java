@@ -1,11 +1,12 @@
 package io.gleaner.coordinator.cli.objects;
 
-import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.context.ControlPlane;
-import io.gleaner.coordinator.cli.context.Interruption;
-import io.gleaner.coordinator.cli.options.PageOptions;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.context.Interruption;
+import io.gleaner.coordinator.cli.options.PageOptions;
+import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.process.ProcessRunner;
 import io.gleaner.coordinator.control.service.CoordinatorService;
 import io.gleaner.coordinator.control.service.WorkQueueContext;
@@ -14,7 +15,6 @@ import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.coordinator.page.PageServer;
 import io.gleaner.coordinator.report.JobMetrics;
-import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.metrics.MetricsServer;
 import io.gleaner.options.MetricsOptions;
 import io.gleaner.process.ThisHost;

@@ -1,9 +1,10 @@
 package io.gleaner.coordinator.cli.objects;
 
-import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.context.ControlPlane;
-import io.gleaner.coordinator.cli.context.JobServers;
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject.Deletion;
@@ -12,7 +13,6 @@ import io.gleaner.coordinator.control.client.WaitCondition;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.QueueAccess;
-import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
@@ -79,11 +79,11 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
     }
     ExitCode code = ExitCode.COMPLETE;
     for (JobName name : words.stream().map(JobName::new).toList()) {
-      if (ignoreNotFound && !folder(name).exists() && !ControlPlane.isKnown(this)) {
+      if (ignoreNotFound && !folder(name).exists() && !hasControlPlane()) {
         continue;
       }
       try {
-        JobServers.use(name, this, this::deleteRun);
+        locator().use(name, this::deleteRun);
         EmbeddedServers.forget(folder(name));
       } catch (GleanerException e) {
         // As rm does, it goes on with the others.
@@ -112,7 +112,7 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
         selectsByType()
             ? List.of()
             : files.names.isEmpty() ? ObjectNames.applied(words) : files.keys(context);
-    try (ControlPlane open = ControlPlane.open(this)) {
+    try (ControlPlane open = controlPlane()) {
       List<ObjectKey> keys = selectsByType() ? selected(open) : named;
       if (!ignoreNotFound) {
         named.forEach(open::object);

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli.objects;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.context.ControlPlane;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.client.JsonPathTemplate;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,21 +73,26 @@ public final class GetCommand extends CommonOptions implements Runnable {
   @Override
   public void run() {
     ObjectSelection selection = selection();
-    if (cluster.onKubernetes()) {
-      require(
-          selection.wanted().keySet().equals(Set.of(Kind.WORKER))
-              && words.size() == 1
-              && !watch
-              && !selector.isGiven()
-              && sortBy == null
-              && List.of("", "wide", "name").contains(format),
-          "Of a cluster, get lists workers, as a table or by name; kubectl shows the rest.");
-      try (Cluster there = cluster.connect(context)) {
-        print(Map.of(Kind.WORKER, Tables.clusterWorkers(there.workers(), Instant.now())));
-      }
-      return;
+    cluster
+        .connector(context)
+        .ifPresentOrElse(it -> listPods(selection, it), () -> list(selection));
+  }
+
+  private void listPods(ObjectSelection selection, Supplier<Cluster> connector) {
+    require(
+        selection.wanted().keySet().equals(Set.of(Kind.WORKER))
+            && words.size() == 1
+            && !watch
+            && !selector.isGiven()
+            && sortBy == null
+            && List.of("", "wide", "name").contains(format),
+        "Of a cluster, get lists workers, as a table or by name; kubectl shows the rest.");
+    try (Cluster there = connector.get()) {
+      print(Map.of(Kind.WORKER, Tables.clusterWorkers(there.workers(), Instant.now())));
     }
-    cluster.requireNone();
+  }
+
+  private void list(ObjectSelection selection) {
     Optional<DocumentFormat> document = DocumentFormat.parse(format);
     require(
         document.isPresent() || List.of("", "wide", "name").contains(format),
@@ -94,7 +100,7 @@ public final class GetCommand extends CommonOptions implements Runnable {
     require(
         !watch || (selection.wanted().size() == 1 && List.of("", "wide").contains(format)),
         "-w shows one type, as a table.");
-    try (ControlPlane open = ControlPlane.open(this)) {
+    try (ControlPlane open = controlPlane()) {
       long version = open.objects().awaitChange(0, Duration.ZERO);
       List<ListedObjects> there =
           selection.read(open, ignoreNotFound).stream().map(this::sorted).toList();

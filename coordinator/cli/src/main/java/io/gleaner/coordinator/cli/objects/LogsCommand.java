@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.cli.objects;
 
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.context.ControlPlane;
+import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject.Owner;
@@ -97,7 +97,7 @@ public final class LogsCommand extends CommonOptions implements Runnable {
             : word.contains("/")
                 ? ObjectNames.keys(List.of(word)).get(0)
                 : new ObjectKey(Kind.WORKER, word);
-    try (ControlPlane open = ControlPlane.open(this)) {
+    try (ControlPlane open = controlPlane()) {
       Predicate<WorkerRecord> wanted = target == null ? selected(open) : wanted(open, target);
       for (boolean first = true; ; first = false) {
         List<WorkerRecord> workers = open.workers().workers().stream().filter(wanted).toList();

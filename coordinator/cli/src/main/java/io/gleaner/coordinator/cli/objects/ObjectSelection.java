@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.cli.objects;
 
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.context.ControlPlane;
+import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.PodMetadata;
@@ -23,7 +23,8 @@ import java.util.function.Predicate;
  * @param wanted the names for each kind; an empty list stands for all of that kind
  * @param single whether exactly one object was named, which is then not printed as a list
  */
-public record ObjectSelection(Map<Kind, List<String>> wanted, boolean single, LabelSelector selector) {
+public record ObjectSelection(
+    Map<Kind, List<String>> wanted, boolean single, LabelSelector selector) {
   /** Parses {@code TYPE[,TYPE]}, {@code TYPE NAME...} or {@code TYPE/NAME...}. */
   public static ObjectSelection parse(List<String> words, LabelSelector selector) {
     if (namesTypes(words)) {

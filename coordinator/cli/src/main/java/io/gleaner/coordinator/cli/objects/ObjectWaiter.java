@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.cli.objects;
 
-import io.gleaner.coordinator.cli.context.ControlPlane;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.RetryRequest;

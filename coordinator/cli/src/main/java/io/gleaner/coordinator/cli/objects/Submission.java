@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli.objects;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.context.ControlPlane;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
@@ -76,7 +76,7 @@ final class Submission {
 
   void createFromCronJob(String cronJob, String name, CommonOptions options) {
     Consumer<List<Outcome>> printer = printer(options.context);
-    try (ControlPlane plane = ControlPlane.open(options)) {
+    try (ControlPlane plane = options.controlPlane()) {
       awaitDeletion(plane, new ObjectKey(Kind.JOB, name), options.context);
       Applier applier = new Applier(plane.objects(), ControlPlane.items(options.context.env()));
       printer.accept(List.of(applier.createFrom(cronJob, name, isDryRun(), Instant.now())));
@@ -101,11 +101,11 @@ final class Submission {
 
   /** Returns null for a dry run that goes without a coordinator. */
   private @Nullable ControlPlane connect(CommonOptions options) {
-    if (dryRun == DryRun.CLIENT || (dryRun == DryRun.TRUE && !ControlPlane.isKnown(options))) {
+    if (dryRun == DryRun.CLIENT || (dryRun == DryRun.TRUE && !options.hasControlPlane())) {
       return null;
     }
     try {
-      return ControlPlane.open(options);
+      return options.controlPlane();
     } catch (GleanerException e) {
       if (dryRun != DryRun.TRUE || e.kind() != ErrorKind.TRANSIENT) {
         throw e;

@@ -1,23 +1,23 @@
 package io.gleaner.coordinator.cli.objects;
 
+import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.context.ControlPlane;
-import io.gleaner.coordinator.cli.context.JobServers;
 import io.gleaner.coordinator.cli.options.ProgressOptions;
-import io.gleaner.coordinator.cli.context.Verdict;
-import io.gleaner.config.JobName;
+import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.client.Verdict;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.control.client.WaitCondition;
+import io.gleaner.coordinator.fill.LostItemsCheck;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.runner.JobRunner;
 import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.fill.LostItemsCheck;
 import io.gleaner.coordinator.session.QueueAccess;
-import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -83,7 +83,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       awaitObjects(WaitCondition.parse(wanted));
     } else {
       StopSignal stop = timeout == null ? new StopSignal() : new StopSignal(timeout);
-      JobServers.use(new JobName(words.get(0)), this, servers -> awaitRun(servers, stop));
+      locator().use(new JobName(words.get(0)), servers -> awaitRun(servers, stop));
     }
     return verdict.code();
   }
@@ -98,7 +98,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
         selectsByType()
             ? List.of()
             : files.names.isEmpty() ? ObjectNames.keys(words) : keysOfFiles(waiting);
-    try (ControlPlane open = ControlPlane.open(this)) {
+    try (ControlPlane open = controlPlane()) {
       ObjectWaiter waiter = new ObjectWaiter(open, waiting, limit);
       waiter.awaitAll(
           selectsByType() ? selected(waiter) : named,

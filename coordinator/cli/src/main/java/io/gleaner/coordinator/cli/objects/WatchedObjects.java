@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.cli.objects;
 
-import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.context.ControlPlane;
-import io.gleaner.coordinator.cli.context.JobServers;
-import io.gleaner.coordinator.cli.jobs.WatchedJob;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.jobs.WatchedJob;
+import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
@@ -15,6 +15,7 @@ import io.gleaner.coordinator.control.client.ObjectEditor;
 import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.page.Watched;
+import io.gleaner.coordinator.page.Watched.OfJob;
 import io.gleaner.coordinator.session.JobWatch;
 import io.gleaner.failure.GleanerException;
 import java.time.Instant;

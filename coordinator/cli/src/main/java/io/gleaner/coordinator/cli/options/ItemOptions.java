@@ -1,10 +1,9 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.input.Combinations;
 import io.gleaner.coordinator.input.FileItemSource;
 import io.gleaner.coordinator.input.InputNotices;
@@ -17,8 +16,8 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.input.ValueSource;
-import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -98,8 +97,8 @@ public final class ItemOptions {
   private Consumer<Bytes> firstCheck = first -> {};
 
   /** Takes GNU parallel's {@code -n} and the number of items that run at once. Call it first. */
-  public void fitWorkers(ClusterOptions cluster, int parallelism) {
-    cutting.fitWorkers(cluster.takeMaxArgs(), parallelism);
+  public void fitWorkers(@Nullable Integer maxArgs, int parallelism) {
+    cutting.fitWorkers(maxArgs, parallelism);
   }
 
   /** Fits the items and the command to each other. Call it before {@link #combine}. */

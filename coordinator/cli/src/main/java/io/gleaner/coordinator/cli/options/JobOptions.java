@@ -1,16 +1,12 @@
 package io.gleaner.coordinator.cli.options;
 
-import static io.gleaner.coordinator.cli.context.CommonOptions.require;
-
 import io.gleaner.config.Quantities;
+import io.gleaner.coordinator.description.JobPolicy;
 import io.gleaner.coordinator.runner.Halt;
-import io.gleaner.item.Chunk;
-import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.Converters;
+import io.gleaner.options.Setting;
 import io.gleaner.queue.amqp.QueueType;
-import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.FailureRule;
-import io.gleaner.retry.RetryPolicy;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +20,7 @@ public final class JobOptions {
       description =
           "How long a worker's items stay its own without a heartbeat; a dead worker's items are"
               + " taken over after it. Default: 15s.")
-  private Duration lease = Duration.ofMillis(LedgerSpec.DEFAULT_LEASE_MILLIS);
+  private @Nullable Duration lease;
 
   @Option(
       names = "--max-attempts",
@@ -85,7 +81,7 @@ public final class JobOptions {
       converter = Converters.OfSize.class,
       description =
           "Workers take no more items while so much output waits to be collected. Default: 64MiB.")
-  private long maxWaitingResults = LedgerSpec.DEFAULT_MAX_WAITING_RESULT_BYTES;
+  private @Nullable Long maxWaitingResults;
 
   @Option(
       names = "--speculate",
@@ -122,53 +118,25 @@ public final class JobOptions {
     }
   }
 
-  /** Refuses what makes no spec, before anything is begun. */
-  void check() {
-    LedgerSpec unused = spec("", 0);
+  /** Refuses an invalid policy. */
+  public void check() {
+    policy().check(Setting::refuseOption);
   }
 
-  /**
-   * The Job's spec, with {@link LedgerSpec#parameters}, and such chunks unless others are asked.
-   */
-  public LedgerSpec spec(String parameters, int suitable) {
-    int size = chunk == null ? suitable : chunk;
-    int attempts = maxAttempts == null ? RetryPolicy.DEFAULT.maxAttempts() : maxAttempts;
-    long firstDelay =
-        retryDelay == null ? RetryPolicy.DEFAULT.initialDelayMillis() : retryDelay.toMillis();
-    require(lease.compareTo(LedgerSpec.SHORTEST_LEASE) >= 0, "--lease must be at least 3s.");
-    require(attempts >= 1, "--max-attempts must be at least 1, not " + attempts + ".");
-    require(
-        activeDeadline == null || !activeDeadline.isZero(),
-        "--active-deadline must be more than 0.");
-    require(maxWaitingResults >= 1, "--max-waiting-results must be at least 1 byte.");
-    require(
-        size >= 0 && size <= Chunk.SIZE && size % Byte.SIZE == 0,
-        "--chunk must be a multiple of 8 up to 512, or 0 for none.");
-    long longestDelay =
-        maxRetryDelay == null
-            ? Math.max(RetryPolicy.DEFAULT.maxDelayMillis(), firstDelay)
-            : maxRetryDelay.toMillis();
-    require(
-        longestDelay >= firstDelay, "--max-retry-delay must not be shorter than --retry-delay.");
-    return new LedgerSpec(
-        parameters,
-        lease.toMillis(),
-        new RetryPolicy(
-            attempts,
-            firstDelay,
-            longestDelay,
-            new FailurePolicy(onExit.stream().map(FailureRule::parse).toList())),
-        count("--max-failed-items", maxFailedItems),
-        count("--tolerate-failed-items", tolerateFailedItems),
-        activeDeadline == null ? LedgerSpec.UNSET : activeDeadline.toMillis(),
+  /** Returns the policy that the options describe. */
+  public JobPolicy policy() {
+    return new JobPolicy(
+        lease,
+        maxAttempts,
+        retryDelay,
+        maxRetryDelay,
+        onExit.stream().map(FailureRule::parse).toList(),
+        rate == null ? stepMicros : Quantities.stepMicros(rate),
+        maxFailedItems,
+        tolerateFailedItems,
+        activeDeadline,
         maxWaitingResults,
         speculate,
-        speculate ? 0 : size,
-        rate == null ? stepMicros : Quantities.stepMicros(rate));
-  }
-
-  private static long count(String option, @Nullable Long items) {
-    require(items == null || items >= 0, option + " must not be negative.");
-    return items == null ? LedgerSpec.UNSET : items;
+        chunk);
   }
 }

@@ -5,13 +5,13 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 
 /** The value of {@code -j}, in any of the forms that GNU parallel accepts. */
-public record JobsOption(String text) {
+record JobsOption(String text) {
   /** How many items run at once with {@code -j 0}: about what GNU parallel reaches by default. */
-  public static final int UNLIMITED_SLOTS = 256;
+  static final int UNLIMITED_SLOTS = 256;
 
   private static final String NUMBER = "[0-9]{1,9}";
 
-  public JobsOption {
+  JobsOption {
     GleanerException.refuseIf(
         !text.matches("[+-]?" + NUMBER + "|[0-9]{1,6}(\\.[0-9]{1,9})?%"),
         ("-j takes a number, a share of the processors (50%%), a difference from their number (+1,"
@@ -20,17 +20,17 @@ public record JobsOption(String text) {
   }
 
   /** Returns true for {@code -j 0}, which asks for as many items at once as possible. */
-  public boolean isUnlimited() {
+  boolean isUnlimited() {
     return text.matches("0+");
   }
 
   /** Returns true unless the value depends on this machine. */
-  public boolean isPlainNumber() {
+  boolean isPlainNumber() {
     return text.matches(NUMBER) && !isUnlimited();
   }
 
   /** Returns the number that the value stands for. Shares are rounded up; it is at least 1. */
-  public int resolve(int processors) {
+  int resolve(int processors) {
     if (isUnlimited()) {
       return UNLIMITED_SLOTS;
     }

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.config.Authority;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.page.PageServer;
 import io.gleaner.coordinator.page.Watched;
 import java.net.InetAddress;

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.cli.context.ShellWords;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.output.OutputPlace;
 import io.gleaner.coordinator.output.OutputPrinter;
@@ -11,9 +11,9 @@ import io.gleaner.coordinator.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.output.ResultTable;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.output.SkippedItems;
+import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.terminal.Texts;
-import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.nio.file.Files;
@@ -163,7 +163,7 @@ public final class ResultOptions {
   }
 
   /** Returns true if {@code --resume} leaves items out of the Job. */
-  boolean skipsItems() {
+  public boolean skipsItems() {
     return skipped != null && skipped.count() > 0;
   }
 

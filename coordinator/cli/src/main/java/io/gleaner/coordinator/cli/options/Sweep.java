@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.coordinator.cli.GleanerMain;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import io.gleaner.coordinator.input.FileItemSource;
@@ -34,7 +33,7 @@ public final class Sweep {
     List<Bytes> raw = words.isEmpty() ? List.of() : RawArguments.last(words);
     for (int from = 0; from < words.size(); ) {
       String sign = words.get(from);
-      int to = from + 1 + GleanerMain.sweepBegins(words.subList(from + 1, words.size()));
+      int to = from + 1 + SweepSigns.indexIn(words.subList(from + 1, words.size()));
       require(
           to > from + 1,
           "Behind %s there is nothing: give it values, or leave it out.".formatted(sign));

@@ -1,15 +1,13 @@
 package io.gleaner.coordinator.cli.options;
 
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.input.UsedKeys;
 import io.gleaner.coordinator.session.JobFiles;
-import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.cli.GleanerMain;
-import io.gleaner.coordinator.cli.context.ShellWords;
-import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.CommandStyle.ItemUse;
 import io.gleaner.item.CommandWords;
@@ -45,7 +43,7 @@ public final class WorkOptions extends HandlerOptions {
   public void fit(ItemOptions items) {
     List<String> words = super.decodedCommand();
     items.fitCommand(this);
-    items.combine(words.subList(GleanerMain.sweepBegins(words), words.size()));
+    items.combine(words.subList(SweepSigns.indexIn(words), words.size()));
     if (items.haveColumns()) {
       readColumns();
     }
@@ -54,7 +52,7 @@ public final class WorkOptions extends HandlerOptions {
   @Override
   public List<String> decodedCommand() {
     List<String> words = super.decodedCommand();
-    return words.subList(0, GleanerMain.sweepBegins(words));
+    return words.subList(0, SweepSigns.indexIn(words));
   }
 
   /** Returns the command's bytes. For items without columns, {1} is rewritten as {}. */
@@ -188,7 +186,7 @@ public final class WorkOptions extends HandlerOptions {
   }
 
   /** Learns the keys of an input that an earlier run has kept, which need not be given again. */
-  void learnKeptKeys(ItemOptions items, StateFolder folder) {
+  public void learnKeptKeys(ItemOptions items, StateFolder folder) {
     UsedKeys keys = keysToFind(items);
     if (keys.isIncomplete()) {
       JobFiles.keptInputs(folder).forEach(file -> Spool.peek(file, keys::add));

@@ -1,24 +1,25 @@
 package io.gleaner.coordinator.cli.run;
 
+import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.options.FillOptions;
-import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.context.Interruption;
+import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ItemOptions;
-import io.gleaner.coordinator.cli.context.JobServers;
 import io.gleaner.coordinator.cli.options.ResultOptions;
-import io.gleaner.coordinator.cli.context.Verdict;
-import io.gleaner.config.JobName;
-import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.cli.options.SweepSigns;
+import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.client.Verdict;
 import io.gleaner.coordinator.description.JobParameters;
-import io.gleaner.coordinator.report.FailureTally;
-import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.fill.Filler;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.launch.WorkerBackend;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.report.FailureTally;
+import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.coordinator.runner.JobRunner;
 import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerSpec;
@@ -77,10 +78,10 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   public Integer call() {
     if (!sweep.isEmpty()) {
       String first = sweep.get(0);
-      require(GleanerMain.sweepBegins(sweep) == 0, "unexpected argument '%s'.".formatted(first));
+      require(SweepSigns.indexIn(sweep) == 0, "unexpected argument '%s'.".formatted(first));
     }
     ItemOptions items = options.items;
-    items.fitWorkers(cluster, 1);
+    items.fitWorkers(cluster.takeMaxArgs(), 1);
     items.combine(sweep);
     options.check();
     require(
@@ -95,7 +96,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
         "--update takes the whole list, and with --no-seal more will come: leave one out.");
     require(follow || !options.page.wanted(), "--ui shows a job up to its end: add --follow.");
     require(
-        follow || !(cluster.onKubernetes() || cluster.clusterGiven()),
+        follow || !cluster.isGiven(),
         "--on kubernetes says whose workers to watch: add --follow, or leave it out.");
     require(
         follow || (options.endListener() == null && !options.metrics.given()),
@@ -111,12 +112,13 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   }
 
   private ExitCode run(Interruption interruption) {
-    LedgerSpec spec = options.job.spec(JobParameters.text(options.items.format()), Chunk.SIZE);
-    try (JobServers servers = JobServers.configured(job, this);
-        QueueAccess queue = servers.queue(options.job.queueType, "fill");
-        JobSession session =
-            new ListUpdate(options, servers, queue, interruption).open("fill", spec, false)) {
-      ForegroundRun run = new ForegroundRun(options, servers, queue, session, interruption);
+    LedgerSpec spec =
+        options.job.policy().ledgerSpec(JobParameters.text(options.items.format()), Chunk.SIZE);
+    try (JobServers servers = locator().shared(job);
+        JobRun open =
+            new ListUpdate(options, servers, context, interruption).open("fill", spec, false)) {
+      JobSession session = open.session();
+      ForegroundRun run = new ForegroundRun(options, context, open, interruption);
       try (ItemSource input = run.open()) {
         session.lead(run.files);
         interruption.during(run.progress, () -> {});
@@ -151,11 +153,11 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   }
 
   private ExitCode follow(ForegroundRun run, ItemSource input, JobServers servers) {
-    ForegroundRun.Workers workers =
-        (uid, listener) -> cluster.workers(servers, run.session, seen -> Optional.empty());
+    WorkerBackend workers =
+        (open, listener) -> cluster.workers(servers, run.session, seen -> Optional.empty());
     try (Results collected = results(run)) {
       FailureTally failures = run.failures(collected);
-      JobRunner.End end = run.work(run.filler(input), collected, workers, line -> {});
+      JobRunner.End end = run.work(input, collected, workers, line -> {});
       // Who read a part of the results and left had what he wanted, unless a signal ended him.
       if (!end.job().view().isOver() || (!end.shown() && run.interruption.signalled())) {
         return run.interruption.code;

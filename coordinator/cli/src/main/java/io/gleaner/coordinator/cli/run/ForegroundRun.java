@@ -1,30 +1,29 @@
 package io.gleaner.coordinator.cli.run;
 
-import io.gleaner.coordinator.cli.options.FillOptions;
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.Interruption;
-import io.gleaner.coordinator.cli.context.JobServers;
+import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ResultOptions;
-import io.gleaner.coordinator.cli.context.Verdict;
-import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.launch.WorkerListener;
-import io.gleaner.coordinator.launch.WorkerPool;
-import io.gleaner.coordinator.report.FailureTally;
-import io.gleaner.coordinator.report.JobMetrics;
-import io.gleaner.coordinator.output.OutputPrinter.Screen;
-import io.gleaner.coordinator.report.Progress;
-import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.report.RunSummary;
-import io.gleaner.coordinator.terminal.Terminal;
+import io.gleaner.coordinator.client.Verdict;
 import io.gleaner.coordinator.collect.Collector;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.fill.Filler;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.notify.EndNotice;
 import io.gleaner.coordinator.notify.EndNotice.EndListener;
-import io.gleaner.coordinator.fill.Filler;
-import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.coordinator.output.OutputPrinter.Screen;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.report.FailureTally;
+import io.gleaner.coordinator.report.JobMetrics;
+import io.gleaner.coordinator.report.Progress;
+import io.gleaner.coordinator.report.RunSummary;
+import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.runner.RunListener;
+import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.QueueAccess;
-import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
@@ -33,7 +32,7 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.metrics.MetricsServer;
 import java.time.Duration;
-import java.util.function.BiFunction;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,39 +44,30 @@ final class ForegroundRun {
   final Progress progress;
   final Interruption interruption;
   private final FillOptions options;
-  private final JobServers servers;
-  private final QueueAccess queue;
+  private final CliContext context;
+  private final JobRun run;
 
   /** Whether the Job has ended, and this was told. */
   volatile boolean ended;
 
-  /** Makes the pool for the Job of a uid. */
-  interface Workers extends BiFunction<String, WorkerListener, WorkerPool> {}
-
-  /** Prepares the Job's folder, and begins nothing else. */
-  ForegroundRun(
-      FillOptions options,
-      JobServers servers,
-      QueueAccess queue,
-      JobSession session,
-      Interruption interruption) {
+  ForegroundRun(FillOptions options, CliContext context, JobRun run, Interruption interruption) {
     this.options = options;
-    this.servers = servers;
-    this.queue = queue;
-    this.session = session;
+    this.context = context;
+    this.run = run;
+    this.session = run.session();
+    this.files = run.files();
     this.interruption = interruption;
-    this.files = servers.files(session.uid()).prepare();
-    this.progress = options.progress.of(servers.context());
+    this.progress = options.progress.of(context);
   }
 
-  ExitCode run(Function<WorkItem, Bytes> lines, Workers workers) {
+  ExitCode run(Function<WorkItem, Bytes> lines, WorkerBackend backend) {
     long began = System.nanoTime();
     session.lead(files);
     JobSummary before = session.summary();
     ResultOptions.ShownJob shown =
         new ResultOptions.ShownJob(
             files,
-            servers.context(),
+            context,
             screen(),
             outcome -> lines.apply(new WorkItem(outcome.index(), outcome.item())));
     try (Results collected = options.results.openForRun(shown)) {
@@ -97,7 +87,7 @@ final class ForegroundRun {
           say("the job is suspended: it waits for gleaner resume %s.".formatted(session.job()));
         }
         try (ItemSource input = open()) {
-          JobRunner.End end = work(filler(input), collected, workers, progress::tell);
+          JobRunner.End end = work(input, collected, backend, progress::tell);
           code = unlessUnread(verdict(before, end.job(), failures, began), end.shown());
         }
       }
@@ -110,11 +100,11 @@ final class ForegroundRun {
 
   ItemSource open() {
     return options.results.remaining(
-        options.items.open(files, servers.context(), bytes -> interruption.checkEnd()));
+        options.items.open(files, context, bytes -> interruption.checkEnd()));
   }
 
   Filler filler(ItemSource input) {
-    return new Filler(session, queue, input, files, interruption.stop, progress::tell);
+    return run.filler(input, progress::tell);
   }
 
   FailureTally failures(Results collected) {
@@ -123,39 +113,38 @@ final class ForegroundRun {
     return failures;
   }
 
-  /** Has the Job filled, worked on and collected, as {@link JobRunner} does, and watched. */
-  JobRunner.End work(Filler filler, Results results, Workers workers, Consumer<String> notices) {
-    StopSignal stop = interruption.stop;
-    JobRunner runner =
-        new JobRunner(
-            session,
-            stop,
-            (job, total) -> {
-              progress.update(job, total, filler.checked());
-              if (options.job.halt != null) {
-                options.job.halt.enforce(session, job, total);
-              }
-            },
-            notices);
+  /** Executes the run, and meanwhile shows its progress, its page and its metrics. */
+  JobRunner.End work(
+      ItemSource input, Results results, WorkerBackend backend, Consumer<String> workerNotices) {
+    RunListener listener =
+        new RunListener() {
+          @Override
+          public void progress(JobSummary job, OptionalLong total) {
+            progress.update(job, total, run.checked());
+            if (options.job.halt != null) {
+              options.job.halt.enforce(session, job, total);
+            }
+          }
+
+          @Override
+          public void notice(String sentence) {
+            progress.tell(sentence);
+          }
+
+          @Override
+          public void workerNotice(String sentence) {
+            workerNotices.accept(sentence);
+          }
+        };
     JobMetrics text = new JobMetrics();
     try (RunPage page =
             options.page.wanted()
-                ? new RunPage(
-                    this, results, filler, it -> options.page.serve(it, servers.context()))
+                ? new RunPage(this, results, input, it -> options.page.serve(it, context))
                 : null;
         ProgressDetails details = ProgressDetails.show(progress, session, results);
-        MetricsServer answering = options.metrics.serve(() -> text.text(runner.seen()));
-        WorkerPool pool = workers.apply(session.uid(), runner)) {
-      interruption.during(progress, pool::killAll);
-      try {
-        return runner.run(filler, results, pool);
-      } catch (StoppedException e) {
-        if (servers.own()) {
-          // The ledger is gone, and nobody else could take what workers would still finish.
-          pool.killAll();
-        }
-        throw e;
-      }
+        MetricsServer answering = options.metrics.serve(() -> text.text(run.seen()))) {
+      interruption.during(progress, run::killWorkers);
+      return run.execute(input, results, backend, listener);
     } finally {
       progress.end();
     }
@@ -188,9 +177,7 @@ final class ForegroundRun {
     if (interruption.signalled()) {
       return interruption.code;
     }
-    servers
-        .context()
-        .sayAsItIs("nobody has taken the end of the job. To tell it again: " + again.get());
+    context.sayAsItIs("nobody has taken the end of the job. To tell it again: " + again.get());
     return ExitCode.ERROR;
   }
 
@@ -249,6 +236,6 @@ final class ForegroundRun {
   }
 
   private void say(String sentence) {
-    servers.context().say(sentence);
+    context.say(sentence);
   }
 }

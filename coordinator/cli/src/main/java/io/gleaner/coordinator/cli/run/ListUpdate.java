@@ -1,36 +1,32 @@
 package io.gleaner.coordinator.cli.run;
 
-import io.gleaner.coordinator.cli.options.FillOptions;
-import io.gleaner.coordinator.cli.context.Interruption;
-import io.gleaner.coordinator.cli.context.JobServers;
-import io.gleaner.coordinator.cli.options.WorkOptions;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import io.gleaner.config.JobName;
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.durable.FileErrors;
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.Interruption;
+import io.gleaner.coordinator.cli.options.FillOptions;
+import io.gleaner.coordinator.cli.options.WorkOptions;
+import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.collect.Collector;
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.description.JobParameters;
+import io.gleaner.coordinator.fill.NextList;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.Spool;
-import io.gleaner.coordinator.description.JobParameters;
-import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.concurrent.Background;
-import io.gleaner.coordinator.collect.Collector;
 import io.gleaner.coordinator.notify.EndNotice;
 import io.gleaner.coordinator.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.fill.NextList;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.coordinator.session.SpecDifference;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.OutputSettings;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.FutureTask;
 
 /**
@@ -39,7 +35,7 @@ import java.util.concurrent.FutureTask;
  * it again: what is done is known from the results, which one of the two always has.
  */
 record ListUpdate(
-    FillOptions options, JobServers servers, QueueAccess queue, Interruption interruption) {
+    FillOptions options, JobServers servers, CliContext context, Interruption interruption) {
   private static final Duration LOOK = Duration.ofMillis(100);
 
   /** Refuses what does not go with it in a run, as that the Job has no name. */
@@ -56,85 +52,30 @@ record ListUpdate(
   }
 
   /**
-   * Opens the Job of a run or a fill: with {@code --update} the next one of its name. Where that is
-   * refused, as for another command that is no {@code newCommand}, the one that is there stays. The
-   * input is read by the rule that the Job, or its first version, was started with.
+   * Opens the Job of a run or a fill. With {@code --update} that is the next Job of its name; if
+   * the update is refused, the existing Job stays. The input keeps the rule of the first version.
    */
-  JobSession open(String role, LedgerSpec asked, boolean newCommand) {
-    return servers.open(
+  JobRun open(String role, LedgerSpec asked, boolean newCommand) {
+    return servers.openRun(
         role,
-        found -> prepare(role, found, asked, newCommand),
+        options.job.queueType,
         newCommand,
         interruption.stop,
-        queue);
-  }
-
-  /**
-   * Removes a Job that is to be replaced, and returns the spec with the input rule that applies.
-   */
-  private LedgerSpec prepare(
-      String role, Optional<JobSummary> found, LedgerSpec asked, boolean newCommand) {
-    Optional<JobSummary> existing = found;
-    if (existing.isPresent() && neverHadItems(existing.get())) {
-      forget(role, existing.get());
-      existing = Optional.empty();
-    }
-    Optional<JobFiles> left = existing.isEmpty() ? leftByUpdate() : Optional.empty();
-    InputRule rule =
-        existing
-            .map(job -> JobParameters.inputRule(job.spec().parameters()))
-            .or(() -> left.map(ListUpdate::keptRule))
-            .orElseGet(options.items::rule);
-    options.items.follow(rule, servers.context());
-    if (options.items.update) {
-      left.ifPresent(this::again);
-      if (existing.isPresent() && replace(role, asked, newCommand)) {
-        rule = rule.forUpdate();
-      }
-    }
-    return asked.withParameters(JobParameters.withInputRule(asked.parameters(), rule));
-  }
-
-  /**
-   * Returns the files of a Job that an update deleted, if it was killed before opening the next.
-   */
-  private Optional<JobFiles> leftByUpdate() {
-    return JobFiles.left(StateFolder.of(servers.job(), servers.context().env()));
-  }
-
-  private static InputRule keptRule(JobFiles left) {
-    try {
-      return JobParameters.inputRule(Files.readString(left.parameters())).forUpdate();
-    } catch (NoSuchFileException e) {
-      return InputRule.RAW.forUpdate();
-    } catch (IOException e) {
-      throw FileErrors.reading(left.parameters(), e);
-    }
-  }
-
-  /** Returns true for a Job whose first input was empty, which has no claim to its name. */
-  private boolean neverHadItems(JobSummary job) {
-    return job.total() == 0
-        && job.view().isOver()
-        && !JobParameters.inputRule(job.spec().parameters()).updated()
-        && !servers.files(job.uid()).haveEarlier()
-        && leftByUpdate().isEmpty()
-        && (servers.own() || !servers.haveApplied());
-  }
-
-  private void forget(String role, JobSummary empty) {
-    try (JobSession session = servers.attach(role, interruption.stop)) {
-      // Another run may have replaced the Job in the meantime.
-      if (session.uid().equals(empty.uid())) {
-        session.lead();
-        queue.admin().delete();
-        session.delete();
-      }
-    }
+        earlier -> {
+          InputRule rule = earlier.inputRule(options.items.rule());
+          options.items.follow(rule, context);
+          if (options.items.update) {
+            earlier.leftByUpdate().ifPresent(this::again);
+            if (earlier.stored().isPresent() && replace(role, earlier.queue(), asked, newCommand)) {
+              rule = rule.forUpdate();
+            }
+          }
+          return asked.withParameters(JobParameters.withInputRule(asked.parameters(), rule));
+        });
   }
 
   /** Deletes the Job in favour of the next one. Returns false if it is to be resumed instead. */
-  private boolean replace(String role, LedgerSpec asked, boolean newCommand) {
+  private boolean replace(String role, QueueAccess queue, LedgerSpec asked, boolean newCommand) {
     JobName name = servers.job();
     try (JobSession session = servers.attach(role, interruption.stop)) {
       require(
@@ -153,8 +94,7 @@ record ListUpdate(
       EndListener listener = options.endListener();
       if (listener != null && session.summary().ended()) {
         // A run that was killed may not have told of its end.
-        var unused =
-            new EndNotice(listener, interruption.stop, servers.context()::say).tell(session);
+        var unused = new EndNotice(listener, interruption.stop, context::say).tell(session);
       }
       end(session, role.equals("fill"));
       files.keepParameters(session.spec().parameters());
@@ -178,7 +118,7 @@ record ListUpdate(
   /** An update that was killed between two Jobs is done once more: the list may have grown. */
   private void again(JobFiles files) {
     try (Results results = files.openResults(files.results())) {
-      servers.context().say(compare(files, results).sentence(true));
+      context.say(compare(files, results).sentence(true));
     }
   }
 
@@ -211,7 +151,7 @@ record ListUpdate(
               .formatted(servers.job()));
       Collector.showNow(session, results);
       boolean whole = seen.total() == seen.done() + seen.failed();
-      servers.context().say(compare(files, results).sentence(whole));
+      context.say(compare(files, results).sentence(whole));
     }
   }
 
@@ -233,7 +173,7 @@ record ListUpdate(
                 NextList.leave(
                     files,
                     results,
-                    options.items.readAll(servers.context(), bytes -> checkEnd(bytes, results)),
+                    options.items.readAll(context, bytes -> checkEnd(bytes, results)),
                     options.items.key));
     Thread reading = Background.run("list", comparing, failure -> {});
     while (!comparing.isDone()) {

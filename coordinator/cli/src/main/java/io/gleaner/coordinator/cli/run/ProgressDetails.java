@@ -1,16 +1,16 @@
 package io.gleaner.coordinator.cli.run;
 
 import io.gleaner.coordinator.cli.context.Interruption;
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.picture.JobHistory;
 import io.gleaner.coordinator.picture.JobPicture;
 import io.gleaner.coordinator.report.JobScreen;
 import io.gleaner.coordinator.report.Progress;
-import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.terminal.Terminal;
-import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.JobWatch;
-import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.terminal.Terminal;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;

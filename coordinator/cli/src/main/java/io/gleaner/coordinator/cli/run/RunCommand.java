@@ -1,53 +1,41 @@
 package io.gleaner.coordinator.cli.run;
 
-import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.options.FillOptions;
-import io.gleaner.coordinator.cli.backend.local.InProcessWorker;
-import io.gleaner.coordinator.cli.context.Interruption;
-import io.gleaner.coordinator.cli.options.ItemOptions;
-import io.gleaner.coordinator.cli.jobs.JobList;
-import io.gleaner.coordinator.cli.context.JobServers;
-import io.gleaner.coordinator.cli.options.JobsOption;
-import io.gleaner.coordinator.cli.options.ParallelOptions;
-import io.gleaner.coordinator.cli.backend.kubernetes.PodOptions;
-import io.gleaner.coordinator.cli.context.ShellWords;
-import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.cli.backend.Backends;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.context.Interruption;
+import io.gleaner.coordinator.cli.context.ShellWords;
+import io.gleaner.coordinator.cli.jobs.JobList;
+import io.gleaner.coordinator.cli.options.BackendOptions;
+import io.gleaner.coordinator.cli.options.FillOptions;
+import io.gleaner.coordinator.cli.options.ItemOptions;
+import io.gleaner.coordinator.cli.options.ParallelOptions;
+import io.gleaner.coordinator.cli.options.ParallelismOptions;
+import io.gleaner.coordinator.cli.options.WorkOptions;
+import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.client.LastSeen;
+import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
-import io.gleaner.coordinator.job.JobSpec;
+import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.launch.SlotPlan;
-import io.gleaner.coordinator.launch.WorkerOrder;
-import io.gleaner.coordinator.launch.cluster.Cluster;
-import io.gleaner.coordinator.launch.cluster.ClusterJob;
-import io.gleaner.coordinator.launch.process.LocalWorkerPool;
-import io.gleaner.coordinator.launch.process.ProcessBudget;
-import io.gleaner.coordinator.launch.process.ProcessLauncher;
-import io.gleaner.coordinator.launch.process.StartedWorker;
-import io.gleaner.coordinator.launch.process.WorkerProgram;
-import io.gleaner.coordinator.description.JobParameters;
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.coordinator.launch.WorkerBackend;
+import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.options.HandlerSettings;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
 @Command(
     name = "run",
@@ -80,38 +68,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       description = "The job's name: an interrupted run resumes by it. Default: a new one.")
   private @Nullable JobName job;
 
-  @Option(
-      names = {"-p", "--parallelism"},
-      paramLabel = "N",
-      converter = PlainNumber.class,
-      description =
-          "How many items run at once. Default: one for each processor. With -c K and in a cluster:"
-              + " how many workers, each with K items at once.")
-  private @Nullable Integer parallelism;
-
-  @Option(
-      names = "-j",
-      paramLabel = "N",
-      description =
-          "Like -p, and also takes a share of the processors (50%%), a difference from their number"
-              + " (+1, -1), or 0 for up to "
-              + JobsOption.UNLIMITED_SLOTS
-              + " items at once.")
-  private @Nullable String jobs;
-
-  @Option(
-      names = {"--jobs", "-P", "--max-procs"},
-      paramLabel = "N",
-      hidden = true,
-      description = "The same as -j.")
-  private @Nullable String jobsAlias;
-
-  @Option(
-      names = "--backoff-limit",
-      paramLabel = "N",
-      description =
-          "How many workers may fail before the job does, not counting those that an item kills. Default: ${DEFAULT-VALUE}.")
-  private int backoffLimit = JobSpec.DEFAULT_BACKOFF_LIMIT;
+  @Mixin private final ParallelismOptions parallelism = new ParallelismOptions();
 
   @Option(
       names = "--new-command",
@@ -123,22 +80,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   private boolean dryRun;
 
   @Mixin private final FillOptions options = new FillOptions();
-  @Mixin private final PodOptions cluster = new PodOptions();
+  @Mixin private final Backends backends = new Backends();
   @Mixin private final WorkOptions work = new WorkOptions();
   @Mixin private final ParallelOptions parallel = new ParallelOptions();
-
-  /** Not as Java has it, for which +1 is 1: for GNU parallel it is one more than processors. */
-  private static final class PlainNumber implements ITypeConverter<Integer> {
-    @Override
-    public Integer convert(String text) {
-      if (!text.matches("-?[0-9]{1,9}")) {
-        throw new TypeConversionException(
-            "'%s' is no number. For a value that depends on the processors, such as 50%% or +1, use -j."
-                .formatted(text));
-      }
-      return Integer.valueOf(text);
-    }
-  }
 
   private volatile @Nullable ForegroundRun opened;
 
@@ -148,26 +92,22 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   /** An earlier run has left the Job's folder. */
   private volatile boolean known;
 
-  /** True if the Job existed, and its last run did not get to record how it ended. */
-  private boolean previousRunWasKilled;
-
   @Override
   public Integer call() {
     ItemOptions items = options.items;
-    items.fitWorkers(cluster, requestedParallelism());
+    BackendOptions place = backends.chosen();
+    items.fitWorkers(backends.takeMaxArgs(), parallelism.requested());
     work.fit(items);
     options.check();
-    if (cluster.onKubernetes()) {
-      work.checkWords();
-      cluster.image();
-    } else {
-      cluster.requireNone();
-      work.check(context.env());
-    }
-    SlotPlan plan = slotPlan();
+    backends.refuseOthers();
+    place.check(work, parallelism, context.env());
+    // Only another worker can start an item a second time, as --speculate asks.
+    boolean countsItems =
+        place.parallelismCountsItems() && work.mayShare() && !options.job.speculate;
+    SlotPlan plan = parallelism.plan(work.settings(), countsItems);
     parallel.applyTo(options, work, job != null, plan.slots());
     dryRun |= parallel.dryRun;
-    require(backoffLimit >= 0, "--backoff-limit must not be negative.");
+    int backoffLimit = parallelism.backoffLimit();
     if (items.update) {
       ListUpdate.check(job != null, dryRun, work);
     }
@@ -177,23 +117,25 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       work.print(items, context);
       return ExitCode.COMPLETE.code();
     }
-    // A printed command repeats one that nobody has chosen.
-    JobName name = job != null ? job : JobName.unchosen();
-    StateFolder folder = folder(name);
-    known = folder.exists();
+    // The printed command for resuming repeats a generated name.
+    StateFolder folder = folder(job != null ? job : JobName.unchosen());
     work.learnKeptKeys(items, folder);
+    JobDescription description =
+        new JobDescription(items.format(), work.command(), work.settings(), options.job.policy());
+    return run(folder, description, place.create(description, plan, backoffLimit, this));
+  }
+
+  private int run(StateFolder folder, JobDescription description, WorkerBackend backend) {
+    JobName name = folder.job();
+    known = folder.exists();
+
     // With configured servers nothing is in it, or another run's, before the Job is open.
     vain = !known && endpoints().isEmpty();
-    // A cluster has its own time for ending pods.
-    Duration patience = work.settings().longestStop().plusSeconds(cluster.onKubernetes() ? 60 : 3);
+    Duration patience = description.handler().longestStop().plus(backend.stopOverhead());
     Interruption interruption = Interruption.listen(context, patience, () -> farewell(folder));
     try {
       return interruption
-          .overOrFarewell(
-              () ->
-                  cluster.onKubernetes()
-                      ? runOnCluster(name, plan, interruption)
-                      : runHere(folder, plan, interruption))
+          .overOrFarewell(() -> connectAndRun(name, description, backend, interruption))
           .code();
     } catch (GleanerException e) {
       if (opened == null
@@ -212,75 +154,21 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     }
   }
 
-  private ExitCode runHere(StateFolder folder, SlotPlan wanted, Interruption interruption) {
-    JobName name = folder.job();
-    HandlerSettings said = work.settings();
-    SlotPlan plan =
-        work.settings().classpath() == null ? ProcessBudget.fit(wanted, context::say) : wanted;
-    StartedWorker.Starter program =
-        plan.workers() == 1 && shares()
-            ? InProcessWorker.program(said.withConcurrency(plan.slots()), work.command())
-            : WorkerProgram.ofDistribution(context.env());
-    Duration grace = ProcessLauncher.grace(said.longestStop());
-    try (JobServers servers =
-        endpoints().isPresent()
-            ? JobServers.configured(name, this)
-            : JobServers.embedded(name, this)) {
-      ForegroundRun.Workers workers =
-          (uid, listener) -> {
-            Path command = servers.files(uid).keepCommand(work.command());
-            return new LocalWorkerPool(
-                new ProcessLauncher(
-                    protectedFromItems(program), folder.createFolder("logs"), grace, listener),
-                position ->
-                    new WorkerOrder(
-                        name, uid, servers.endpoints(), workerOptions(plan, position), command),
-                plan,
-                backoffLimit,
-                notice -> listener.line("", notice));
-          };
-      return run(servers, workers, interruption);
+  private ExitCode connectAndRun(
+      JobName name, JobDescription description, WorkerBackend backend, Interruption interruption) {
+    try (backend) {
+      backend.prepare(name, interruption.stop);
+      try (JobServers servers = locator().forRun(name)) {
+        return openAndRun(servers, description, backend, interruption);
+      }
     }
   }
 
-  /**
-   * Returns a separate worker process in place of an in-process worker if the previous run was
-   * killed. An item may have done that, and would otherwise kill this run too.
-   */
-  private StartedWorker.Starter protectedFromItems(StartedWorker.Starter usual) {
-    return previousRunWasKilled && context.env().containsKey(WorkerProgram.HOME_VARIABLE)
-        ? WorkerProgram.ofDistribution(context.env())
-        : usual;
-  }
-
-  private List<String> workerOptions(SlotPlan plan, int position) {
-    List<String> handling = work.settings().withConcurrency(plan.size(position)).workerOptions();
-    return Stream.concat(handling.stream(), Stream.of("--first-slot=" + plan.first(position)))
-        .toList();
-  }
-
-  private ExitCode runOnCluster(JobName name, SlotPlan plan, Interruption interruption) {
-    ClusterJob pending =
-        new ClusterJob(
-            name,
-            "",
-            cluster.servers(this),
-            plan.workers(),
-            backoffLimit,
-            options.job.activeDeadline,
-            cluster.pod(work),
-            cluster.after());
-    try (Cluster there = cluster.connect(context, interruption.stop);
-        JobServers servers = JobServers.configured(name, this)) {
-      // Before anything is filled: most of what can be refused is refused here.
-      there.check(pending);
-      return run(
-          servers, (uid, listener) -> there.pool(pending.withUid(uid), listener), interruption);
-    }
-  }
-
-  private ExitCode run(
-      JobServers servers, ForegroundRun.Workers workers, Interruption interruption) {
+  private ExitCode openAndRun(
+      JobServers servers,
+      JobDescription description,
+      WorkerBackend backend,
+      Interruption interruption) {
     // To begin anew under the name of a printed command would run everything a second time.
     require(
         job == null
@@ -289,18 +177,15 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
             || servers.summary("run", interruption.stop).isPresent(),
         "There is no job %s to resume: an unnamed one goes once it is complete. To run all items anew, leave --job out."
             .formatted(job));
-    String parameters = JobParameters.text(options.items.format(), work.settings(), work.command());
-    try (QueueAccess queue = servers.queue(options.job.queueType, "run");
-        JobSession session =
-            new ListUpdate(options, servers, queue, interruption)
-                .open("run", options.job.spec(parameters, work.settings().chunk()), newCommand)) {
-      ForegroundRun run = new ForegroundRun(options, servers, queue, session, interruption);
+    try (JobRun open =
+        new ListUpdate(options, servers, context, interruption)
+            .open("run", description.ledgerSpec(InputRule.RAW), newCommand)) {
+      ForegroundRun run = new ForegroundRun(options, context, open, interruption);
       StateFolder folder = run.files.folder();
-      if (!cluster.onKubernetes() && !session.summary().ended()) {
-        run.files.runIn(System.getProperty("user.dir"), newCommand);
+      if (!open.session().summary().ended()) {
+        backend.workingFolder().ifPresent(here -> run.files.runIn(here.toString(), newCommand));
       }
-      previousRunWasKilled = !session.opened().created() && JobList.LastSeen.read(folder).isEmpty();
-      JobList.LastSeen.remove(folder);
+      LastSeen.remove(folder);
       opened = run;
       vain = false;
       try {
@@ -309,69 +194,30 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
               .unfinishedTwin(folder, arguments())
               .ifPresent(twin -> context.say(TWIN.formatted(twin)));
         }
-        ExitCode code = run.tellEnd(run.run(work.lines(), workers), () -> resume(servers.job()));
+        ExitCode code = run.tellEnd(run.run(work.lines(), backend), () -> resume(servers.job()));
         vain = code == ExitCode.COMPLETE && servers.job().isUnchosen() && !options.items.update;
         return code;
       } catch (GleanerException e) {
         vain = !interruption.came() && run.isRefused(e);
         throw e;
       } finally {
-        leave(queue, session, folder);
+        leave(open, folder);
       }
     }
   }
 
   /** Of a vain Job no trace stays; a broker that has gone by now changes nothing of the verdict. */
-  private void leave(QueueAccess queue, JobSession session, StateFolder folder) {
+  private void leave(JobRun open, StateFolder folder) {
     try {
       if (vain) {
-        queue.admin().delete();
-        session.delete();
+        open.delete();
         return;
       }
     } catch (GleanerException e) {
       context.say("%s Later, gleaner delete %s tidies up.".formatted(e.getMessage(), folder.job()));
       vain = false;
     }
-    JobList.LastSeen.write(folder, session);
-  }
-
-  private SlotPlan slotPlan() {
-    require(
-        Stream.of(parallelism, jobs, jobsAlias).filter(Objects::nonNull).count() <= 1,
-        "-p, -j and --jobs set the same thing: give only one of them.");
-    Optional<JobsOption> given =
-        Optional.ofNullable(jobs != null ? jobs : jobsAlias).map(JobsOption::new);
-    require(
-        !cluster.onKubernetes()
-            || parallelism != null
-            || given.filter(JobsOption::isPlainNumber).isPresent(),
-        "How many pods? Give -p N.");
-    boolean unlimited = given.filter(JobsOption::isUnlimited).isPresent();
-    require(
-        !unlimited || shares(),
-        "-j 0 does not go with -c, --speculate or a Java handler, where -j counts worker processes:"
-            + " give a number.");
-    int wanted = requestedParallelism();
-    require(wanted >= 1 && wanted <= 10_000, "-p must be between 1 and 10000, not " + wanted + ".");
-    return shares()
-        ? new SlotPlan(work.workersFor(wanted), wanted, unlimited)
-        : new SlotPlan(wanted, wanted * work.settings().concurrency(), false);
-  }
-
-  private int requestedParallelism() {
-    if (parallelism != null) {
-      return parallelism;
-    }
-    int processors = Runtime.getRuntime().availableProcessors();
-    return Optional.ofNullable(jobs != null ? jobs : jobsAlias)
-        .map(it -> new JobsOption(it).resolve(processors))
-        .orElse(processors);
-  }
-
-  /** Whether one worker may have several items: only another one starts an item a second time. */
-  private boolean shares() {
-    return !cluster.onKubernetes() && !options.job.speculate && work.mayShare();
+    LastSeen.write(folder, open.session());
   }
 
   private String farewell(StateFolder folder) {

@@ -1,14 +1,15 @@
 package io.gleaner.coordinator.cli.run;
 
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.page.PageServer;
 import io.gleaner.coordinator.page.Watched;
+import io.gleaner.coordinator.page.Watched.OfJob;
 import io.gleaner.coordinator.picture.JobHistory;
 import io.gleaner.coordinator.picture.JobPicture;
-import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.fill.Filler;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.JobWatch;
-import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,13 +24,14 @@ final class RunPage implements Watched, AutoCloseable {
   private volatile boolean over;
 
   /** Serves it until it is closed; the run, which its button can stop, has not begun to collect. */
-  RunPage(ForegroundRun run, Results results, Filler filler, Function<Watched, PageServer> serve) {
+  RunPage(
+      ForegroundRun run, Results results, ItemSource input, Function<Watched, PageServer> serve) {
     JobHistory history = new JobHistory();
     // Those of earlier runs; from here on it hears of each as it is collected.
     results.recall(history);
     results.tell(history);
     session = run.session;
-    watch = new JobWatch(session, filler::total, () -> history);
+    watch = new JobWatch(session, input::total, () -> history);
     stop = run.interruption.stop;
     server = serve.apply(this);
   }

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.cli.jobs;
 
-import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.cli.GleanerMain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.cli.GleanerMain;
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.redis.RedisStore;
 import io.gleaner.ledger.JobSummary;

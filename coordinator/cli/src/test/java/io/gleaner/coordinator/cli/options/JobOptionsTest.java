@@ -33,6 +33,8 @@ class JobOptionsTest {
   }
 
   private static LedgerSpec spec(String... options) {
-    return CommandLine.populateCommand(new JobOptions(), options).spec("p", 512);
+    JobOptions job = CommandLine.populateCommand(new JobOptions(), options);
+    job.check();
+    return job.policy().ledgerSpec("p", 512);
   }
 }

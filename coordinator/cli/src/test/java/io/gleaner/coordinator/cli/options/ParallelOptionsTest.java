@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.cli.GleanerMain;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.cli.GleanerMain;
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.ledger.LedgerSpec;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -120,7 +120,7 @@ class ParallelOptionsTest {
   private static LedgerSpec spec(int slots, String... options) {
     JobOptions job = new JobOptions();
     CommandLine.populateCommand(new ParallelOptions(), options).applyTo(job, slots);
-    return job.spec("p", 32);
+    return job.policy().ledgerSpec("p", 32);
   }
 
   private int dryRun(String options) {

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.coordinator.cli.context.CliContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.item.Bytes;

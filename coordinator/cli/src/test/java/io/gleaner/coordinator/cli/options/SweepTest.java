@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.coordinator.cli.context.CliContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.item.CommandWords;
 import io.gleaner.item.CommandWords.ReplacementValues;

@@ -1,16 +1,17 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.coordinator.cli.context.ShellWords;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.fill.ItemCursor;
-import io.gleaner.coordinator.fill.ItemSource;
-import io.gleaner.coordinator.fill.Spool;
-import io.gleaner.coordinator.runtime.JobFiles;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.Spool;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.coordinator.cli.context.ShellWords;
+import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.options.Converters;
@@ -65,12 +66,12 @@ class WorkOptionsTest {
 
   @Test
   void as_few_workers_as_can_hold_the_results_run_so_many_items_at_once() {
-    assertThat(parse("--", "true").workersFor(16)).isEqualTo(1);
-    assertThat(parse("--max-result", "16MiB", "--", "true").workersFor(16)).isEqualTo(4);
-    assertThat(parse("--max-result", "16MiB", "--", "true").workersFor(7)).isEqualTo(2);
-    assertThat(parse("--", "true").workersFor(101)).isEqualTo(2);
-    assertThat(parse("-c", "1", "--", "true").workersFor(16)).isEqualTo(16);
-    assertThat(parse("--handler-classpath", "x.jar").workersFor(16)).isEqualTo(16);
+    assertThat(workers(parse("--", "true"), 16)).isEqualTo(1);
+    assertThat(workers(parse("--max-result", "16MiB", "--", "true"), 16)).isEqualTo(4);
+    assertThat(workers(parse("--max-result", "16MiB", "--", "true"), 7)).isEqualTo(2);
+    assertThat(workers(parse("--", "true"), 101)).isEqualTo(2);
+    assertThat(workers(parse("-c", "1", "--", "true"), 16)).isEqualTo(16);
+    assertThat(workers(parse("--handler-classpath", "x.jar"), 16)).isEqualTo(16);
   }
 
   @Test
@@ -303,5 +304,9 @@ class WorkOptionsTest {
   @Command
   private static final class Parsed {
     @Mixin private final WorkOptions work = new WorkOptions();
+  }
+
+  private static int workers(WorkOptions work, int items) {
+    return work.mayShare() ? SlotPlan.ofSlots(items, work.settings(), false).workers() : items;
   }
 }

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli.run;
 
-import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.cli.GleanerMain;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.cli.GleanerMain;
+import io.gleaner.coordinator.cli.context.CliContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.gleaner.coordinator.launch.kubernetes;
 
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.gleaner.coordinator.launch.kubernetes.Permissions.Permission;
 import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.launch.kubernetes.Permissions.Permission;
 import io.gleaner.failure.GleanerException;
 import java.util.Objects;
 import java.util.function.Supplier;

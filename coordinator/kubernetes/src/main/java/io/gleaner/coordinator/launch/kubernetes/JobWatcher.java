@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Looks at a Job once a second, on a thread of its own, and tells what is new: workers that have
@@ -82,13 +83,28 @@ final class JobWatcher implements AutoCloseable {
     for (PodState pod : now.pods()) {
       pod.terminated()
           .filter(end -> ended.add(pod.name()))
-          .ifPresent(end -> listener.ended(pod.name(), end.getExitCode()));
+          .ifPresent(end -> listener.exited(pod.name(), end.getExitCode()));
     }
+    reportLostPods(now);
     PodProblems.of(now.pods(), now.refusals()).stream()
         .filter(problem -> told.add(problem.key()))
         .forEach(problem -> listener.line("", problem.sentence()));
     snapshot = now;
     seen = true;
+  }
+
+  /** A pod that was running and is gone or failed without an exit code may be on a lost node. */
+  private void reportLostPods(JobSnapshot now) {
+    Set<String> alive =
+        now.pods().stream()
+            .filter(pod -> !pod.ended())
+            .map(PodState::name)
+            .collect(Collectors.toSet());
+    for (PodState pod : snapshot.pods()) {
+      if (pod.running() && !alive.contains(pod.name()) && ended.add(pod.name())) {
+        listener.contactLost(pod.name(), "its pod was removed before an exit code was seen");
+      }
+    }
   }
 
   @Override

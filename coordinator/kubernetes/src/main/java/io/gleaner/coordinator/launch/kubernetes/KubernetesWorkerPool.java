@@ -1,13 +1,15 @@
 package io.gleaner.coordinator.launch.kubernetes;
 
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.launch.WorkerEnd;
 import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.launch.WorkerPool.Status;
 import io.gleaner.coordinator.launch.cluster.Cluster;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.coordinator.launch.cluster.ProgressDeadline;
-import io.gleaner.coordinator.concurrent.RetryLoop;
-import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
@@ -62,13 +64,11 @@ final class KubernetesWorkerPool implements WorkerPool {
   }
 
   @Override
-  public void ended(String workerId, int exitCode, Instant time) {
-    replacements.judged(workerId, false);
-  }
-
-  @Override
-  public void excuse(String workerId, Instant time) {
-    replacements.judged(workerId, true);
+  public void settle(String workerId, WorkerEnd end, Instant time) {
+    // The cluster's controller replaces a lost pod by itself.
+    if (!(end instanceof WorkerEnd.ContactLost)) {
+      replacements.judged(workerId, end instanceof WorkerEnd.Excused);
+    }
   }
 
   @Override

@@ -76,7 +76,12 @@ class JobWatcherTest {
 
   private record Told(List<String> lines) implements WorkerListener {
     @Override
-    public void ended(String workerId, int exitCode) {}
+    public void contactLost(String workerId, String reason) {
+      line(workerId, "lost: " + reason);
+    }
+
+    @Override
+    public void exited(String workerId, int exitCode) {}
 
     @Override
     public void line(String workerId, String line) {

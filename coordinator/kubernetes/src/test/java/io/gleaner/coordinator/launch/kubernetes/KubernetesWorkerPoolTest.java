@@ -292,7 +292,12 @@ class KubernetesWorkerPoolTest {
     final List<String> lines = new CopyOnWriteArrayList<>();
 
     @Override
-    public void ended(String workerId, int exitCode) {
+    public void contactLost(String workerId, String reason) {
+      line(workerId, "lost: " + reason);
+    }
+
+    @Override
+    public void exited(String workerId, int exitCode) {
       lines.add(workerId + " ended with " + exitCode);
     }
 

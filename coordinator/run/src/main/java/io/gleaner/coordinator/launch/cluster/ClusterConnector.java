@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.launch.cluster;
 
+import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
-import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.net.URL;

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.launch.process;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
+import io.gleaner.coordinator.launch.WorkerLauncher;
 import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.disk.DiskSpace;
@@ -32,7 +33,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs workers on this machine, each with a log in {@code <id>.log}. */
-public final class ProcessLauncher implements AutoCloseable {
+public final class ProcessLauncher implements WorkerLauncher {
   private static final int LONGEST_HOST = 40;
   private static final long SECONDS_AFTER_KILL = 15;
   private static final int LONGEST_LINE = 64 * 1024;
@@ -76,7 +77,7 @@ public final class ProcessLauncher implements AutoCloseable {
     return handlers.plusMillis(1_300);
   }
 
-  /** Starts a worker, and returns its new id; a transient error if it cannot be started. */
+  @Override
   public String launch(WorkerOrder order) {
     String id = ids.get();
     try {
@@ -90,7 +91,8 @@ public final class ProcessLauncher implements AutoCloseable {
     }
   }
 
-  /** Asks a worker to stop gracefully (SIGTERM); does nothing if it has ended. */
+  /** Sends SIGTERM to the worker. */
+  @Override
   public void stop(String workerId) {
     WorkerProcess worker = workers.get(workerId);
     if (worker != null) {
@@ -98,7 +100,8 @@ public final class ProcessLauncher implements AutoCloseable {
     }
   }
 
-  /** Ends all workers at once (SIGKILL) and does not wait. From any thread. */
+  /** Sends SIGKILL to all workers. */
+  @Override
   public void killAll() {
     workers.values().forEach(worker -> worker.process.kill());
   }
@@ -167,7 +170,7 @@ public final class ProcessLauncher implements AutoCloseable {
           ended = true;
         }
         logEnd(exitCode);
-        listener.ended(id, exitCode);
+        listener.exited(id, exitCode);
       } catch (InterruptedException e) {
         throw new IllegalStateException(
             "nobody interrupts this thread, which is this class' own", e);

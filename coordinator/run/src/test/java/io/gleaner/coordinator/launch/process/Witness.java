@@ -22,7 +22,12 @@ final class Witness implements WorkerListener {
   }
 
   @Override
-  public void ended(String workerId, int exitCode) {
+  public void contactLost(String workerId, String reason) {
+    line(workerId, "lost: " + reason);
+  }
+
+  @Override
+  public void exited(String workerId, int exitCode) {
     atEnd.accept(workerId);
     told.add(new Told(workerId, "exit " + exitCode));
   }

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.control.redis;
 
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerStore;
 import io.gleaner.coordinator.control.WorkerStore.LeadReply;
-import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
 import java.util.List;

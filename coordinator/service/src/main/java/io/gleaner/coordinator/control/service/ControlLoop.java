@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.control.service;
 
+import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.StoredObject.Deletion;
@@ -12,7 +13,6 @@ import io.gleaner.coordinator.job.JobSpec.RestartPolicy;
 import io.gleaner.coordinator.job.JobStatus;
 import io.gleaner.coordinator.job.manifest.JobSpecJson;
 import io.gleaner.coordinator.job.manifest.JobStatusJson;
-import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;

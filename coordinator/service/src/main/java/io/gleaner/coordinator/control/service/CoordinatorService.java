@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.control.service;
 
+import io.gleaner.coordinator.concurrent.Outage;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.ObjectStore;
 import io.gleaner.coordinator.control.ProgramRunner;
 import io.gleaner.coordinator.control.WorkerStore;
 import io.gleaner.coordinator.control.WorkerStore.LeadReply;
-import io.gleaner.coordinator.concurrent.Outage;
-import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.control.service;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.Event;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.ObjectStore;
@@ -8,7 +9,6 @@ import io.gleaner.coordinator.control.ProgramRunner;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerRecord;
 import io.gleaner.coordinator.control.WorkerStore;
-import io.gleaner.coordinator.concurrent.StoppedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.control.service;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.control.ProgramRunner.Program;
 import io.gleaner.coordinator.control.client.KeptItems;
 import io.gleaner.coordinator.launch.WorkerOrder;
@@ -9,7 +10,6 @@ import io.gleaner.coordinator.launch.process.ProcessLauncher;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.LedgerCalls;
 import io.gleaner.coordinator.session.QueueAccess;
-import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;

@@ -1,26 +1,27 @@
 package io.gleaner.coordinator.control.service;
 
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.control.ObjectKey;
-import io.gleaner.coordinator.control.StoredObject;
-import io.gleaner.coordinator.control.StoredObject.Deletion;
-import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.collect.Collector;
-import io.gleaner.coordinator.notify.EndNotice;
-import io.gleaner.coordinator.notify.EndNotice.EndListener;
-import io.gleaner.coordinator.runner.ExcusedDeaths;
-import io.gleaner.coordinator.fill.Filler;
-import io.gleaner.coordinator.session.JobFiles;
-import io.gleaner.coordinator.runner.JobRunner;
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.LedgerCalls;
-import io.gleaner.coordinator.session.QueueAccess;
-import io.gleaner.coordinator.fill.Republisher;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.control.ObjectKey;
+import io.gleaner.coordinator.control.StoredObject;
+import io.gleaner.coordinator.control.StoredObject.Deletion;
+import io.gleaner.coordinator.fill.Republisher;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.launch.OpenJob;
+import io.gleaner.coordinator.launch.WorkerBackend;
+import io.gleaner.coordinator.notify.EndNotice;
+import io.gleaner.coordinator.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.runner.ExcusedDeaths;
+import io.gleaner.coordinator.runner.JobRun;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.LedgerCalls;
+import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.JobSummary;
@@ -57,7 +58,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   private final RecordedWorkerPool pool;
   private final StopSignal stop = new StopSignal();
   private volatile boolean over;
-  private volatile @Nullable JobRunner runner;
+  private volatile @Nullable JobRun current;
   private @Nullable JobSession session;
 
   WorkQueueRun(Leader leader, StoredObject object, WorkQueueContext context, InstantSource clock) {
@@ -78,7 +79,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
 
   /** The Job as it was seen last; nothing before it was. From any thread. */
   List<JobSummary> seen() {
-    JobRunner running = runner;
+    JobRun running = current;
     return over || running == null ? List.of() : running.seen();
   }
 
@@ -139,15 +140,24 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
       return;
     }
     WorkQueueJob job = WorkQueueJob.of(object);
-    try (QueueAccess queue = context.servers().queue(name, notices);
-        JobSession opened = open(job, queue)) {
+    try (JobRun run =
+        JobRun.open(
+            context.servers().queue(name, notices),
+            queue -> open(job, queue),
+            unused ->
+                new OpenJob(
+                    name, uid, context.endpoints(), context.files(job), /* afterCrash= */ false),
+            /* ownsServers= */ false,
+            stop)) {
+      JobSession opened = run.session();
       session = opened;
       opened.lead();
       pool.answer(job, object.status());
-      JobFiles files = context.files(job).prepare();
-      var unused = files.keepCommand(job.container().command().stream().map(Bytes::utf8).toList());
+      JobFiles files = run.files().prepare();
+      var unusedFile =
+          files.keepCommand(job.container().command().stream().map(Bytes::utf8).toList());
       try (Results results = files.openResults(files.results())) {
-        JobSummary end = work(job, opened, queue, files, results);
+        JobSummary end = work(job, run, results);
         if (end.view().isOver()) {
           tellEnd(job, opened);
         }
@@ -167,24 +177,20 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
         });
   }
 
-  private JobSummary work(
-      WorkQueueJob job, JobSession opened, QueueAccess queue, JobFiles files, Results results) {
-    JobRunner running = new JobRunner(opened, stop, (seen, total) -> {}, line -> {});
-    runner = running;
-    if (opened.summary().ended()) {
-      JobSummary end = running.watch(pool);
-      Collector.showNow(opened, results);
+  private JobSummary work(WorkQueueJob job, JobRun run, Results results) {
+    current = run;
+    // The pool outlives the run: it also reports on a Job that has nothing to do.
+    WorkerBackend backend = (open, listener) -> pool;
+    if (run.session().summary().ended()) {
+      JobSummary end = run.awaitWorkers(backend, notices::accept);
+      Collector.showNow(run.session(), results);
       return end;
     }
-    StopSignal over = new StopSignal();
-    StopToken stopToken = time -> !over.requested() && stop.pause(time) && !over.requested();
     try (ItemSource input = context.items().open(name, uid, job.spec())) {
-      Filler filler = new Filler(opened, queue, input, files, stopToken, notices);
       try {
-        return running.run(filler, results, pool).job();
+        return run.execute(input, results, backend, notices::accept).job();
       } finally {
-        over.request();
-        running.endFiller();
+        run.endFiller(Duration.ZERO);
       }
     }
   }

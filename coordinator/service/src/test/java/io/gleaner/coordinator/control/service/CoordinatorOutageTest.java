@@ -2,8 +2,8 @@ package io.gleaner.coordinator.control.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.control.WorkerStore;
 import io.gleaner.coordinator.concurrent.Outage;
+import io.gleaner.coordinator.control.WorkerStore;
 import io.gleaner.failure.ServerUnavailableException;
 import java.lang.reflect.Proxy;
 import java.time.Clock;

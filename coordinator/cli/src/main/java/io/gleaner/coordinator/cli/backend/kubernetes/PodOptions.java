@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli.backend.kubernetes;
 
-import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.options.WorkOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gleaner.config.Endpoints;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.coordinator.launch.cluster.ClusterJob.WorkerPod;
 import io.gleaner.coordinator.launch.cluster.PodEndpoints;
@@ -18,8 +18,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that say where workers run, and what they are like where they are pods. */
-public final class PodOptions extends ClusterOptions {
+/** Options that describe the pods in which workers run. */
+final class PodOptions {
   /** More than a worker takes at most to give everything back when its time to drain is over. */
   private static final Duration GIVING_BACK = Duration.ofSeconds(45);
 
@@ -76,7 +76,7 @@ public final class PodOptions extends ClusterOptions {
       description = "Leave it to the cluster to delete the Kubernetes Job, so long after its end.")
   private @Nullable Duration ttl;
 
-  public String image() {
+  String image() {
     if (image == null || image.isBlank()) {
       throw GleanerException.configuration(
           "Which image shall the pods run? Give --image, made on Gleaner's worker image.");
@@ -84,15 +84,14 @@ public final class PodOptions extends ClusterOptions {
     return image;
   }
 
-  @Override
-  public boolean clusterGiven() {
+  boolean isGiven() {
     boolean own = image != null || clusterBroker != null || clusterLedger != null || ttl != null;
     boolean ofPods = cpu != null || memory != null || pullSecret != null;
-    return own || ofPods || keep || super.clusterGiven();
+    return own || ofPods || keep;
   }
 
   /** The servers as the cluster sees them; they must be there before any pod is. */
-  public Endpoints servers(CommonOptions common) {
+  Endpoints servers(CommonOptions common) {
     Map<String, String> env = common.context.env();
     return PodEndpoints.inside(
         common
@@ -111,22 +110,21 @@ public final class PodOptions extends ClusterOptions {
         .filter(value -> !value.isEmpty());
   }
 
-  public ClusterJob.After after() {
+  ClusterJob.After after() {
     return new ClusterJob.After(keep || ttl != null, ttl);
   }
 
   /** Nobody stays to delete what was applied. The option goes before the manifest. */
-  public ClusterJob.After afterApplied(@Nullable Duration ofManifest) {
+  ClusterJob.After afterApplied(@Nullable Duration ofManifest) {
     return new ClusterJob.After(true, ttl != null ? ttl : ofManifest);
   }
 
-  public WorkerPod pod(WorkOptions work) {
-    List<String> command = work.command().stream().map(PodOptions::text).toList();
-    return pod(image(), work.settings(), command, null);
+  WorkerPod pod(JobDescription job) {
+    return pod(image(), job.handler(), job.command().stream().map(PodOptions::text).toList(), null);
   }
 
   /** What pods of an applied WorkQueueJob are: what its template says, but for the options. */
-  public WorkerPod pod(WorkQueueSpec spec, JsonNode template) {
+  WorkerPod pod(WorkQueueSpec spec, JsonNode template) {
     String inTemplate = template.at("/spec/containers/0/image").asText("");
     return pod(
         image != null || inTemplate.isEmpty() ? image() : inTemplate,

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli.backend.local;
 
-import io.gleaner.coordinator.cli.context.Preloading;
 import io.gleaner.config.ServerWait;
-import io.gleaner.coordinator.launch.process.StartedWorker;
+import io.gleaner.coordinator.cli.context.Preloading;
 import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.launch.process.StartedWorker;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.RedisLedger;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * A worker on a thread of this process: to start another Java machine would take longer than many a
  * Job. It lives as long as the run does, as a worker process would.
  */
-public final class InProcessWorker implements StartedWorker {
+final class InProcessWorker implements StartedWorker {
   private static final int KILLED = 137;
   private static final long LONGEST_GOODBYE_MILLIS = 500;
 
@@ -45,7 +45,7 @@ public final class InProcessWorker implements StartedWorker {
     this.run = run;
   }
 
-  public static Starter program(HandlerSettings handling, List<Bytes> command) {
+  static Starter program(HandlerSettings handling, List<Bytes> command) {
     Thread preloading = Preloading.load(Preloading.NEXT);
     return (id, order, log) -> {
       Background.join(preloading, Duration.ZERO);

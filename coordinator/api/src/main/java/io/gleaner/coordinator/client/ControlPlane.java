@@ -1,4 +1,4 @@
-package io.gleaner.coordinator.cli.context;
+package io.gleaner.coordinator.client;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
@@ -14,7 +14,6 @@ import io.gleaner.coordinator.control.client.ObjectEditor;
 import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.control.redis.RedisStore;
 import io.gleaner.coordinator.display.Description;
-import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.session.JobFiles;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -28,29 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable closing)
     implements AutoCloseable {
-  /** Connects to the servers that were configured, or those of the coordinator on this machine. */
-  public static ControlPlane open(CommonOptions options) {
-    CliContext context = options.context;
-    if (context.control() != null) {
-      return context.control();
-    }
-    Endpoints servers =
-        options
-            .endpoints()
-            .or(() -> EmbeddedServers.find(folder(context.env())))
-            .orElseThrow(
-                CommonOptions.refusal(
-                    "No coordinator runs on this machine, and no servers are configured: start"
-                        + " gleaner coordinator, or give --broker and --ledger."));
-    return at(servers, "cli");
-  }
-
-  /** Returns whether servers are configured or a coordinator runs on this machine. */
-  public static boolean isKnown(CommonOptions options) {
-    return options.context.control() != null
-        || options.endpoints().isPresent()
-        || EmbeddedServers.find(folder(options.context.env())).isPresent();
-  }
 
   public static ControlPlane at(Endpoints servers, String role) {
     RedisStore store = RedisStore.connect(servers.ledger(), RedisStore.DEFAULT, "gleaner-" + role);

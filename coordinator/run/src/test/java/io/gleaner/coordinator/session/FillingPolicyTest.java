@@ -1,10 +1,12 @@
-package io.gleaner.coordinator.runtime;
+package io.gleaner.coordinator.session;
 
 import static io.gleaner.queue.FullQueuePolicy.Action.MAKE_ROOM;
 import static io.gleaner.queue.FullQueuePolicy.Action.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.JobView;

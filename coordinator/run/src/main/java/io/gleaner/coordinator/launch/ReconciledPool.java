@@ -1,4 +1,4 @@
-package io.gleaner.coordinator.launch.process;
+package io.gleaner.coordinator.launch;
 
 import io.gleaner.coordinator.job.JobCondition;
 import io.gleaner.coordinator.job.JobCondition.ConditionType;
@@ -9,9 +9,6 @@ import io.gleaner.coordinator.job.JobSpec;
 import io.gleaner.coordinator.job.JobStatus;
 import io.gleaner.coordinator.job.ObservedWorker;
 import io.gleaner.coordinator.job.WorkQueueFailures;
-import io.gleaner.coordinator.launch.SlotPlan;
-import io.gleaner.coordinator.launch.WorkerOrder;
-import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.WorkerPool.Status;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
@@ -27,9 +24,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/** A pool that this program keeps running, as the {@link JobReconciler} decides. */
-public final class LocalWorkerPool implements WorkerPool {
-  private final ProcessLauncher launcher;
+/** A pool that starts and stops workers through a launcher, as {@link JobReconciler} decides. */
+public final class ReconciledPool implements WorkerPool {
+  private final WorkerLauncher launcher;
   private final IntFunction<WorkerOrder> orders;
   private final SlotPlan plan;
   private final Consumer<String> notices;
@@ -51,8 +48,8 @@ public final class LocalWorkerPool implements WorkerPool {
    * @param orders gives the order for the worker at a position of the plan
    * @param notices hears of workers that others have stopped, and of every wait for a restart
    */
-  public LocalWorkerPool(
-      ProcessLauncher launcher,
+  public ReconciledPool(
+      WorkerLauncher launcher,
       IntFunction<WorkerOrder> orders,
       SlotPlan plan,
       int backoffLimit,
@@ -82,7 +79,16 @@ public final class LocalWorkerPool implements WorkerPool {
   }
 
   @Override
-  public void ended(String id, int exitCode, Instant now) {
+  public void settle(String id, WorkerEnd end, Instant now) {
+    if (end instanceof WorkerEnd.Excused) {
+      excuse(id, now);
+    } else {
+      ended(
+          id, end instanceof WorkerEnd.Exited exit ? exit.exitCode() : ExitCode.ERROR.code(), now);
+    }
+  }
+
+  private void ended(String id, int exitCode, Instant now) {
     ObservedWorker before = observed.get(id);
     if (exitCode == ExitCode.STOPPED.code() && before != null && before.isActive()) {
       // That is no failure, and an item may have sent the signal.
@@ -98,8 +104,7 @@ public final class LocalWorkerPool implements WorkerPool {
     reconcile(now);
   }
 
-  @Override
-  public void excuse(String id, Instant now) {
+  private void excuse(String id, Instant now) {
     positions.remove(id);
     observed.remove(id);
     reconcile(now);

@@ -1,8 +1,9 @@
-package io.gleaner.coordinator.runtime;
+package io.gleaner.coordinator.runner;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.coordinator.launch.process.StartedWorker;
+import io.gleaner.coordinator.session.MemoryServers;
 import java.io.InputStream;
 import java.net.URI;
 import java.util.List;

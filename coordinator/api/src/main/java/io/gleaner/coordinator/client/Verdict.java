@@ -1,4 +1,4 @@
-package io.gleaner.coordinator.cli.context;
+package io.gleaner.coordinator.client;
 
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.JobSummary;

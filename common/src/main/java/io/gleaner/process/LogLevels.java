@@ -1,0 +1,24 @@
+package io.gleaner.process;
+
+import org.slf4j.LoggerFactory;
+
+/** Sets the levels of loggers if Logback is the logging backend, which a library cannot assume. */
+public final class LogLevels {
+  private LogLevels() {}
+
+  /** Sets a logger's level, given by a name such as {@code DEBUG}. Does nothing without Logback. */
+  public static void set(String logger, String level) {
+    if (LoggerFactory.getILoggerFactory().getClass().getName().startsWith("ch.qos.logback.")) {
+      Logback.set(logger, level);
+    }
+  }
+
+  /** A class of its own, so that it is loaded only where Logback is present. */
+  private static final class Logback {
+    static void set(String name, String level) {
+      if (LoggerFactory.getLogger(name) instanceof ch.qos.logback.classic.Logger logger) {
+        logger.setLevel(ch.qos.logback.classic.Level.toLevel(level));
+      }
+    }
+  }
+}

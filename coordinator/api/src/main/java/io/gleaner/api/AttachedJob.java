@@ -1,0 +1,244 @@
+package io.gleaner.api;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.client.JobLocator;
+import io.gleaner.coordinator.client.JobRetry;
+import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.client.ResultReader;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.launch.WorkersElsewhere;
+import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.queue.amqp.QueueType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Job that was started elsewhere. Like the commands of the command line, each call finds the
+ * Job's servers anew, so the handle outlives the run and does not keep a later one from starting.
+ */
+final class AttachedJob implements Job {
+  private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+
+  private final JobLocator locator;
+  private final JobName name;
+  private final StopSignal closed = new StopSignal();
+  private final ResultReader reader;
+
+  /** The calls of {@link #await} that are under way, which closing ends. */
+  private final Set<StopSignal> waits = ConcurrentHashMap.newKeySet();
+
+  private @Nullable Task reading;
+
+  private AttachedJob(JobLocator locator, JobName name) {
+    this.locator = locator;
+    this.name = name;
+    this.reader =
+        new ResultReader(
+            locator,
+            name,
+            /* follow= */ true,
+            files -> files.followResults(files.results()),
+            (servers, session) -> workers());
+  }
+
+  static AttachedJob find(JobLocator locator, JobName name) {
+    AttachedJob job = new AttachedJob(locator, name);
+    JobSummary unused = job.summary();
+    return job;
+  }
+
+  @Override
+  public String name() {
+    return name.value();
+  }
+
+  @Override
+  public JobSummary summary() {
+    return new JobSummary(ask((servers, session) -> session.summary()));
+  }
+
+  @Override
+  public Stream<Result> results() {
+    return ResultIterator.stream(source(), /* inInputOrder= */ false);
+  }
+
+  @Override
+  public Stream<Result> resultsInOrder() {
+    return ResultIterator.stream(source(), /* inInputOrder= */ true);
+  }
+
+  private synchronized ResultIterator.Source source() {
+    Optional<StartedJob> own = startedHere();
+    if (own.isPresent()) {
+      return own.get();
+    }
+    if (reading == null || reading.isDone()) {
+      reading = Task.start("gleaner-results-" + name, this::read);
+    }
+    Task task = reading;
+    return new ResultIterator.Source() {
+      @Override
+      public @Nullable ResultLog log() {
+        requireOpen();
+        return reader.log();
+      }
+
+      @Override
+      public Map<Long, String> errorOutput(Set<Long> indexes) {
+        return ask(
+            (servers, session) ->
+                ResultIterator.errorOutput(session, Objects.requireNonNull(reader.log()), indexes));
+      }
+
+      @Override
+      public Task writer() {
+        return task;
+      }
+    };
+  }
+
+  private void read() {
+    ExitCode unused = reader.read(closed);
+    ResultLog log = reader.log();
+    if (log != null) {
+      locator.use(
+          name,
+          servers ->
+              servers
+                  .summary("results", closed)
+                  .ifPresent(job -> StartedJob.requireAllResults(log, job)));
+    }
+  }
+
+  @Override
+  public JobSummary await() throws InterruptedException {
+    return await(FOREVER).orElseThrow();
+  }
+
+  @Override
+  public Optional<JobSummary> await(Duration timeout) throws InterruptedException {
+    StopSignal stop = new StopSignal(timeout);
+    waits.add(stop);
+    try {
+      var end =
+          ask(
+              (servers, session) -> {
+                servers.requireRun(session.summary());
+                return new JobRunner(session, stop, (job, total) -> {}, line -> {})
+                    .watch(workers());
+              });
+      if (end.view().isOver()) {
+        return Optional.of(new JobSummary(end));
+      }
+    } catch (JobException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        requireOpen();
+        throw e;
+      }
+    } finally {
+      waits.remove(stop);
+    }
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    requireOpen();
+    return Optional.empty();
+  }
+
+  @Override
+  public void suspend() {
+    setSuspended(true);
+  }
+
+  @Override
+  public void resume() {
+    setSuspended(false);
+  }
+
+  private void setSuspended(boolean suspended) {
+    boolean unused =
+        ask(
+            (servers, session) -> {
+              if (servers.haveApplied()) {
+                servers.suspendApplied(suspended);
+              } else if (!suspended || !session.summary().ended()) {
+                session.suspend(suspended);
+              }
+              return true;
+            });
+  }
+
+  @Override
+  public void retry() {
+    startedHere()
+        .ifPresentOrElse(
+            StartedJob::retry,
+            () -> {
+              String unused =
+                  ask(
+                      (servers, session) -> {
+                        var job = session.summary();
+                        if (job.ended() || !session.isLedByAnother(job) || servers.haveApplied()) {
+                          return new JobRetry(servers, QueueType.QUORUM).retry(List.of());
+                        }
+                        // The run that leads the Job publishes the items.
+                        session.retry();
+                        return "";
+                      });
+            });
+  }
+
+  @Override
+  public synchronized void close() {
+    closed.request();
+    waits.forEach(StopSignal::request);
+    if (reading != null && !reading.join(STOP_TIMEOUT)) {
+      reading.interrupt();
+    }
+    JobException.translating(reader::close);
+  }
+
+  private Optional<StartedJob> startedHere() {
+    requireOpen();
+    return StartedJob.openIn(locator.folder(name));
+  }
+
+  private WorkerPool workers() {
+    return new WorkersElsewhere(job -> Optional.empty(), locator.caller()::say, () -> {});
+  }
+
+  private <T> T ask(BiFunction<JobServers, JobSession, T> question) {
+    requireOpen();
+    List<T> answers = new ArrayList<>();
+    JobException.translating(
+        () ->
+            locator.use(
+                name,
+                servers -> {
+                  try (JobSession session = servers.attach("attach", closed)) {
+                    answers.add(question.apply(servers, session));
+                  }
+                }));
+    return answers.get(answers.size() - 1);
+  }
+
+  private void requireOpen() {
+    if (closed.requested()) {
+      throw new IllegalStateException("Job " + name + " is closed.");
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.gleaner.api;
+
+import io.gleaner.config.SizeLimits;
+import io.gleaner.coordinator.input.Cleaning;
+import io.gleaner.coordinator.input.FileItemSource;
+import io.gleaner.coordinator.input.InputNotices;
+import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemCut;
+import io.gleaner.coordinator.input.ItemFormat;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.Spool;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The items that a builder was given. */
+sealed interface Items {
+  static Items of(Collection<?> values) {
+    List<Bytes> copy = new ArrayList<>(values.size());
+    try {
+      values.forEach(value -> copy.add(convert(value, copy.size())));
+    } catch (GleanerException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+    return new Listed(copy);
+  }
+
+  static Items of(Stream<?> values) {
+    return new Streamed(Objects.requireNonNull(values));
+  }
+
+  static Items of(Path file, ItemFormat format) {
+    return new FromFile(Objects.requireNonNull(file), format);
+  }
+
+  default ItemFormat format() {
+    return ItemFormat.LINES;
+  }
+
+  /** Returns the first item, if there is one and it can be read without consuming the input. */
+  default Optional<Bytes> first() {
+    return Optional.empty();
+  }
+
+  /** Opens the items for filling. The caller closes the source. */
+  ItemSource open(JobFiles files, InputRule rule, Consumer<String> notices);
+
+  private static Bytes convert(@Nullable Object value, long index) {
+    if (value == null) {
+      throw GleanerException.configuration("The item at index %s is null.".formatted(index));
+    }
+    Bytes item =
+        value instanceof byte[] bytes
+            ? Bytes.wrap(bytes.clone())
+            : value instanceof Bytes bytes ? bytes : Bytes.utf8(value.toString());
+    GleanerException.refuseIf(
+        item.size() > SizeLimits.LARGEST_ITEM,
+        "The item at index "
+            + index
+            + " is larger than 8 MiB: write it to a file, and use the file's name as the item.");
+    return item;
+  }
+
+  private static ItemCursor cursor(Iterator<?> values, Runnable closing) {
+    return new ItemCursor() {
+      private long index;
+
+      @Override
+      public @Nullable WorkItem next() {
+        if (!values.hasNext()) {
+          return null;
+        }
+        Bytes body = convert(values.next(), index);
+        return new WorkItem(index++, body);
+      }
+
+      @Override
+      public void close() {
+        closing.run();
+      }
+    };
+  }
+
+  /** Items that are held in memory. */
+  record Listed(List<Bytes> values) implements Items, ItemSource {
+    @Override
+    public Optional<Bytes> first() {
+      return values.stream().findFirst();
+    }
+
+    @Override
+    public ItemSource open(JobFiles files, InputRule rule, Consumer<String> notices) {
+      return this;
+    }
+
+    @Override
+    public ItemCursor items() {
+      return cursor(values.iterator(), () -> {});
+    }
+
+    @Override
+    public OptionalLong total() {
+      return OptionalLong.of(values.size());
+    }
+  }
+
+  /** Items that can be read only once, and are therefore copied to the Job's folder. */
+  record Streamed(Stream<?> values) implements Items {
+    @Override
+    public ItemSource open(JobFiles files, InputRule rule, Consumer<String> notices) {
+      ItemCursor input = cursor(values.iterator(), values::close);
+      return new Spool(files.items()).record(input);
+    }
+  }
+
+  /** The lines or rows of a file. */
+  record FromFile(Path file, ItemFormat format) implements Items {
+    @Override
+    public Optional<Bytes> first() {
+      if (!FileItemSource.canReadAgain(file)) {
+        return Optional.empty();
+      }
+      try (ItemCursor cursor =
+          FileItemSource.open(file, new ItemCut(format, SizeLimits.LARGEST_ITEM)).items()) {
+        return Optional.ofNullable(cursor.next()).map(WorkItem::body);
+      }
+    }
+
+    @Override
+    public ItemSource open(JobFiles files, InputRule rule, Consumer<String> notices) {
+      InputNotices cleaned = new InputNotices("items(Collection)");
+      cleaned.deliverTo(notices);
+      ItemCut cut =
+          new ItemCut(format, SizeLimits.LARGEST_ITEM).with(Cleaning.of(rule.cleaned(), cleaned));
+      if (FileItemSource.canReadAgain(file)) {
+        return FileItemSource.open(file, cut);
+      }
+      ItemCursor input = cut.read(FileItemSource.stream(file), file.toString(), first -> {});
+      return new Spool(files.items()).record(input);
+    }
+  }
+}

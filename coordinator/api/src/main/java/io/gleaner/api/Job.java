@@ -1,0 +1,92 @@
+package io.gleaner.api;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A handle on a Job, from {@link JobBuilder#start} or {@link JobBuilder#attach}. It is thread-safe,
+ * and must be closed.
+ *
+ * <p>Methods throw {@link JobException} if the Job cannot be run or reached, and {@link
+ * IllegalStateException} once the handle is closed. A failed item or a failed Job is not an
+ * exception: see {@link Result#succeeded} and {@link JobSummary#state}. While a server is down,
+ * methods wait for it to come back.
+ */
+public interface Job extends AutoCloseable {
+  /**
+   * Returns the Job's name, which {@code gleaner status} and the other commands accept.
+   *
+   * @return the given name, or a generated one for a temporary Job
+   */
+  String name();
+
+  /**
+   * Returns the Job's current progress.
+   *
+   * @return a snapshot that does not change
+   */
+  JobSummary summary();
+
+  /**
+   * Returns one result for each item, in the order in which the items end. Failed items and the
+   * results of earlier runs are included. An item that is {@linkplain #retry retried} after its
+   * failure was returned appears a second time.
+   *
+   * <p>The stream blocks until the next result arrives, and ends when the Job has ended. It reads
+   * from disk, so a slow consumer neither holds up the workers nor fills the heap. Each call starts
+   * again at the first result. If the consuming thread is interrupted, the stream throws a {@link
+   * JobException} and leaves the interrupt status set.
+   *
+   * @return a sequential stream, valid until this handle is closed
+   */
+  Stream<Result> results();
+
+  /**
+   * Returns the results like {@link #results}, but in the order of the input.
+   *
+   * @return a sequential stream, valid until this handle is closed
+   */
+  Stream<Result> resultsInOrder();
+
+  /**
+   * Waits until the Job has ended and no item runs any more.
+   *
+   * @return the final state, which is complete or failed
+   * @throws InterruptedException if the thread is interrupted; the Job continues
+   */
+  JobSummary await() throws InterruptedException;
+
+  /**
+   * Waits like {@link #await()}, for a limited time.
+   *
+   * @param timeout how long to wait
+   * @return the final state, or nothing if the Job has not ended in time; it then continues
+   * @throws InterruptedException if the thread is interrupted; the Job continues
+   */
+  Optional<JobSummary> await(Duration timeout) throws InterruptedException;
+
+  /**
+   * Stops the Job's workers until {@link #resume} is called. Running items are interrupted, and run
+   * again later without losing an attempt. Does nothing if the Job has ended.
+   */
+  void suspend();
+
+  /** Lets a suspended Job continue. Does nothing if the Job is not suspended. */
+  void resume();
+
+  /**
+   * Puts all failed items back into the queue with fresh attempts, and reopens the Job if it has
+   * ended. A handle from {@link JobBuilder#start} runs them, so that {@link #await()} waits for
+   * them. After {@link JobBuilder#attach}, they wait for the Job's own run, or for the next one.
+   */
+  void retry();
+
+  /**
+   * Releases everything that this handle has started. Unless it is attached, this stops the
+   * workers; running items get five seconds to finish. A named Job keeps what is done. Closing
+   * twice does nothing.
+   */
+  @Override
+  void close();
+}

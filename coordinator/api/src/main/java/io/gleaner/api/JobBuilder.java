@@ -1,0 +1,447 @@
+package io.gleaner.api;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.config.SizeLimits;
+import io.gleaner.coordinator.client.Caller;
+import io.gleaner.coordinator.client.JobLocator;
+import io.gleaner.coordinator.description.JobDescription;
+import io.gleaner.coordinator.description.JobPolicy;
+import io.gleaner.coordinator.input.ItemFormat;
+import io.gleaner.coordinator.job.JobSpec;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.launch.WorkerBackend;
+import io.gleaner.coordinator.launch.process.LocalBackend;
+import io.gleaner.coordinator.launch.process.ProcessBudget;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.options.HandlerSettings;
+import io.gleaner.worker.handler.WorkHandler;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Describes a Job, and then starts it or attaches to it. A Job needs its items, and either a
+ * command or a handler; everything else has a default. A builder is not thread-safe.
+ */
+public final class JobBuilder {
+  private static final Logger LOG = LoggerFactory.getLogger(Gleaner.class);
+
+  /** How long running items may take to finish when the Job is closed or suspended. */
+  private static final Duration DRAIN = Duration.ofSeconds(5);
+
+  private final @Nullable JobName name;
+  private final Map<String, String> env = new HashMap<>(System.getenv());
+  private @Nullable Items items;
+  private List<String> command = List.of();
+  private @Nullable Class<? extends WorkHandler> handler;
+  private boolean itemsOnStandardInput;
+  private int parallelism = Runtime.getRuntime().availableProcessors();
+  private @Nullable Integer concurrency;
+  private @Nullable Integer maxAttempts;
+  private @Nullable Duration retryDelay;
+  private @Nullable Duration itemTimeout;
+  private @Nullable Duration deadline;
+  private @Nullable Duration lease;
+  private @Nullable Long maxFailedItems;
+  private @Nullable Long tolerateFailedItems;
+  private long maxResultBytes = SizeLimits.DEFAULT;
+  private @Nullable Endpoints servers;
+  private List<String> workerJavaOptions = List.of();
+  private Consumer<JobSummary> onProgress = summary -> {};
+  private Consumer<String> onNotice = LOG::info;
+
+  JobBuilder(@Nullable JobName name) {
+    this.name = name;
+  }
+
+  /**
+   * Takes the items from a collection, in its iteration order. A {@code byte[]} is used as it is,
+   * and any other element as the UTF-8 of its {@code toString()}. To resume a Job, give the same
+   * items in the same order.
+   *
+   * @param values the items, each of at most 8 MiB; they are copied now
+   * @return this builder
+   */
+  public JobBuilder items(Collection<?> values) {
+    items = Items.of(values);
+    return this;
+  }
+
+  /**
+   * Takes the items from a stream, which may be slow or larger than the heap. Work begins while
+   * another thread still reads it. Its elements are converted like those of a collection, and the
+   * Job closes it.
+   *
+   * @param values a finite stream of items
+   * @return this builder
+   */
+  public JobBuilder items(Stream<?> values) {
+    items = Items.of(values);
+    return this;
+  }
+
+  /**
+   * Takes each line of a file as an item. As on the command line, a byte order mark and carriage
+   * returns are removed.
+   *
+   * @param file a file that does not change until the Job has ended
+   * @return this builder
+   */
+  public JobBuilder itemsFromLines(Path file) {
+    items = Items.of(file, ItemFormat.LINES);
+    return this;
+  }
+
+  /**
+   * Takes each row of a CSV file as an item. The first row names the columns, and the command
+   * refers to them as in <code>{name}</code>.
+   *
+   * @param file a file that does not change until the Job has ended
+   * @return this builder
+   */
+  public JobBuilder itemsFromCsv(Path file) {
+    items = Items.of(file, ItemFormat.CSV);
+    return this;
+  }
+
+  /**
+   * Runs a program for each item, without a shell, in this JVM's working directory. The
+   * placeholders are those of {@code gleaner run}, such as <code>{}</code> for the item. Without
+   * one, the item is the last argument.
+   *
+   * @param words the program and its arguments
+   * @return this builder
+   */
+  public JobBuilder command(String... words) {
+    command = List.of(words);
+    return this;
+  }
+
+  /**
+   * Writes each item to the command's standard input instead of appending it to the arguments.
+   *
+   * @return this builder
+   */
+  public JobBuilder itemsOnStandardInput() {
+    itemsOnStandardInput = true;
+    return this;
+  }
+
+  /**
+   * Calls Java code for each item. It runs in worker JVMs that have this program's class path, so a
+   * crash cannot harm the caller, and static fields are not shared with it.
+   *
+   * @param type a public class with a public constructor without parameters
+   * @return this builder
+   */
+  public JobBuilder handler(Class<? extends WorkHandler> type) {
+    this.handler = Objects.requireNonNull(type);
+    return this;
+  }
+
+  /**
+   * Sets how many items run at once. The default is the number of processors. With a handler or
+   * with {@link #concurrency}, this is the number of worker JVMs.
+   *
+   * @param count from 1 to 10,000
+   * @return this builder
+   */
+  public JobBuilder parallelism(int count) {
+    this.parallelism = count;
+    return this;
+  }
+
+  /**
+   * Sets how many items each worker JVM runs at once. The default for a handler is 1; with more,
+   * the handler must be thread-safe.
+   *
+   * @param count from 1 to 1,000
+   * @return this builder
+   */
+  public JobBuilder concurrency(int count) {
+    this.concurrency = count;
+    return this;
+  }
+
+  /**
+   * Sets how often an item is attempted before it counts as failed. The default is 3.
+   *
+   * @param count at least 1
+   * @return this builder
+   */
+  public JobBuilder maxAttempts(int count) {
+    this.maxAttempts = count;
+    return this;
+  }
+
+  /**
+   * Sets the delay before the second attempt at an item. It doubles for each further one, up to a
+   * minute. The default is one second.
+   *
+   * @param delay zero or more
+   * @return this builder
+   */
+  public JobBuilder retryDelay(Duration delay) {
+    this.retryDelay = Objects.requireNonNull(delay);
+    return this;
+  }
+
+  /**
+   * Fails an attempt that runs for longer than this. By default there is no limit.
+   *
+   * @param timeout more than zero
+   * @return this builder
+   */
+  public JobBuilder itemTimeout(Duration timeout) {
+    this.itemTimeout = Objects.requireNonNull(timeout);
+    return this;
+  }
+
+  /**
+   * Fails the Job if it has not ended this long after it was first started. By default there is no
+   * limit.
+   *
+   * @param limit more than zero
+   * @return this builder
+   */
+  public JobBuilder deadline(Duration limit) {
+    this.deadline = Objects.requireNonNull(limit);
+    return this;
+  }
+
+  /**
+   * Sets how long a silent worker keeps its items before others take them over. The default is 15
+   * seconds.
+   *
+   * @param duration at least 3 seconds
+   * @return this builder
+   */
+  public JobBuilder lease(Duration duration) {
+    this.lease = Objects.requireNonNull(duration);
+    return this;
+  }
+
+  /**
+   * Fails the Job as soon as more than this many items have failed. By default, all items run
+   * however many fail.
+   *
+   * @param count zero or more
+   * @return this builder
+   */
+  public JobBuilder maxFailedItems(long count) {
+    this.maxFailedItems = count;
+    return this;
+  }
+
+  /**
+   * Lets the Job be complete although up to this many items have failed. The default is 0.
+   *
+   * @param count zero or more
+   * @return this builder
+   */
+  public JobBuilder tolerateFailedItems(long count) {
+    this.tolerateFailedItems = count;
+    return this;
+  }
+
+  /**
+   * Fails an item whose output is larger than this. The default is 1 MiB.
+   *
+   * @param bytes up to 16 MiB
+   * @return this builder
+   */
+  public JobBuilder maxResultBytes(long bytes) {
+    this.maxResultBytes = bytes;
+    return this;
+  }
+
+  /**
+   * Uses a RabbitMQ and a Redis. The default is those that {@code GLEANER_BROKER} and {@code
+   * GLEANER_LEDGER} name. Without any, the Job starts a private {@code redis-server} or {@code
+   * valkey-server}, which must be on the {@code PATH}.
+   *
+   * @param broker a URI such as {@code amqp://user:password@host}
+   * @param ledger a URI such as {@code redis://:password@host}
+   * @return this builder
+   * @throws IllegalArgumentException if a URI is not valid for its server
+   */
+  public JobBuilder servers(URI broker, URI ledger) {
+    try {
+      servers = Endpoints.of(broker.toString(), ledger.toString());
+    } catch (GleanerException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+    return this;
+  }
+
+  /**
+   * Sets where Jobs and their results are kept, as {@code XDG_STATE_HOME} does for the command
+   * line. The default is that variable, or {@code ~/.local/state}.
+   *
+   * @param folder a folder, in which a folder {@code gleaner} is created
+   * @return this builder
+   */
+  public JobBuilder stateHome(Path folder) {
+    env.put("XDG_STATE_HOME", folder.toAbsolutePath().toString());
+    return this;
+  }
+
+  /**
+   * Adds options for the worker JVMs. Each has a heap of at most 512 MiB unless these say
+   * otherwise.
+   *
+   * @param options options such as {@code -Xmx2g} or {@code -Dkey=value}
+   * @return this builder
+   */
+  public JobBuilder workerJavaOptions(String... options) {
+    workerJavaOptions = List.of(options);
+    return this;
+  }
+
+  /**
+   * Reports the Job's progress several times a second, on the thread that runs the Job. The
+   * listener must return quickly, and must not wait for the Job or close it. If it throws, the run
+   * stops.
+   *
+   * @param listener receives a snapshot each time
+   * @return this builder
+   */
+  public JobBuilder onProgress(Consumer<JobSummary> listener) {
+    this.onProgress = Objects.requireNonNull(listener);
+    return this;
+  }
+
+  /**
+   * Receives what {@code gleaner run} would print on standard error, such as the standard error of
+   * commands and outages of servers. By default this is logged at level INFO.
+   *
+   * @param listener receives one line at a time, on several threads
+   * @return this builder
+   */
+  public JobBuilder onNotice(Consumer<String> listener) {
+    this.onNotice = Objects.requireNonNull(listener);
+    return this;
+  }
+
+  /**
+   * Starts the Job, or resumes the Job of this name, and returns while it runs.
+   *
+   * @return the handle, which stops the run when it is closed
+   * @throws IllegalArgumentException if a setting is missing or invalid
+   * @throws JobException if the servers cannot be started or reached, the Job is already running on
+   *     this machine, or its name belongs to a Job with another command
+   */
+  public Job start() {
+    Items given = items;
+    if (given == null) {
+      throw new IllegalArgumentException(
+          "The Job has no items: call items, itemsFromLines or itemsFromCsv.");
+    }
+    JobDescription description = describe(given.format());
+    SlotPlan plan =
+        handler == null && concurrency == null
+            ? SlotPlan.ofSlots(parallelism, description.handler(), /* onDemand= */ false)
+            : SlotPlan.ofWorkers(parallelism, description.handler());
+    if (handler == null) {
+      plan = ProcessBudget.fit(plan, onNotice);
+    }
+    WorkerJvm jvm = new WorkerJvm(handler, workerJavaOptions);
+    WorkerBackend backend =
+        new LocalBackend(description, plan, JobSpec.DEFAULT_BACKOFF_LIMIT, jvm::program);
+    Consumer<JobSummary> progress = onProgress;
+    return JobException.translating(
+        () -> StartedJob.start(locator(), name, description, given, backend, progress));
+  }
+
+  /**
+   * Finds the existing Job of this name, whether a Java program, {@code gleaner run} or a manifest
+   * created it, and whether or not it is running. Only {@link #servers}, {@link #stateHome} and
+   * {@link #onNotice} apply.
+   *
+   * @return a handle that starts no workers, and leaves the Job running when it is closed
+   * @throws IllegalArgumentException if this builder has no name
+   * @throws JobException if there is no such Job
+   */
+  public Job attach() {
+    JobName known = name;
+    require(known != null, "Only a Job with a name can be attached to: use Gleaner.job(name).");
+    return JobException.translating(
+        () -> AttachedJob.find(locator(), Objects.requireNonNull(known)));
+  }
+
+  private JobDescription describe(ItemFormat format) {
+    require(
+        handler != null || !command.isEmpty(),
+        "The Job has nothing to run: call command or handler.");
+    require(
+        parallelism >= 1 && parallelism <= SlotPlan.MAX_PARALLELISM,
+        "parallelism must be between 1 and %s, not %s."
+            .formatted(SlotPlan.MAX_PARALLELISM, parallelism));
+    HandlerSettings settings =
+        new HandlerSettings(
+            Objects.requireNonNullElse(concurrency, 1),
+            itemsOnStandardInput,
+            format == ItemFormat.CSV,
+            itemTimeout,
+            HandlerSettings.GRACE,
+            DRAIN,
+            maxResultBytes,
+            handler == null ? null : WorkerJvm.locationOf(handler).toString(),
+            handler == null ? null : handler.getName(),
+            /* output= */ null);
+    JobPolicy policy =
+        new JobPolicy(
+            lease,
+            maxAttempts,
+            retryDelay,
+            /* maxRetryDelay= */ null,
+            List.of(),
+            /* stepMicros= */ 0,
+            maxFailedItems,
+            tolerateFailedItems,
+            deadline,
+            /* maxWaitingResultBytes= */ null,
+            /* speculate= */ false,
+            /* chunk= */ null);
+    JobDescription description =
+        new JobDescription(format, command.stream().map(Bytes::utf8).toList(), settings, policy);
+    description.check((setting, why) -> require(false, setting.method + " " + why));
+    if (handler != null) {
+      WorkerJvm.requireInstantiable(handler);
+    }
+    return description;
+  }
+
+  private JobLocator locator() {
+    Map<String, String> variables = Map.copyOf(env);
+    Optional<Endpoints> configured =
+        Optional.ofNullable(servers).or(() -> Endpoints.find(Map.of(), variables));
+    return new JobLocator(new Program(variables, onNotice), configured, Duration.ZERO);
+  }
+
+  private static void require(boolean valid, String message) {
+    if (!valid) {
+      throw new IllegalArgumentException(message);
+    }
+  }
+
+  private record Program(Map<String, String> env, Consumer<String> notices) implements Caller {
+    @Override
+    public void say(String sentence) {
+      notices.accept(sentence);
+    }
+  }
+}

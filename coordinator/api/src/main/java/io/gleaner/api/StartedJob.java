@@ -1,0 +1,376 @@
+package io.gleaner.api;
+
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.client.Caller;
+import io.gleaner.coordinator.client.JobLocator;
+import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.client.LastSeen;
+import io.gleaner.coordinator.collect.Collector;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.description.JobDescription;
+import io.gleaner.coordinator.description.JobParameters;
+import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.launch.WorkerBackend;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.runner.JobRun;
+import io.gleaner.coordinator.runner.RunListener;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.Phase;
+import io.gleaner.queue.amqp.QueueType;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A Job that this JVM runs. It holds the servers, the lead and the results until it is closed. */
+final class StartedJob implements Job, ResultIterator.Source {
+  private static final String ROLE = "run";
+  private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+
+  /** How long closing waits for a thread that it has interrupted. */
+  private static final Duration INTERRUPT_TIMEOUT = Duration.ofSeconds(20);
+
+  /**
+   * The open Jobs, by state folder. A second handle must share their files, because closing a file
+   * releases all locks that the process has on it.
+   */
+  private static final Map<Path, StartedJob> OPEN = new ConcurrentHashMap<>();
+
+  private static final Set<Path> CLAIMED = ConcurrentHashMap.newKeySet();
+
+  private final JobServers servers;
+  private final JobRun run;
+  private final Results results;
+  private final ItemSource input;
+  private final WorkerBackend backend;
+  private final Listener listener;
+  private final StopSignal stop;
+  private final Resources resources;
+  private volatile @Nullable Task task;
+
+  private StartedJob(
+      JobServers servers,
+      JobRun run,
+      Results results,
+      ItemSource input,
+      WorkerBackend backend,
+      Listener listener,
+      StopSignal stop,
+      Resources resources) {
+    this.servers = servers;
+    this.run = run;
+    this.results = results;
+    this.input = input;
+    this.backend = backend;
+    this.listener = listener;
+    this.stop = stop;
+    this.resources = resources;
+  }
+
+  /**
+   * Opens the Job and begins to run it.
+   *
+   * @param given the Job's name, or null for a temporary Job
+   */
+  static StartedJob start(
+      JobLocator locator,
+      @Nullable JobName given,
+      JobDescription description,
+      Items items,
+      WorkerBackend backend,
+      Consumer<JobSummary> progress) {
+    Caller caller = locator.caller();
+    items
+        .first()
+        .ifPresent(
+            first ->
+                description
+                    .handler()
+                    .checkFirst(description.command(), first)
+                    .forEach(caller::say));
+    JobName name = given != null ? given : JobName.unchosen();
+    StateFolder folder = locator.folder(name);
+    GleanerException.refuseIf(
+        !CLAIMED.add(folder.path()),
+        "Job %s is already open in this program: close it first, or attach to it.".formatted(name));
+    Resources resources = new Resources();
+    resources.add(() -> CLAIMED.remove(folder.path()));
+    // A new Job that fails to start leaves nothing behind.
+    AtomicBoolean discard = new AtomicBoolean(!folder.exists());
+    try {
+      StopSignal stop = new StopSignal();
+      resources.add(backend::close);
+      backend.prepare(name, stop);
+      resources.add(() -> forgetIf(discard.get(), folder));
+      JobServers servers = locator.forRun(name);
+      resources.add(servers::close);
+      JobRun run =
+          servers.openRun(
+              ROLE,
+              QueueType.QUORUM,
+              /* newCommand= */ false,
+              stop,
+              earlier -> description.ledgerSpec(earlier.inputRule(new InputRule(true, 0, false))));
+      resources.add(run::close);
+      JobSession session = run.session();
+      discard.compareAndSet(true, session.opened().created());
+      resources.add(() -> leave(run, discard.get()));
+      if (!session.summary().ended()) {
+        backend
+            .workingFolder()
+            .ifPresent(here -> run.files().runIn(here.toString(), /* mayChange= */ false));
+      }
+      LastSeen.remove(folder);
+      session.lead(run.files());
+      Results results = run.files().openResults(run.files().results());
+      resources.add(results::close);
+      ItemSource input =
+          items.open(
+              run.files(), JobParameters.inputRule(session.spec().parameters()), caller::say);
+      resources.add(input::close);
+
+      discard.set(given == null);
+      StartedJob job =
+          new StartedJob(
+              servers,
+              run,
+              results,
+              input,
+              backend,
+              new Listener(caller, progress),
+              stop,
+              resources);
+      resources.add(
+          () -> job.stopRun(description.handler().longestStop().plus(backend.stopOverhead())));
+      job.begin();
+      OPEN.put(folder.path(), job);
+      resources.add(() -> OPEN.remove(folder.path()));
+      return job;
+    } catch (RuntimeException e) {
+      try (resources) {
+        throw e;
+      }
+    }
+  }
+
+  /** Returns the Job that this JVM runs in a state folder, if there is one. */
+  static Optional<StartedJob> openIn(StateFolder folder) {
+    return Optional.ofNullable(OPEN.get(folder.path()));
+  }
+
+  private static void leave(JobRun run, boolean discard) {
+    if (discard) {
+      run.delete();
+    } else {
+      LastSeen.write(run.files().folder(), run.session());
+    }
+  }
+
+  private static void forgetIf(boolean discard, StateFolder folder) {
+    if (discard) {
+      EmbeddedServers.forget(folder);
+    }
+  }
+
+  private void begin() {
+    task = Task.start("gleaner-job-" + name(), this::execute);
+  }
+
+  private void execute() {
+    if (run.session().summary().ended()) {
+      // A caller who gives other items under this name must not be told that they are done.
+      run.filler(input, listener::notice).requireSameInput();
+      Collector.showAll(run.session(), results);
+    } else {
+      try {
+        while (!run.execute(input, results, backend, listener).job().ended()) {
+          // Unless the run was stopped, a retry has reopened the Job just as it ended.
+          stop.goOnOrThrow(Duration.ZERO);
+          run.refresh();
+        }
+      } catch (GleanerException e) {
+        throw listener.withWorkerError(e);
+      }
+    }
+    requireAllResults(results.log(), run.session().summary());
+  }
+
+  /** Throws if some results are not in the log, because another machine has collected them. */
+  static void requireAllResults(ResultLog log, io.gleaner.ledger.JobSummary job) {
+    GleanerException.refuseIf(
+        log.next() - log.earlier().count() < job.resultsFrom() || log.missing() > 0,
+        "Some results of Job %s are not on this machine: they were collected elsewhere."
+            .formatted(job.job()));
+  }
+
+  @Override
+  public String name() {
+    return servers.job().value();
+  }
+
+  @Override
+  public JobSummary summary() {
+    return JobException.translating(() -> new JobSummary(session().summary()));
+  }
+
+  @Override
+  public Stream<Result> results() {
+    requireOpen();
+    return ResultIterator.stream(this, /* inInputOrder= */ false);
+  }
+
+  @Override
+  public Stream<Result> resultsInOrder() {
+    requireOpen();
+    return ResultIterator.stream(this, /* inInputOrder= */ true);
+  }
+
+  @Override
+  public ResultLog log() {
+    requireOpen();
+    return results.log();
+  }
+
+  @Override
+  public Map<Long, String> errorOutput(Set<Long> indexes) {
+    return ResultIterator.errorOutput(session(), results.log(), indexes);
+  }
+
+  @Override
+  public Task writer() {
+    return Objects.requireNonNull(task);
+  }
+
+  @Override
+  public JobSummary await() throws InterruptedException {
+    return await(FOREVER).orElseThrow();
+  }
+
+  @Override
+  public Optional<JobSummary> await(Duration timeout) throws InterruptedException {
+    requireOpen();
+    try {
+      return writer().await(timeout) ? Optional.of(summary()) : Optional.empty();
+    } catch (JobException e) {
+      requireOpen();
+      throw e;
+    }
+  }
+
+  @Override
+  public void suspend() {
+    JobException.translating(
+        () -> {
+          if (!session().summary().ended()) {
+            session().suspend(true);
+          }
+        });
+  }
+
+  @Override
+  public void resume() {
+    JobException.translating(() -> session().suspend(false));
+  }
+
+  @Override
+  public synchronized void retry() {
+    JobException.translating(
+        () -> {
+          if (!writer().isDone() && !session().summary().ended()) {
+            session().retry();
+            if (!session().summary().ended()) {
+              return;
+            }
+          }
+          boolean unused = writer().join(FOREVER);
+          var end = session().summary();
+          if (end.failed() > 0 || end.view().phase() != Phase.COMPLETE) {
+            run.reopen();
+            begin();
+          }
+        });
+  }
+
+  @Override
+  public void close() {
+    stop.request();
+    // The caller's interrupt would close the files that are still to be written.
+    boolean interrupted = Thread.interrupted();
+    try {
+      JobException.translating(resources::close);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Synchronized, so that a retry that is under way has begun its task or given up. */
+  private synchronized void stopRun(Duration timeout) {
+    if (!writer().join(timeout)) {
+      run.killWorkers();
+      writer().interrupt();
+      boolean unused = writer().join(INTERRUPT_TIMEOUT);
+    }
+    run.endFiller(Duration.ofSeconds(1));
+  }
+
+  private JobSession session() {
+    requireOpen();
+    return run.session();
+  }
+
+  private void requireOpen() {
+    if (stop.requested()) {
+      throw new IllegalStateException("Job " + name() + " is closed.");
+    }
+  }
+
+  /** Passes the run's reports to the caller, and remembers the last error of a worker. */
+  private static final class Listener implements RunListener {
+    private static final String WORKER_ERROR = "gleaner worker: ";
+
+    private final Caller caller;
+    private final Consumer<JobSummary> progress;
+    private volatile String workerError = "";
+
+    Listener(Caller caller, Consumer<JobSummary> progress) {
+      this.caller = caller;
+      this.progress = progress;
+    }
+
+    @Override
+    public void progress(io.gleaner.ledger.JobSummary job, OptionalLong total) {
+      progress.accept(new JobSummary(job));
+    }
+
+    @Override
+    public void notice(String sentence) {
+      if (sentence.startsWith(WORKER_ERROR)) {
+        workerError = sentence.substring(WORKER_ERROR.length());
+      }
+      caller.say(sentence);
+    }
+
+    /** The command line prints the worker's error above the run's; an exception must carry both. */
+    GleanerException withWorkerError(GleanerException error) {
+      return workerError.isEmpty() || error.kind() != ErrorKind.CONFIGURATION
+          ? error
+          : GleanerException.configuration(workerError + " " + error.getMessage(), error);
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.gleaner.coordinator.client;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.config.ServerWait;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.queue.amqp.AmqpConnections;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Finds the servers of a Job, or starts them.
+ *
+ * @param configured the servers that the user named; empty for embedded ones
+ * @param awaitServers how long to wait for configured servers that do not answer yet
+ */
+public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration awaitServers) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /** A run that is starting or ending holds its folder for some seconds without serving it. */
+  private static final int TRIES_OF_A_COMMAND = 100;
+
+  /**
+   * A command that inspects a Job holds its folder for a second or two, and another run for long.
+   */
+  private static final int TRIES_OF_A_RUN = 30;
+
+  /**
+   * Does some work with the servers of an existing Job. If they belong to a run that ends
+   * meanwhile, the work is repeated with servers that are started on the data it has left.
+   */
+  public void use(JobName job, Consumer<JobServers> work) {
+    while (true) {
+      try (JobServers servers = retryWhileLocked(TRIES_OF_A_COMMAND, () -> find(job))) {
+        try {
+          work.accept(servers);
+          return;
+        } catch (GleanerException e) {
+          if (e.kind() == ErrorKind.TRANSIENT) {
+            // Some calls are not retried, so they do not notice that the servers have ended.
+            servers.requireUp().run();
+          }
+          throw e;
+        }
+      } catch (ServersEndedException e) {
+        if (!hasEmbeddedData(folder(job))) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Returns the configured servers, or else starts embedded ones for a run of the Job. */
+  public JobServers forRun(JobName job) {
+    return configured.isPresent()
+        ? shared(job)
+        : retryWhileLocked(TRIES_OF_A_RUN, () -> start(job));
+  }
+
+  /** Returns the configured servers, or those of the Job's run on this machine. Starts none. */
+  public JobServers shared(JobName job) {
+    return configured
+        .or(() -> EmbeddedServers.find(folder(job)))
+        .map(endpoints -> remote(job, endpoints))
+        .orElseThrow(
+            () ->
+                GleanerException.configuration(
+                    "No servers are configured: give --broker and --ledger, or set GLEANER_BROKER and"
+                        + " GLEANER_LEDGER. (Only gleaner run starts servers of its own.)"));
+  }
+
+  /** Returns the Job's state folder, which need not exist. */
+  public StateFolder folder(JobName job) {
+    return StateFolder.of(job, caller.env());
+  }
+
+  /** Returns whether a run has had embedded servers in this folder. */
+  public static boolean hasEmbeddedData(StateFolder folder) {
+    return folder.file("redis").toFile().isDirectory();
+  }
+
+  private static JobServers retryWhileLocked(int maxTries, Supplier<JobServers> open) {
+    for (int tries = 1; ; tries++) {
+      try {
+        return open.get();
+      } catch (EmbeddedServers.FolderInUseException e) {
+        if (tries == maxTries) {
+          throw e;
+        }
+        new StopSignal().goOnOrThrow(POLL_INTERVAL);
+      }
+    }
+  }
+
+  /**
+   * Returns the first of: the configured servers, those of the Job's run on this machine, those of
+   * the local coordinator if the Job was applied to it, and new ones on an earlier run's data.
+   */
+  private JobServers find(JobName job) {
+    StateFolder folder = folder(job);
+    return configured
+        .map(endpoints -> remote(job, endpoints))
+        .or(() -> running(job, folder))
+        .or(
+            () ->
+                running(job, ControlPlane.folder(caller.env()))
+                    .filter(found -> !hasEmbeddedData(folder) || found.haveApplied()))
+        .or(() -> hasEmbeddedData(folder) ? Optional.of(start(job)) : Optional.empty())
+        .orElseThrow(
+            () ->
+                GleanerException.configuration(
+                    ("Job %s is not known on this machine: gleaner status lists those that are; one without"
+                            + " --job goes once it is complete. If it is on servers, give --broker and --ledger, or set"
+                            + " GLEANER_BROKER and GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
+                        .formatted(job)));
+  }
+
+  private JobServers remote(JobName job, Endpoints endpoints) {
+    if (!awaitServers.isZero()) {
+      ServerWait wait = new ServerWait(awaitServers, caller::say);
+      AmqpConnections.await(endpoints, wait);
+      var unused =
+          wait.connect(() -> RedisLedgers.peek(endpoints.ledger(), job.value(), "gleaner-wait"));
+    }
+    return new JobServers(job, endpoints, null, () -> {}, caller);
+  }
+
+  /** Returns another process's embedded servers. They are not waited for once it has ended. */
+  private Optional<JobServers> running(JobName job, StateFolder folder) {
+    return EmbeddedServers.find(folder)
+        .map(
+            endpoints -> {
+              Runnable requireUp =
+                  () -> {
+                    if (!EmbeddedServers.remain(folder, endpoints)) {
+                      throw new ServersEndedException(job);
+                    }
+                  };
+              return new JobServers(job, endpoints, null, requireUp, caller);
+            });
+  }
+
+  private JobServers start(JobName job) {
+    EmbeddedServers own = EmbeddedServers.start(folder(job), caller.env());
+    return new JobServers(job, own.endpoints(), own, own::requireUp, caller);
+  }
+
+  /** The servers of a Job belonged to another process, and have ended with it. */
+  public static final class ServersEndedException extends GleanerException {
+    private static final long serialVersionUID = 1L;
+
+    ServersEndedException(JobName job) {
+      // It is permanent because a retry with the same servers cannot succeed.
+      super(
+          ErrorKind.PERMANENT,
+          "Job %s is not running any more: what ran it has ended, and its servers with it."
+              .formatted(job));
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package io.gleaner.coordinator.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gleaner.coordinator.control.ObjectKey;
+import io.gleaner.coordinator.fill.Republisher;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.Phase;
+import io.gleaner.queue.amqp.QueueType;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Puts the failed items of a Job back into its queue, from outside the Job's run.
+ *
+ * @param type the type of queue that the Job was filled with
+ */
+public record JobRetry(JobServers servers, QueueType type) {
+  private static final int PAGE = 1_000;
+  private static final Duration LOOK = Duration.ofSeconds(5);
+  private static final Duration UNHEARD = Duration.ofSeconds(10);
+
+  /**
+   * Retries the items with these indexes, or all failed items if there are none, and returns a
+   * sentence that says what happened. It waits while another run leads the Job.
+   */
+  public String retry(List<Long> indexes) {
+    if (!indexes.isEmpty()) {
+      requireFailed(indexes);
+    }
+    if (servers.haveApplied()) {
+      return ask(indexes);
+    }
+    try (JobSession session = servers.attach("retry");
+        QueueAccess queue = servers.queue(type, "retry")) {
+      JobSummary seen = session.summary();
+      if (seen.view().phase() == Phase.COMPLETE && seen.failed() == 0) {
+        return "job %s is complete, and no item has failed.".formatted(servers.job());
+      }
+      session.lead();
+      String outcome = new Republisher(session, queue, session.calls().retry()).retry(indexes);
+      if (servers.own()) {
+        LastSeen.write(servers.folder(), session);
+      }
+      return outcome + servers.toGoOn();
+    }
+  }
+
+  /** Its coordinator leads it, and does it when asked; says what came of it. */
+  private String ask(List<Long> indexes) {
+    ObjectKey key = ControlPlane.key(servers.job());
+    try (ControlPlane control = servers.control()) {
+      String id = control.editor().retry(key, indexes);
+      long version = 0;
+      long asked = System.nanoTime();
+      boolean told = false;
+      while (true) {
+        JsonNode status = control.object(key).status();
+        JsonNode answer = status.path("retried");
+        if (answer.path("request").asText().equals(id)) {
+          return answer.path("message").asText();
+        }
+        if (!told && System.nanoTime() - asked > UNHEARD.toNanos()) {
+          told = true;
+          String trouble = status.path("trouble").asText("");
+          servers
+              .caller()
+              .say(
+                  "asked the coordinator, which has not answered yet"
+                      + (trouble.isEmpty() ? " (does one run?): waiting." : ": " + trouble));
+        }
+        version = control.objects().awaitChange(version, LOOK);
+      }
+    }
+  }
+
+  /** Of a retry that was interrupted they are on their way back. */
+  private void requireFailed(List<Long> indexes) {
+    try (JobSession session = servers.attach("retry")) {
+      Set<Long> failed = new HashSet<>(session.read(LedgerReading::indexesToRepublish));
+      for (long index : indexes.stream().sorted().toList()) {
+        if (!failed.contains(index)) {
+          session.read(it -> it.deadLetters(index, PAGE)).forEach(dead -> failed.add(dead.index()));
+        }
+        GleanerException.refuseIf(
+            !failed.contains(index),
+            "Item %s is not among those that failed: gleaner dead-letters %s lists them."
+                .formatted(index + 1, servers.job()));
+      }
+    }
+  }
+}

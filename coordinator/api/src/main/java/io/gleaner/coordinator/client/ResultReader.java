@@ -1,0 +1,174 @@
+package io.gleaner.coordinator.client;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.collect.Collector;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.control.StoredObject;
+import io.gleaner.coordinator.job.JobCondition.ConditionType;
+import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the results of a Job from outside its run. It collects them from the ledger if no other
+ * process does, and otherwise follows the log that the other process writes.
+ */
+public final class ResultReader implements AutoCloseable {
+  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration LOOK_AT_STORE = Duration.ofMillis(300);
+
+  private final JobLocator locator;
+  private final JobName job;
+  private final boolean follow;
+  private final Function<JobFiles, Results> opener;
+  private final BiFunction<JobServers, JobSession, WorkerPool> workers;
+
+  /** It stays open when another process's servers end, so that no result is shown twice. */
+  private volatile @Nullable Results opened;
+
+  private String uid = "";
+  private ExitCode verdict = ExitCode.COMPLETE;
+
+  /**
+   * Creates a reader that has not connected yet.
+   *
+   * @param follow whether to continue until the Job has ended
+   * @param opener opens the Job's log together with the places that show it
+   * @param workers watches the workers that some other process keeps running
+   */
+  public ResultReader(
+      JobLocator locator,
+      JobName job,
+      boolean follow,
+      Function<JobFiles, Results> opener,
+      BiFunction<JobServers, JobSession, WorkerPool> workers) {
+    this.locator = locator;
+    this.job = job;
+    this.follow = follow;
+    this.opener = opener;
+    this.workers = workers;
+  }
+
+  /** Reads the results. When following, the returned code says whether the Job is complete. */
+  public ExitCode read(StopSignal stop) {
+    locator.use(job, it -> verdict = it.haveApplied() ? readApplied(it, stop) : collect(it, stop));
+    return verdict;
+  }
+
+  /** Returns the log of results, or null before it is open. May be called from any thread. */
+  public @Nullable ResultLog log() {
+    Results results = opened;
+    return results == null ? null : results.log();
+  }
+
+  private Results open(JobFiles files) {
+    Results results = opened;
+    if (results == null) {
+      results = opener.apply(files);
+      opened = results;
+      uid = files.uid();
+    }
+    GleanerException.refuseIf(
+        !uid.equals(files.uid()), "Job " + job + " was replaced meanwhile: ask again.");
+    return results;
+  }
+
+  /** Its coordinator collects them into a file; they are shown from there, as often as asked. */
+  private ExitCode readApplied(JobServers servers, StopSignal stop) {
+    try (ControlPlane control = servers.control()) {
+      while (true) {
+        // Read before the results: once the Job has ended, all are there.
+        StoredObject object = control.object(ControlPlane.key(job));
+        boolean over = object.end().isPresent();
+        JobFiles files = ControlPlane.files(object);
+        if (files != null) {
+          GleanerException.refuseIf(
+              opened == null && !Files.exists(files.results()),
+              "The results are not here (%s): ask on the coordinator's machine."
+                  .formatted(files.results()));
+          Results collected = open(files);
+          collected.refresh();
+          collected.print(over);
+        }
+        if (over || !follow) {
+          boolean failed = follow && object.end().equals(Optional.of(ConditionType.FAILED));
+          return failed ? ExitCode.JOB_FAILED : ExitCode.COMPLETE;
+        }
+        stop.goOnOrThrow(LOOK_AT_STORE);
+      }
+    }
+  }
+
+  private ExitCode collect(JobServers servers, StopSignal stop) {
+    try (JobSession session = servers.attach("results", stop)) {
+      Results results = open(servers.files(session.uid()).takeOver());
+      JobSummary summary =
+          follow && !servers.own() ? awaitEnd(servers, session, stop, results) : session.summary();
+      lead(session, results);
+      if (summary.ended() && summary.view().quiescent()) {
+        Collector.showAll(session, results);
+      } else {
+        Collector.showNow(session, results);
+      }
+      if (results.log().missing() > 0) {
+        locator
+            .caller()
+            .say(
+                "not shown: %s that an older version of Gleaner delivered without keeping a copy."
+                    .formatted(Texts.count(results.log().missing(), "result")));
+      }
+      if (!follow) {
+        return ExitCode.COMPLETE;
+      }
+      servers.requireRun(summary);
+      return Verdict.exitCode(summary);
+    }
+  }
+
+  private JobSummary awaitEnd(
+      JobServers servers, JobSession session, StopSignal stop, Results results) {
+    BiConsumer<JobSummary, OptionalLong> looks =
+        (seen, total) -> {
+          lead(session, results);
+          Collector.showNow(session, results);
+        };
+    try (WorkerPool pool = workers.apply(servers, session)) {
+      JobSummary end = new JobRunner(session, stop, looks, line -> {}).awaitEnd(pool);
+      while (!results.claim() && session.summary().waitingResults() > 0) {
+        // Whoever collects them here has not come to the last ones yet.
+        stop.goOnOrThrow(LOOK);
+      }
+      return end;
+    }
+  }
+
+  /** Only one may collect: another run may have to end first. */
+  private void lead(JobSession session, Results results) {
+    if (results.claim()) {
+      session.lead();
+    }
+  }
+
+  @Override
+  public void close() {
+    Results results = opened;
+    if (results != null) {
+      results.close();
+    }
+  }
+}

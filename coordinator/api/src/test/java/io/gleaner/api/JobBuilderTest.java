@@ -1,0 +1,89 @@
+package io.gleaner.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.worker.handler.WorkContext;
+import io.gleaner.worker.handler.WorkHandler;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What the builder refuses before it starts anything. */
+class JobBuilderTest {
+  @TempDir private Path home;
+
+  static Stream<Arguments> mistakes() {
+    return Stream.of(
+        mistake("maxAttempts must be at least 1, not 0.", it -> it.maxAttempts(0)),
+        mistake("parallelism must be between 1 and 10000, not 0.", it -> it.parallelism(0)),
+        mistake("concurrency must be between 1 and 1000, not 0.", it -> it.concurrency(0)),
+        mistake("lease must be at least 3s.", it -> it.lease(Duration.ofSeconds(1))),
+        mistake("retryDelay must not be negative.", it -> it.retryDelay(Duration.ofSeconds(-1))),
+        mistake("itemTimeout must be more than 0", it -> it.itemTimeout(Duration.ofSeconds(-1))),
+        mistake("deadline must be more than 0.", it -> it.deadline(Duration.ZERO)),
+        mistake("maxResultBytes must be between", it -> it.maxResultBytes(0)),
+        mistake("nothing to run", it -> it.command()),
+        mistake("not both", it -> it.handler(Hidden.class)),
+        mistake("must be a public class", it -> it.command().handler(Hidden.class)),
+        mistake("The item at index 1 is null.", it -> it.items(Arrays.asList("a", null))),
+        mistake("wrong scheme", it -> it.servers(URI.create("http://h"), URI.create("redis://h"))));
+  }
+
+  private static Arguments mistake(String message, UnaryOperator<JobBuilder> change) {
+    return Arguments.of(message, change);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("mistakes")
+  void anInvalidSettingIsNamedByItsMethod(String message, UnaryOperator<JobBuilder> change) {
+    JobBuilder builder = Gleaner.job("a").stateHome(home).items(List.of(1)).command("echo");
+
+    assertThatThrownBy(() -> change.apply(builder).start())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(message);
+    assertThat(home).isEmptyDirectory();
+  }
+
+  @Test
+  void aJobNeedsAValidNameAndItems() {
+    assertThatThrownBy(() -> Gleaner.job("My Job"))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("lower-case letters");
+    assertThatThrownBy(() -> Gleaner.job().command("echo").start())
+        .hasMessageContaining("has no items");
+  }
+
+  @Test
+  void aMissingFileOrColumnIsRefusedAtOnce() throws IOException {
+    JobBuilder builder = Gleaner.job().stateHome(home).command("echo", "{nme}");
+    Path table = Files.writeString(home.resolve("table.csv"), "name\nx\n");
+
+    assertThatThrownBy(() -> builder.itemsFromLines(home.resolve("absent")).start())
+        .isInstanceOf(JobException.class)
+        .hasMessageContaining("absent");
+    assertThatThrownBy(() -> builder.itemsFromCsv(table).start())
+        .isInstanceOf(JobException.class)
+        .hasMessageContaining("{nme}");
+    assertThat(home.resolve("gleaner")).doesNotExist();
+  }
+
+  private static final class Hidden implements WorkHandler {
+    @Override
+    public Bytes handle(WorkContext context, Bytes item) {
+      return item;
+    }
+  }
+}

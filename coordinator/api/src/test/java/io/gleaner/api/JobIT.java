@@ -1,0 +1,230 @@
+package io.gleaner.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.worker.handler.WorkContext;
+import io.gleaner.worker.handler.WorkHandler;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Whole Jobs through the Java API, on the embedded servers. */
+@Timeout(180)
+@Isolated("compares the JVM's threads, and replaces its standard streams")
+public class JobIT {
+  /** The JDK's own pools, which it shares among all code in the JVM. */
+  private static final Pattern JDK_THREADS =
+      Pattern.compile(
+          "process reaper.*|ForkJoinPool.*|CompletableFutureDelayScheduler|awaitility.*");
+
+  @TempDir Path home;
+  private final String name = "api-" + UUID.randomUUID();
+
+  /** Points a builder at the servers under test. */
+  JobBuilder on(JobBuilder builder) {
+    return builder.stateHome(home);
+  }
+
+  private JobBuilder named() {
+    return on(Gleaner.job(name));
+  }
+
+  /** Runs a script for each item, which is $1. The test's folder is $0. */
+  private JobBuilder script(String script) {
+    return named().command("sh", "-c", script, home.toString(), "{}");
+  }
+
+  @Test
+  void aTemporaryJobGivesItsResultsAndLeavesNothingBehind() throws InterruptedException {
+    Set<Thread> threads = Thread.getAllStackTraces().keySet();
+    Set<ProcessHandle> processes =
+        ProcessHandle.current().descendants().collect(Collectors.toSet());
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    PrintStream err = System.err;
+    List<String> notices = new CopyOnWriteArrayList<>();
+    List<JobSummary> progress = new CopyOnWriteArrayList<>();
+    System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
+    try (Job job =
+        on(Gleaner.job())
+            .items(List.of(Path.of("a b.png"), "two\nlines", 3))
+            .command("sh", "-c", "echo noise >&2; printf %s \"$1\"", "sh")
+            .onNotice(notices::add)
+            .onProgress(progress::add)
+            .start()) {
+      assertThat(job.resultsInOrder().map(Result::output))
+          .containsExactly("a b.png", "two\nlines", "3");
+      JobSummary end = job.await();
+      assertThat(end.state()).isEqualTo(JobSummary.State.COMPLETE);
+      assertThat(end.total()).hasValue(3);
+      assertThat(job.results()).hasSize(3);
+    } finally {
+      System.setErr(err);
+    }
+
+    assertThat(printed.toString(StandardCharsets.UTF_8)).isEmpty();
+    assertThat(notices).contains("[1] noise");
+    assertThat(progress).last().extracting(JobSummary::succeeded).isEqualTo(3L);
+    assertThat(home.resolve("gleaner/jobs")).isEmptyDirectory();
+    assertThat(ProcessHandle.current().descendants()).isSubsetOf(processes);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(
+                        Thread.getAllStackTraces().keySet().stream()
+                            .filter(it -> !threads.contains(it))
+                            .map(Thread::getName))
+                    .allMatch(JDK_THREADS.asMatchPredicate()));
+  }
+
+  @Test
+  void resultsArriveWhileTheJobRunsInEitherOrder() throws Exception {
+    try (Job job =
+        script("until [ $1 != slow ] || [ -e $0/go ]; do sleep 0.05; done; echo $1")
+            .items(Stream.of("slow", "quick"))
+            .parallelism(2)
+            .start()) {
+      assertThat(job.results().findFirst().map(Result::item)).hasValue("quick");
+      assertThat(job.await(Duration.ZERO)).isEmpty();
+      Files.createFile(home.resolve("go"));
+
+      assertThat(job.resultsInOrder().map(Result::item)).containsExactly("slow", "quick");
+      assertThat(job.results().map(Result::index)).containsExactly(1L, 0L);
+    }
+  }
+
+  @Test
+  void aHandlerRunsFromTheCallersClassPathAndShowsItsOwnFrame() throws InterruptedException {
+    try (Job job =
+        on(Gleaner.job())
+            .items(List.of("7", "x"))
+            .handler(Square.class)
+            .parallelism(1)
+            .maxAttempts(1)
+            .start()) {
+      List<Result> results = job.resultsInOrder().toList();
+
+      assertThat(results)
+          .extracting(Result::succeeded, Result::output)
+          .containsExactly(tuple(true, "49"), tuple(false, ""));
+      assertThat(results.get(1).error()).contains("NumberFormatException");
+      assertThat(results.get(1).errorOutput()).contains("JobIT$Square.handle(JobIT.java:");
+      assertThat(job.await().reason()).isEqualTo("FailedItems");
+    }
+  }
+
+  @Test
+  void failedItemsAreRetriedAfterTheEnd() throws Exception {
+    Path list = Files.writeString(home.resolve("list"), "good\r\nbad\r\n");
+    try (Job job =
+        script("echo $1 >>$0/ran; [ $1 = good ] || [ -e $0/fixed ]")
+            .itemsFromLines(list)
+            .maxAttempts(1)
+            .start()) {
+      assertThat(job.await().state()).isEqualTo(JobSummary.State.FAILED);
+      Files.createFile(home.resolve("fixed"));
+      job.retry();
+
+      assertThat(job.await().state()).isEqualTo(JobSummary.State.COMPLETE);
+      assertThat(job.resultsInOrder())
+          .extracting(Result::item, Result::succeeded)
+          .containsExactly(tuple("good", true), tuple("bad", true));
+      assertThat(Files.readAllLines(home.resolve("ran")))
+          .containsExactlyInAnyOrder("good", "bad", "bad");
+    }
+  }
+
+  @Test
+  void aClosedJobIsResumedAndCanBeAttachedTo() throws Exception {
+    JobBuilder builder =
+        script("until [ $1 = a ] || [ -e $0/go ]; do sleep 0.05; done; echo $1 | tee -a $0/ran")
+            .items(List.of("a", "b"))
+            .parallelism(2);
+    Job first = builder.start();
+    try (first;
+        Job view = named().attach()) {
+      assertThat(view.results().findFirst().map(Result::item)).hasValue("a");
+      assertThatThrownBy(builder::start)
+          .isInstanceOf(JobException.class)
+          .hasMessageContaining("already open");
+      view.suspend();
+      assertThat(first.summary().state()).isEqualTo(JobSummary.State.SUSPENDED);
+      assertThat(view.await(Duration.ZERO)).isEmpty();
+    }
+    assertThatThrownBy(first::summary).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> named().items(List.of("a", "b")).command("true").start())
+        .isInstanceOf(JobException.class);
+
+    Files.createFile(home.resolve("go"));
+    try (Job second = builder.start()) {
+      second.resume();
+      assertThat(second.await().succeeded()).isEqualTo(2);
+    }
+    assertThat(Files.readAllLines(home.resolve("ran"))).containsExactly("a", "b");
+    try (Job attached = named().attach()) {
+      assertThat(attached.await().state()).isEqualTo(JobSummary.State.COMPLETE);
+      assertThat(attached.resultsInOrder().map(Result::output)).containsExactly("a\n", "b\n");
+    }
+    try (Job other = builder.items(List.of("a", "c")).start()) {
+      assertThatThrownBy(other::await)
+          .isInstanceOf(JobException.class)
+          .hasMessageContaining("input");
+    }
+  }
+
+  @Test
+  void anInterruptedConsumerDoesNotDisturbTheRun() throws Exception {
+    try (Job job = script("until [ -e $0/go ]; do sleep 0.05; done").items(List.of("a")).start()) {
+      Thread.currentThread().interrupt();
+      assertThatThrownBy(() -> job.results().findFirst()).isInstanceOf(JobException.class);
+      assertThatThrownBy(job::await).isInstanceOf(InterruptedException.class);
+      Files.createFile(home.resolve("go"));
+
+      assertThat(job.await().succeeded()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void anErrorOfTheInputOrOfTheCommandReachesTheCaller() {
+    Stream<Integer> broken = Stream.of("1", "x").map(Integer::parseInt);
+    try (Job job = on(Gleaner.job()).items(broken).command("echo").start()) {
+      assertThatThrownBy(job::await)
+          .isInstanceOf(JobException.class)
+          .hasCauseInstanceOf(NumberFormatException.class);
+    }
+    try (Job job = on(Gleaner.job()).items(List.of(1)).command("no-such-program").start()) {
+      assertThatThrownBy(() -> job.results().toList())
+          .isInstanceOf(JobException.class)
+          .hasMessageContaining("no-such-program");
+    }
+    assertThatThrownBy(() -> named().attach())
+        .isInstanceOf(JobException.class)
+        .hasMessageContaining(name);
+  }
+
+  /** Squares a number. */
+  public static final class Square implements WorkHandler {
+    @Override
+    public Bytes handle(WorkContext context, Bytes item) {
+      int number = Integer.parseInt(item.text());
+      return Bytes.utf8(Integer.toString(number * number));
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.gleaner.coordinator.cli.backend.kubernetes;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.launch.cluster.Cluster;
+import io.gleaner.coordinator.launch.cluster.Cluster.ClusterJobState;
+import io.gleaner.coordinator.launch.cluster.Cluster.WorkerProblem;
+import io.gleaner.coordinator.launch.cluster.ProgressDeadline;
+import io.gleaner.failure.GleanerException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The cluster that an applied Job's workers were left to, as later commands see it: options name
+ * it, or the note that {@code apply} has left on this machine.
+ */
+public final class AppliedCluster implements AutoCloseable {
+  private static final Duration EVERY = Duration.ofSeconds(1);
+
+  /** Time to delete a Job and to apply it again. */
+  private static final Duration ABSENT = Duration.ofMinutes(2);
+
+  private final Cluster cluster;
+  private final JobName job;
+  private final String uid;
+  private final Consumer<String> notices;
+  private final InstantSource clock;
+  private final Set<String> told = new HashSet<>();
+  private final ProgressDeadline absence = new ProgressDeadline(ABSENT);
+  private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
+  private Instant next = Instant.MIN;
+
+  /** The workers of one Job; the clock never steps. */
+  AppliedCluster(
+      Cluster cluster, JobName job, String uid, Consumer<String> notices, InstantSource clock) {
+    this.cluster = cluster;
+    this.job = job;
+    this.uid = uid;
+    this.notices = notices;
+    this.clock = clock;
+  }
+
+  public ClusterJobState look() {
+    return cluster.look(job, uid);
+  }
+
+  public void suspend(boolean suspended) {
+    if (!cluster.suspend(job, uid, suspended)) {
+      notices.accept(Cluster.NO_SUSPENSION);
+    }
+  }
+
+  /**
+   * Why no worker will be started any more, as a reason of a Job's condition; empty while one may
+   * be. Throws if there is nobody who could start any. To be called as often as is convenient.
+   */
+  Optional<String> givenUp() {
+    Instant now = clock.instant();
+    if (now.isBefore(next)) {
+      return Optional.empty();
+    }
+    next = now.plus(EVERY);
+    ClusterJobState state;
+    try {
+      state = look();
+    } catch (GleanerException e) {
+      tell("unreachable", e.getMessage() + " The ledger is watched meanwhile.");
+      return Optional.empty();
+    }
+    told.remove("unreachable");
+    state.problems().forEach(problem -> tell(problem.key(), problem.sentence()));
+    CommonOptions.require(
+        !absence.exceeded(!state.there() || state.complete(), now),
+        ("The cluster has no Kubernetes Job that starts workers for job %s, and not all items are"
+                + " done: it was deleted, or had ended before. What is done is kept; apply it again"
+                + " to go on.")
+            .formatted(job));
+    String why = state.problems().stream().map(WorkerProblem::sentence).findFirst().orElse("");
+    CommonOptions.require(
+        !standstill.exceeded(state.stalled(), now),
+        ("No worker of job %s could be started for %s minutes: %s What is done is kept; apply it"
+                + " again to go on.")
+            .formatted(job, ProgressDeadline.STALLED.toMinutes(), why));
+    return state.failure();
+  }
+
+  private void tell(String key, String sentence) {
+    if (told.add(key)) {
+      notices.accept(sentence);
+    }
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}

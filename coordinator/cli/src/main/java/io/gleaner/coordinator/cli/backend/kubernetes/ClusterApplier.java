@@ -1,0 +1,137 @@
+package io.gleaner.coordinator.cli.backend.kubernetes;
+
+import static io.gleaner.coordinator.cli.context.CommonOptions.require;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.client.Verdict;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.input.FileItemSource;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.job.JobSpec;
+import io.gleaner.coordinator.launch.cluster.Cluster;
+import io.gleaner.coordinator.launch.cluster.ClusterJob;
+import io.gleaner.coordinator.manifest.Manifest;
+import io.gleaner.coordinator.manifest.WorkQueueSpec;
+import io.gleaner.coordinator.runner.JobRun;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.queue.amqp.QueueType;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import picocli.CommandLine.Mixin;
+
+/**
+ * Applies WorkQueueJobs to a cluster: fills them from here, and leaves their workers to the
+ * cluster.
+ */
+public final class ClusterApplier {
+  private final Supplier<Cluster> connector;
+  private final PodOptions pods;
+  private final CommonOptions common;
+
+  private ClusterApplier(Supplier<Cluster> connector, PodOptions pods, CommonOptions common) {
+    this.connector = connector;
+    this.pods = pods;
+    this.common = common;
+  }
+
+  /** The options of {@code apply --on kubernetes}. */
+  public static final class Options {
+    @Mixin private final ClusterOptions cluster = new ClusterOptions();
+    @Mixin private final PodOptions pods = new PodOptions();
+
+    /** Returns the applier for the cluster that the options name, or nothing if they name none. */
+    public Optional<ClusterApplier> applier(CommonOptions common) {
+      Optional<Supplier<Cluster>> connector = cluster.connector(common.context);
+      ClusterAddressOptions.refuseIf(connector.isEmpty() && pods.isGiven());
+      return connector.map(connect -> new ClusterApplier(connect, pods, common));
+    }
+  }
+
+  /** Checks all manifests and then applies them, unless it is a dry run. It may be repeated. */
+  public void apply(List<Manifest> manifests, boolean dryRun) {
+    Endpoints inside = pods.servers(common);
+    List<Wanted> all = manifests.stream().map(manifest -> wanted(manifest, inside)).toList();
+    try (Cluster there = connector.get()) {
+      all.forEach(wanted -> there.check(wanted.job()));
+      for (Wanted wanted : all) {
+        String done = dryRun ? "not applied (dry run)" : apply(wanted, there);
+        common.context.println("workqueuejob.gleaner.io/" + wanted.job().name() + " " + done);
+      }
+    }
+  }
+
+  private record Wanted(WorkQueueSpec spec, ClusterJob job) {}
+
+  private Wanted wanted(Manifest manifest, Endpoints servers) {
+    String name = manifest.key().name();
+    require(
+        manifest.key().kind() == Kind.WORK_QUEUE_JOB,
+        name + " is no WorkQueueJob: kubectl applies it to a cluster.");
+    ObjectNode json = manifest.spec();
+    require(
+        !json.path("suspend").asBoolean() && !json.has("podFailurePolicy"),
+        name + " has suspend or podFailurePolicy, which --on kubernetes does not take.");
+    require(
+        !json.has("onEnd") && !json.has("onEndUrl"),
+        name + " has onEnd or onEndUrl, but with --on kubernetes nobody stays to tell of its end.");
+    WorkQueueSpec read = WorkQueueSpec.read(json, false);
+    ItemSource items = items(read);
+    WorkQueueSpec spec = read.withKeysOf(items);
+    spec.check(items).forEach(common.context::say);
+    JobSpec wanted = spec.job();
+    Long deadline = wanted.activeDeadlineSeconds();
+    Integer ttl = wanted.ttlSecondsAfterFinished();
+    ClusterJob job =
+        new ClusterJob(
+            new JobName(name),
+            "",
+            servers,
+            wanted.parallelism(),
+            wanted.backoffLimit(),
+            deadline == null ? null : Duration.ofSeconds(deadline),
+            pods.pod(spec, json.path("template")),
+            pods.afterApplied(ttl == null ? null : Duration.ofSeconds(ttl)));
+    return new Wanted(spec, job);
+  }
+
+  private String apply(Wanted wanted, Cluster there) {
+    JobName name = wanted.job().name();
+    try (JobServers servers = common.locator().shared(name);
+        JobRun run =
+            servers.openRun(
+                "apply",
+                QueueType.QUORUM,
+                /* newCommand= */ false,
+                new StopSignal(),
+                earlier ->
+                    wanted.spec().continuing(earlier.stored().map(JobSummary::spec)).ledger())) {
+      JobSession session = run.session();
+      if (session.summary().ended()) {
+        return "unchanged: " + Verdict.sentence(session.summary());
+      }
+      session.lead();
+      WorkQueueSpec spec = wanted.spec().continuing(Optional.of(session.spec()));
+      spec.items().cut().cleaning().notices().deliverTo(common.context::say);
+      run.filler(items(spec), common.context::say).fill(true);
+      there.address().noteIn(run.files());
+      boolean made = there.submit(wanted.job().withUid(session.uid()));
+      return !made ? "unchanged" : session.opened().created() ? "created" : "configured";
+    }
+  }
+
+  private static ItemSource items(WorkQueueSpec spec) {
+    String file = spec.items().file();
+    return file == null
+        ? ItemSource.of(spec.items().list())
+        : FileItemSource.open(Path.of(file), spec.items().cut());
+  }
+}

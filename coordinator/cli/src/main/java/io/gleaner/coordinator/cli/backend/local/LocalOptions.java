@@ -1,0 +1,56 @@
+package io.gleaner.coordinator.cli.backend.local;
+
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.options.BackendOptions;
+import io.gleaner.coordinator.cli.options.ParallelismOptions;
+import io.gleaner.coordinator.cli.options.WorkOptions;
+import io.gleaner.coordinator.description.JobDescription;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.launch.WorkerBackend;
+import io.gleaner.coordinator.launch.process.LocalBackend;
+import io.gleaner.coordinator.launch.process.ProcessBudget;
+import io.gleaner.coordinator.launch.process.StartedWorker;
+import io.gleaner.coordinator.launch.process.WorkerProgram;
+import java.util.Map;
+
+/** Creates the backend for workers on this machine. It has no options of its own. */
+public final class LocalOptions implements BackendOptions {
+  private boolean mayRunInProcess;
+
+  @Override
+  public String name() {
+    return "processes";
+  }
+
+  @Override
+  public void check(WorkOptions work, ParallelismOptions parallelism, Map<String, String> env) {
+    work.check(env);
+    mayRunInProcess = work.mayShare();
+  }
+
+  @Override
+  public boolean parallelismCountsItems() {
+    return true;
+  }
+
+  @Override
+  public WorkerBackend create(
+      JobDescription job, SlotPlan wanted, int backoffLimit, CommonOptions common) {
+    Map<String, String> env = common.context.env();
+    SlotPlan plan =
+        job.handler().classpath() == null ? ProcessBudget.fit(wanted, common.context::say) : wanted;
+    StartedWorker.Starter usual =
+        mayRunInProcess && plan.workers() == 1 && !job.policy().speculate()
+            ? InProcessWorker.program(job.handler().withConcurrency(plan.slots()), job.command())
+            : WorkerProgram.ofDistribution(env);
+    // An item may have killed the previous run, and would kill this one too if it ran in-process.
+    return new LocalBackend(
+        job,
+        plan,
+        backoffLimit,
+        open ->
+            open.afterCrash() && env.containsKey(WorkerProgram.HOME_VARIABLE)
+                ? WorkerProgram.ofDistribution(env)
+                : usual);
+  }
+}

@@ -1,0 +1,109 @@
+package io.gleaner.coordinator.cli.options;
+
+import static io.gleaner.coordinator.cli.context.CommonOptions.require;
+
+import io.gleaner.coordinator.job.JobSpec;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.options.HandlerSettings;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** Options that say how many items or workers run at once, and how many workers may fail. */
+public final class ParallelismOptions {
+  @Option(
+      names = {"-p", "--parallelism"},
+      paramLabel = "N",
+      converter = PlainNumber.class,
+      description =
+          "How many items run at once. Default: one for each processor. With -c K and in a cluster:"
+              + " how many workers, each with K items at once.")
+  private @Nullable Integer parallelism;
+
+  @Option(
+      names = "-j",
+      paramLabel = "N",
+      description =
+          "Like -p, and also takes a share of the processors (50%%), a difference from their number"
+              + " (+1, -1), or 0 for up to "
+              + JobsOption.UNLIMITED_SLOTS
+              + " items at once.")
+  private @Nullable String jobs;
+
+  @Option(
+      names = {"--jobs", "-P", "--max-procs"},
+      paramLabel = "N",
+      hidden = true,
+      description = "The same as -j.")
+  private @Nullable String jobsAlias;
+
+  @Option(
+      names = "--backoff-limit",
+      paramLabel = "N",
+      description =
+          "How many workers may fail before the job does, not counting those that an item kills. Default: ${DEFAULT-VALUE}.")
+  private int backoffLimit = JobSpec.DEFAULT_BACKOFF_LIMIT;
+
+  /** Not as Java has it, for which +1 is 1: for GNU parallel it is one more than processors. */
+  private static final class PlainNumber implements ITypeConverter<Integer> {
+    @Override
+    public Integer convert(String text) {
+      if (!text.matches("-?[0-9]{1,9}")) {
+        throw new TypeConversionException(
+            "'%s' is no number. For a value that depends on the processors, such as 50%% or +1, use -j."
+                .formatted(text));
+      }
+      return Integer.valueOf(text);
+    }
+  }
+
+  /** Returns the value of -p or -j, which defaults to the number of processors. */
+  public int requested() {
+    int processors = Runtime.getRuntime().availableProcessors();
+    return parallelism != null
+        ? parallelism
+        : jobsOption().map(it -> it.resolve(processors)).orElse(processors);
+  }
+
+  /** Returns whether a number was given that does not depend on this machine's processors. */
+  public boolean isExplicit() {
+    return parallelism != null || jobsOption().filter(JobsOption::isPlainNumber).isPresent();
+  }
+
+  /** Returns how many workers may fail before the Job does. */
+  public int backoffLimit() {
+    require(backoffLimit >= 0, "--backoff-limit must not be negative.");
+    return backoffLimit;
+  }
+
+  /**
+   * Checks the options and divides the slots among workers.
+   *
+   * @param countsItems whether -p counts items that may share a worker, rather than workers
+   */
+  public SlotPlan plan(HandlerSettings handler, boolean countsItems) {
+    require(
+        Stream.of(parallelism, jobs, jobsAlias).filter(Objects::nonNull).count() <= 1,
+        "-p, -j and --jobs set the same thing: give only one of them.");
+    boolean unlimited = jobsOption().filter(JobsOption::isUnlimited).isPresent();
+    require(
+        !unlimited || countsItems,
+        "-j 0 does not go with -c, --speculate or a Java handler, where -j counts worker processes:"
+            + " give a number.");
+    int wanted = requested();
+    require(
+        wanted >= 1 && wanted <= SlotPlan.MAX_PARALLELISM,
+        "-p must be between 1 and %s, not %s.".formatted(SlotPlan.MAX_PARALLELISM, wanted));
+    return countsItems
+        ? SlotPlan.ofSlots(wanted, handler, unlimited)
+        : SlotPlan.ofWorkers(wanted, handler);
+  }
+
+  private Optional<JobsOption> jobsOption() {
+    return Optional.ofNullable(jobs != null ? jobs : jobsAlias).map(JobsOption::new);
+  }
+}

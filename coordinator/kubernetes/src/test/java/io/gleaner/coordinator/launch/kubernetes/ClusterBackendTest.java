@@ -1,0 +1,82 @@
+package io.gleaner.coordinator.launch.kubernetes;
+
+import io.gleaner.coordinator.launch.WorkerBackend;
+import io.gleaner.coordinator.launch.WorkerBackendContract;
+import io.gleaner.coordinator.launch.cluster.Cluster;
+import io.gleaner.coordinator.launch.cluster.ClusterBackend;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+
+/** The contract on a fake API server. This class plays the Job controller and the kubelet. */
+class ClusterBackendTest extends WorkerBackendContract {
+  private static final String RUNNING = "{\"running\": {}}";
+
+  /** The state of each pod's container, as JSON. */
+  private final Map<String, String> pods = new TreeMap<>();
+
+  private FakeApiServer server;
+  private int created;
+
+  @Override
+  protected WorkerBackend backend() throws IOException {
+    server = new FakeApiServer(null, true);
+    Cluster cluster = server.connect(folder, notice -> {});
+    return new ClusterBackend(stop -> cluster, name -> Jobs.of(List.of("true")));
+  }
+
+  @Override
+  @AfterEach
+  protected void closeAll() {
+    try (FakeApiServer closing = server) {
+      super.closeAll();
+    }
+  }
+
+  @Override
+  protected Set<String> running() {
+    var job = server.job();
+    if (job == null || Objects.equals(job.getSpec().getSuspend(), true)) {
+      pods.clear();
+    } else if (pods.isEmpty()) {
+      IntStream.range(0, WORKERS).forEach(unused -> pods.put("thumbs-" + ++created, RUNNING));
+    }
+    show();
+    return pods.keySet().stream()
+        .filter(pod -> RUNNING.equals(pods.get(pod)))
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  protected void kill(String worker) {
+    pods.put(worker, "{\"terminated\": {\"exitCode\": %s}}".formatted(KILLED));
+    show();
+  }
+
+  /** The cluster removes the pods of a lost node without ever learning how they ended. */
+  @Override
+  protected boolean cutOff(String worker) {
+    pods.remove(worker);
+    show();
+    return true;
+  }
+
+  private void show() {
+    server.show(
+        pods.entrySet().stream().map(pod -> pod(pod.getKey(), pod.getValue())).toList(), List.of());
+  }
+
+  private static String pod(String name, String state) {
+    return """
+    {"metadata": {"name": "%s"}, "spec": {"containers": [{"name": "worker", "image": "me/worker:1"}]},
+     "status": {"phase": "%s", "containerStatuses": [{"name": "worker", "state": %s}]}}
+    """
+        .formatted(name, state.equals(RUNNING) ? "Running" : "Failed", state);
+  }
+}

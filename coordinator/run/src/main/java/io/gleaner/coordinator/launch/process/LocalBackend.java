@@ -1,0 +1,54 @@
+package io.gleaner.coordinator.launch.process;
+
+import io.gleaner.coordinator.description.JobDescription;
+import io.gleaner.coordinator.launch.OpenJob;
+import io.gleaner.coordinator.launch.ReconciledPool;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.launch.WorkerBackend;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerOrder;
+import io.gleaner.coordinator.launch.WorkerPool;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Runs workers on this machine, in the current folder.
+ *
+ * @param backoffLimit how many workers may fail before the Job does
+ * @param program chooses how the workers of a Job are started
+ */
+public record LocalBackend(
+    JobDescription description,
+    SlotPlan plan,
+    int backoffLimit,
+    Function<OpenJob, StartedWorker.Starter> program)
+    implements WorkerBackend {
+  @Override
+  public WorkerPool start(OpenJob job, WorkerListener listener) {
+    Path command = job.files().keepCommand(description.command());
+    ProcessLauncher launcher =
+        new ProcessLauncher(
+            program.apply(job),
+            job.files().folder().createFolder("logs"),
+            ProcessLauncher.grace(description.handler().longestStop()),
+            listener);
+    return new ReconciledPool(
+        launcher,
+        position ->
+            new WorkerOrder(
+                job.name(),
+                job.uid(),
+                job.endpoints(),
+                plan.workerOptions(description.handler(), position),
+                command),
+        plan,
+        backoffLimit,
+        notice -> listener.line("", notice));
+  }
+
+  @Override
+  public Optional<Path> workingFolder() {
+    return Optional.of(Path.of("").toAbsolutePath());
+  }
+}

@@ -1,0 +1,194 @@
+package io.gleaner.coordinator.runner;
+
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.fill.Filler;
+import io.gleaner.coordinator.fill.Republisher;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.launch.OpenJob;
+import io.gleaner.coordinator.launch.WorkerBackend;
+import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.ledger.JobSummary;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of an open Job. It wires the filler, the workers and the collector together, for the
+ * command line, the manifest service and the Java API alike.
+ *
+ * <p>One thread calls {@link #execute}. Any thread may use the session, ask for progress and kill
+ * the workers.
+ */
+public final class JobRun implements AutoCloseable {
+  private final QueueAccess queue;
+  private final OpenJob job;
+  private final boolean ownsServers;
+  private final StopSignal stop;
+  private volatile JobSession session;
+  private volatile @Nullable Filler filler;
+  private volatile @Nullable JobRunner runner;
+  private volatile @Nullable WorkerPool pool;
+
+  private JobRun(
+      QueueAccess queue, JobSession session, OpenJob job, boolean ownsServers, StopSignal stop) {
+    this.queue = queue;
+    this.session = session;
+    this.job = job;
+    this.ownsServers = ownsServers;
+    this.stop = stop;
+  }
+
+  /**
+   * Opens a Job. The run closes the queue and the session, also if opening fails.
+   *
+   * @param opener creates the Job in the ledger, or finds it there
+   * @param locator says where the opened Job's servers and files are
+   * @param ownsServers whether the servers end with this process
+   * @param stop ends the run before the Job has ended
+   */
+  public static JobRun open(
+      QueueAccess queue,
+      Function<QueueAccess, JobSession> opener,
+      Function<JobSession, OpenJob> locator,
+      boolean ownsServers,
+      StopSignal stop) {
+    JobSession session = null;
+    try {
+      session = opener.apply(queue);
+      return new JobRun(queue, session, locator.apply(session), ownsServers, stop);
+    } catch (RuntimeException e) {
+      try (queue;
+          JobSession opened = session) {
+        throw e;
+      }
+    }
+  }
+
+  /** Returns the connection to the Job's ledger. */
+  public JobSession session() {
+    return session;
+  }
+
+  /** Returns the Job's files on this machine. */
+  public JobFiles files() {
+    return job.files();
+  }
+
+  /** Returns a filler for a caller that only publishes the items, or only compares them. */
+  public Filler filler(ItemSource input, Consumer<String> notices) {
+    return new Filler(session, queue, input, job.files(), stop, notices);
+  }
+
+  /**
+   * Fills the Job, keeps its workers running and collects its results, until the Job has ended or
+   * the run is stopped. An error is thrown only after all workers have ended.
+   */
+  public JobRunner.End execute(
+      ItemSource input, Results results, WorkerBackend backend, RunListener listener) {
+    StopSignal over = new StopSignal();
+    StopToken whileRunning = time -> !over.requested() && stop.pause(time) && !over.requested();
+    Filler items = new Filler(session, queue, input, job.files(), whileRunning, listener::notice);
+    filler = items;
+    try {
+      return withWorkers(
+          backend, listener, (running, workers) -> running.run(items, results, workers));
+    } finally {
+      over.request();
+    }
+  }
+
+  /** Waits for the workers of a Job that has ended, without filling or collecting anything. */
+  public JobSummary awaitWorkers(WorkerBackend backend, RunListener listener) {
+    return withWorkers(backend, listener, JobRunner::watch);
+  }
+
+  private <T> T withWorkers(
+      WorkerBackend backend, RunListener listener, BiFunction<JobRunner, WorkerPool, T> work) {
+    JobRunner running = new JobRunner(session, stop, listener::progress, listener::workerNotice);
+    runner = running;
+    try (WorkerPool workers = backend.start(job, running)) {
+      pool = workers;
+      try {
+        return work.apply(running, workers);
+      } catch (StoppedException e) {
+        if (ownsServers) {
+          // The ledger is gone, so the workers could not commit what they are still running.
+          workers.killAll();
+        }
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Ends the filler's thread after {@link #execute}. A program that is about to exit need not call
+   * this, and should not if its input is a terminal or a pipe, whose reads cannot be interrupted.
+   *
+   * @param timeout how long to wait for the thread, or zero for no limit
+   */
+  public void endFiller(Duration timeout) {
+    JobRunner running = runner;
+    if (running != null) {
+      running.endFiller(timeout);
+    }
+  }
+
+  /** Prepares another call of {@link #execute}, after the Job was reopened by a retry. */
+  public void refresh() {
+    JobRunner running = runner;
+    if (running != null) {
+      // Two fillers must not read new items from one input.
+      running.awaitFiller();
+    }
+    session = session.refreshed();
+  }
+
+  /** Puts all failed items of a Job that has ended back, and prepares another {@link #execute}. */
+  public void reopen() {
+    String unused = new Republisher(session, queue, session.calls().retry()).retry(List.of());
+    refresh();
+  }
+
+  /** Returns the Job's state as of a moment ago, or an empty list before the workers start. */
+  public List<JobSummary> seen() {
+    JobRunner running = runner;
+    return running == null ? List.of() : running.seen();
+  }
+
+  /** Returns how many items were compared with an earlier run's input, while that is under way. */
+  public OptionalLong checked() {
+    Filler items = filler;
+    return items == null ? OptionalLong.empty() : items.checked();
+  }
+
+  /** Kills the workers without waiting for them. */
+  public void killWorkers() {
+    WorkerPool workers = pool;
+    if (workers != null) {
+      workers.killAll();
+    }
+  }
+
+  /** Deletes the Job's queue and its ledger entries. Its files are left to the caller. */
+  public void delete() {
+    queue.admin().delete();
+    session.delete();
+  }
+
+  @Override
+  public void close() {
+    try (queue) {
+      session.close();
+    }
+  }
+}
