@@ -36,6 +36,7 @@ public enum Setting {
   }
 
   /** Throws the usage error that the command line reports for an invalid value of this setting. */
+  @SuppressWarnings("DoNotCallSuggester") // It is the callback of a check.
   public void refuseOption(String why) {
     throw GleanerException.configuration(option + " " + why);
   }

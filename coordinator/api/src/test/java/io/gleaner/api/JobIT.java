@@ -80,7 +80,7 @@ public class JobIT {
     }
 
     assertThat(printed.toString(StandardCharsets.UTF_8)).isEmpty();
-    assertThat(notices).contains("[1] noise");
+    assertThat(notices).contains("[item 3 \"3\"] noise");
     assertThat(progress).last().extracting(JobSummary::succeeded).isEqualTo(3L);
     assertThat(home.resolve("gleaner/jobs")).isEmptyDirectory();
     assertThat(ProcessHandle.current().descendants()).isSubsetOf(processes);

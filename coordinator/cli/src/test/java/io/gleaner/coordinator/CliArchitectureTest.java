@@ -42,11 +42,22 @@ class CliArchitectureTest {
   }
 
   @Test
-  void onlyTheCommandLineKnowsTheWorker() {
+  void onlyTheLocalBackendKnowsTheWorker() {
     JavaClasses others =
         CLASSES.that(
             DescribedPredicate.not(
-                JavaClass.Predicates.resideInAPackage("io.gleaner.coordinator.cli")));
+                JavaClass.Predicates.resideInAPackage("io.gleaner.coordinator.cli.backend.local")));
     ArchitectureRules.independent("io.gleaner.coordinator..", "io.gleaner.worker..").check(others);
+  }
+
+  @Test
+  void aRunKnowsNoParticularBackend() {
+    for (String run : List.of("cli.run", "runner", "client")) {
+      for (String backend : List.of("launch.cluster", "launch.process")) {
+        ArchitectureRules.independent(
+                "io.gleaner.coordinator." + run, "io.gleaner.coordinator." + backend)
+            .check(CLASSES);
+      }
+    }
   }
 }

@@ -144,7 +144,8 @@ class ReleasedSurfaceTest {
   void theProgramStillHasItsVariablesRoutesAndMetrics() throws IOException {
     StringBuilder sources = new StringBuilder();
     for (String module :
-        words("common worker coordinator/run coordinator/service coordinator/cli")) {
+        words(
+            "common worker coordinator/run coordinator/service coordinator/api coordinator/cli")) {
       try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           sources.append(Files.readString(file));

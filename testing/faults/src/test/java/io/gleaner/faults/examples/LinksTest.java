@@ -42,7 +42,8 @@ class LinksTest {
     List<String> files =
         SOURCE.matcher(tour).results().map(found -> found.group(1)).distinct().toList();
     List<String> there = new ArrayList<>();
-    for (String module : List.of("common", "worker", "coordinator/run", "coordinator/cli")) {
+    for (String module :
+        List.of("common", "worker", "coordinator/run", "coordinator/api", "coordinator/cli")) {
       try (Stream<Path> all = Files.walk(ExampleFolder.ROOT.resolve(module + "/src/main"))) {
         all.forEach(file -> there.add(file.getFileName().toString().replace(".java", "")));
       }
@@ -72,5 +73,17 @@ class LinksTest {
         .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
         .map(heading -> heading.replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-'))
         .toList();
+  }
+
+  @Test
+  void the_java_api_page_shows_the_code_of_the_example_project() throws IOException {
+    Path docs = ExampleFolder.ROOT.resolve("docs");
+    Path page = docs.resolve("java-api.md");
+
+    assertThat(Example.file(page, "java", "class Checksums"))
+        .isEqualTo(
+            Files.readString(docs.resolve("examples/java/src/main/java/example/Checksums.java")));
+    assertThat(Files.readString(docs.resolve("examples/java/pom.xml")))
+        .containsIgnoringWhitespaces(Example.file(page, "xml", "gleaner-api"));
   }
 }

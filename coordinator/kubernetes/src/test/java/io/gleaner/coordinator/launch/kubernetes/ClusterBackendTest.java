@@ -21,12 +21,13 @@ class ClusterBackendTest extends WorkerBackendContract {
   /** The state of each pod's container, as JSON. */
   private final Map<String, String> pods = new TreeMap<>();
 
-  private FakeApiServer server;
+  private final FakeApiServer server = new FakeApiServer(null, true);
   private int created;
+
+  ClusterBackendTest() throws IOException {}
 
   @Override
   protected WorkerBackend backend() throws IOException {
-    server = new FakeApiServer(null, true);
     Cluster cluster = server.connect(folder, notice -> {});
     return new ClusterBackend(stop -> cluster, name -> Jobs.of(List.of("true")));
   }
@@ -49,7 +50,7 @@ class ClusterBackendTest extends WorkerBackendContract {
     }
     show();
     return pods.keySet().stream()
-        .filter(pod -> RUNNING.equals(pods.get(pod)))
+        .filter(pod -> Objects.equals(pods.get(pod), RUNNING))
         .collect(Collectors.toSet());
   }
 
