@@ -1,5 +1,7 @@
 package io.gleaner.process;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sets the levels of loggers if Logback is the logging backend, which a library cannot assume. */
@@ -16,8 +18,8 @@ public final class LogLevels {
   /** A class of its own, so that it is loaded only where Logback is present. */
   private static final class Logback {
     static void set(String name, String level) {
-      if (LoggerFactory.getLogger(name) instanceof ch.qos.logback.classic.Logger logger) {
-        logger.setLevel(ch.qos.logback.classic.Level.toLevel(level));
+      if (LoggerFactory.getLogger(name) instanceof Logger logger) {
+        logger.setLevel(Level.toLevel(level));
       }
     }
   }

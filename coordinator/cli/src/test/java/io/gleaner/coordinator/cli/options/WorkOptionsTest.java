@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
-import io.gleaner.coordinator.session.JobFiles;
-import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.options.Converters;
