@@ -169,6 +169,23 @@ class ScriptsTest {
         .containsExactlyElementsOf(said);
   }
 
+  @Test
+  void theWrapperBuildsWhenMavenIsNotInstalled() throws Exception {
+    Files.copy(
+        Path.of("../..", "gleaner"), folder.resolve("gleaner"), StandardCopyOption.COPY_ATTRIBUTES);
+    String line =
+        """
+        mkdir .mvn bin && touch LICENSE pom.xml
+        for m in m coordinator/m packaging/m; do mkdir -p $m && touch $m/pom.xml; done
+        for tool in cat cmp date dirname find ln mkdir mv rm sed sort; do ln -s "$(command -v $tool)" bin; done
+        printf '#!/bin/sh\\necho "wrapper called with $1"; exit 1\\n' >mvnw && chmod +x mvnw
+        PATH=$PWD/bin ./gleaner --version 2>&1
+        """;
+    Process shell = new ProcessBuilder("sh", "-c", line).directory(folder.toFile()).start();
+    assertThat(new String(shell.getInputStream().readAllBytes(), UTF_8).lines())
+        .contains("wrapper called with -B");
+  }
+
   private List<Path> made() throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       return files.filter(file -> !file.endsWith("out") && !file.endsWith("err")).toList();
