@@ -67,7 +67,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Its annotations; .ci/bench fetches what makes code from them (testing/benchmark/jmh). -->
+      <!-- Its annotations; testing/bench fetches what makes code from them (testing/benchmark/jmh). -->
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <scope>test</scope>

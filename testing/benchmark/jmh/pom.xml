@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Only to fetch JMH with what makes its code from compiled benchmarks (.ci/bench with its option jmh). -->
+<!-- Only to fetch JMH with what makes its code from compiled benchmarks (testing/bench with its option jmh). -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.gleaner</groupId>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Only to fetch PerfTest with what it needs, apart from Gleaner's own versions of the same libraries (.ci/bench). -->
+<!-- Only to fetch PerfTest with what it needs, apart from Gleaner's own versions of the same libraries (testing/bench). -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.gleaner</groupId>

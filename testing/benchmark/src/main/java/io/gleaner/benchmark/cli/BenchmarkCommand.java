@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 
 /** Runs the races and writes the report. */
 @Command(
-    name = ".ci/bench",
+    name = "testing/bench",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {

@@ -5,27 +5,25 @@ public enum Measure {
   /** Publishing. */
   FILL(
       "Fill",
-      "Publishing 5,000,000 items of 64 bytes, with confirms, to a quorum queue (BullMQ: to"
-          + " Redis). Slower peers get fewer. The second half is timed."),
+      "Publishing 5,000,000 items of 64 bytes, with confirms, to a quorum queue (BullMQ: to Redis). Slower programs get fewer items. The second half is timed."),
   /** Taking out with nothing to do. */
   DRAIN(
       "Drain",
-      "Consuming and acknowledging the same items; Gleaner runs an empty Java handler. The"
-          + " second half is timed."),
+      "Consuming and acknowledging the same items; Gleaner runs an empty Java handler. The second half is timed."),
   /** The rest of an item's way. */
   RESULTS(
       "Results",
-      "3,000,000 such items, from program start to exit: collecting their results alone,"
-          + " and whole runs."),
+      "3,000,000 items with an empty Java handler, timed from program start to exit. The first row only collects waiting results; the others are whole runs."),
   /** Programs started. */
-  COMMANDS("Commands", "The program `true` for each item, two at once."),
+  COMMANDS(
+      "Commands",
+      "The program `true` runs for each item, two at once. For Gleaner, only the second half of a worker's run is timed, so a whole run is slower."),
   /** What a person waits for who tries it. */
   RUN("A short run", "`echo` for ten lines, two at once, from program start to exit."),
   /** Many items for each start of a program. */
   STREAM(
       "One program for many items",
-      "A Python echo program, two at once. Gleaner tracks every item; the peers track only"
-          + " whole batches."),
+      "A Python echo program, two at once. Gleaner tracks every item; the peers track only whole batches."),
   /** A disk that is waited for. */
   SYNC(
       "A Redis that syncs once a second",
@@ -33,8 +31,7 @@ public enum Measure {
   /** Long items. */
   COARSE(
       "Coarse items",
-      "100 items of a second, ± 50 %, on 8 workers. The ideal is the schedule of one who knows every"
-          + " duration."),
+      "100 items of a second, ± 50 %, on 8 workers. The ideal is a schedule made with every duration known in advance."),
   /** The last seconds. */
   END("End", "From the end of the last item's handler to the last worker's decision to exit."),
   /** The first second. */
@@ -44,23 +41,19 @@ public enum Measure {
   /** Waiting. */
   IDLE(
       "Idle",
-      "Workers that wait for the last item, against JVMs that only hold a connection to each"
-          + " server."),
+      "Workers that wait for the last item, compared with JVMs that only hold a connection to each server."),
   /** What becomes of items of all lengths. */
   LENGTHS(
       "Item duration",
-      "Concurrency is 2 up to 0.1 ms, 16 up to 10 ms, then 64. The ideal has no overhead."
-          + " The second half is timed."),
+      "Items of up to 0.1 ms run 2 at once, items of up to 10 ms run 16 at once, and longer ones 64. The ideal is the rate without any overhead. The second half is timed."),
   /** What an item costs as there are more of them. */
   ITEMS(
       "Number of items",
-      "Filled, then drained by 2 workers, including their startup; CPU covers the second"
-          + " half. Results stay in Redis; the ledger column excludes them."),
+      "The queue is filled, then drained by 2 workers. The rate includes their start-up, and the CPU time covers the second half. Results stay in Redis; the ledger column excludes them."),
   /** What the servers spend on many workers. */
   WORKERS(
       "Number of workers",
-      "Workers share two processes. They idle first, then drain items as these are"
-          + " published. The second half is timed.");
+      "The simulated workers run in two processes. They idle first, then drain items as these are published. The second half is timed.");
 
   private final String title;
   private final String method;

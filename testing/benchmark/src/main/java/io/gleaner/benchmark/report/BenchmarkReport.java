@@ -17,15 +17,19 @@ public final class BenchmarkReport {
       """
       # Benchmarks
 
-      Written by `.ci/bench`. Contenders take turns on the same servers. Figures are medians (lowest–highest).
-      ÷ is the first row's figure divided by this row's. CPU time includes the servers. Missed goals are bold.
+      `testing/bench` writes this page. Gleaner and the other programs take turns on the same servers.
+      For whole runs of commands compared with `xargs`, see [Speed and scaling](scaling.md#compared-with-xargs).
+
+      Each figure is a median, with the lowest and highest value in parentheses. A column headed ÷ divides
+      the first row's figure by this row's. CPU time includes the servers. Goals in bold were missed.
+      Where only the second half of the items is timed, the figure leaves out start-up and warm-up.
       """;
 
   private static final String HEAD_OF_CURVES =
       """
       # Curves
 
-      Written by `.ci/bench --curves`, in the notation of the [benchmarks](benchmarks.md).
+      `testing/bench --curves` writes this page. It shows how speed changes with the size of a Job, in the notation of the [benchmarks](benchmarks.md).
       """;
 
   /** Told in a sentence, of Gleaner alone. */
@@ -106,7 +110,7 @@ public final class BenchmarkReport {
         : Optional.of(
             String.format(
                 Locale.ROOT,
-                "First row's CPU: broker %.0f%%, Redis %.0f%%. Redis would saturate at %,d,000 items/s.",
+                "Share of the first row's CPU time: broker %.0f%%, Redis %.0f%%. Redis would saturate at %,d,000 items/s.",
                 100 * median(own, Column.CPU_BROKER) / all,
                 100 * redis / all,
                 Math.round(MILLIS / redis)));

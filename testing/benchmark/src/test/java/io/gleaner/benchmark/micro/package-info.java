@@ -1,4 +1,4 @@
-/** The pure core without any I/O, measured by JMH: {@code .ci/bench --jmh}. */
+/** The pure core without any I/O, measured by JMH: {@code testing/bench --jmh}. */
 @NullMarked
 package io.gleaner.benchmark.micro;
 

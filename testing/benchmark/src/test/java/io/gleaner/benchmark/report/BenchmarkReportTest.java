@@ -91,7 +91,8 @@ class BenchmarkReportTest {
     Sample sample =
         new Sample(Map.of(Column.CPU, 40.0, Column.CPU_BROKER, 10.0, Column.CPU_LEDGER, 20.0));
     assertThat(report(race(new Entry("Gleaner", List.of(), List.of(sample), null))))
-        .contains("First row's CPU: broker 25%, Redis 50%. Redis would saturate at 50,000 items/s.")
+        .contains(
+            "Share of the first row's CPU time: broker 25%, Redis 50%. Redis would saturate at 50,000 items/s.")
         .contains("|  | CPU µs/item |\n");
   }
 

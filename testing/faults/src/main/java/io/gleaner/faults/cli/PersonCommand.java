@@ -45,7 +45,7 @@ final class PersonCommand implements Callable<Integer> {
         new SoakFactsFinder(
             List.of(),
             general.gleaner(),
-            ".ci/soak --person --minutes %d --seed %d --beside %d"
+            "testing/soak --person --minutes %d --seed %d --beside %d"
                 .formatted(general.minutes(), general.seed(), beside),
             0);
     SoakStop interruption = new SoakStop();

@@ -134,7 +134,7 @@ final class SoakCommand implements Callable<Integer> {
             ? "--backend native"
             : "--backend containers --rabbitmq-image %s --redis-image %s"
                 .formatted(rabbitImage, redisImage);
-    return ".ci/soak --minutes %d --seed %d --items %d --lease-millis %d --appendfsync %s %s"
+    return "testing/soak --minutes %d --seed %d --items %d --lease-millis %d --appendfsync %s %s"
         .formatted(
             general.minutes(),
             general.seed(),

@@ -18,7 +18,7 @@ class SoakReportTest {
           "2 processors",
           List.of("RabbitMQ 4.3", "Redis 8"),
           "abc123",
-          ".ci/soak --seed 1",
+          "testing/soak --seed 1",
           3_000);
 
   @Test
@@ -26,7 +26,7 @@ class SoakReportTest {
     String page = SoakReport.of(FACTS, List.of(outcome(0, List.of()), outcome(1, List.of())));
     assertThat(page)
         .contains(
-            ".ci/soak --seed 1",
+            "testing/soak --seed 1",
             "RabbitMQ 4.3, Redis 8. Commit abc123.",
             "least, median, most | 2.5, 2.5, 2.5 |",
             "| runs | 2 |",
