@@ -141,7 +141,7 @@ class ScriptsTest {
         cat >bin/mvn <<'END'
         #!/bin/sh
         echo '[INFO] Downloading from central: https://repo.example/a.jar'
-        echo '[INFO] Building Gleaner common 0.1.0-SNAPSHOT      [2/12]'
+        echo '[INFO] Building Gleaner common 0.2.0      [2/12]'
         echo '[INFO] Building jar: /somewhere/common.jar'
         echo '[ERROR] Thing.java:[7,1] error: no such thing'
         test -e whole || exit 1

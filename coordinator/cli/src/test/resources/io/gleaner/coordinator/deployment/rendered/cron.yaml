@@ -600,7 +600,7 @@ metadata:
 apiVersion: v1
 data:
   parallelism: "4"
-  worker-image: gleaner-worker:0.1.0
+  worker-image: gleaner-worker:0.2.0
 kind: ConfigMap
 metadata:
   labels:
@@ -715,7 +715,7 @@ spec:
               value: /run/secrets/gleaner/ledger
             - name: XDG_STATE_HOME
               value: /tmp/state
-            image: gleaner-coordinator:0.1.0
+            image: gleaner-coordinator:0.2.0
             imagePullPolicy: IfNotPresent
             name: run
             ports:
