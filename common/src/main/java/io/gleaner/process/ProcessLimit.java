@@ -40,7 +40,7 @@ public final class ProcessLimit {
   static long roomOfControlGroup(String memberships, Path mount) {
     long room = Long.MAX_VALUE;
     for (String line : memberships.split("\n", -1)) {
-      // "0::/path" in version 2, "5:pids:/path" in version 1.
+      // A line is "0::/path" in cgroup v2, and "5:pids:/path" in cgroup v1.
       String[] fields = line.split(":", 3);
       if (fields.length < 3 || !(fields[1].isEmpty() || fields[1].equals("pids"))) {
         continue;

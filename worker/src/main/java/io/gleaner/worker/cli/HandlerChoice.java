@@ -23,12 +23,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A handler that was chosen and checked but not opened. */
+/**
+ * A handler that has been selected from the user's options but has not been opened yet.
+ */
 public interface HandlerChoice {
-  /** Opens it for a worker, which prints there what commands write to standard error. */
+  /**
+   * Opens the handler for the worker with this id. The standard error of commands is printed to {@code err}.
+   */
   Handler open(String worker, HandlerGuard guard, PrintStream err);
 
-  /** Chooses a command, a program that is given items, or Java code; fails if it is not there. */
+  /**
+   * Selects a command handler, a stream handler or a Java handler according to the settings. Throws a configuration error if the command's program cannot be found.
+   */
   static HandlerChoice of(HandlerSettings settings, List<Bytes> command) {
     String classpath = settings.classpath();
     if (classpath != null) {
@@ -65,7 +71,9 @@ public interface HandlerChoice {
     return (item, line) -> err.println("[" + item + "] " + TerminalText.clean(line));
   }
 
-  /** No thread can be killed, and the lease must not be outlived. */
+  /**
+   * Halts the process because a Java handler ignores interrupts. A thread cannot be killed, and a handler must not outlive its lease.
+   */
   private static void halt(String sentence) {
     System.err.println("gleaner worker: " + sentence);
     Runtime.getRuntime().halt(ExitCode.ERROR.code());

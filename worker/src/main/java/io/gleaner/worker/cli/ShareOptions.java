@@ -15,10 +15,8 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /**
- * A worker that runs no more than a share of the Job's items, and what its end means. By itself it
- * has stopped before the Job's end: exit code 75. As one of so many completions it has done its
- * part, and exits with 0 if all parts together are the whole: each counts items that are done by
- * its own commit, an item is done once, so that many such exits leave nothing undone.
+ * The options that limit a worker to a share of the Job's items, and the exit code that follows from them.
+ * <p>With --max-items alone, the worker stops before the Job's end and exits with 75. With --completions K, it exits with 0 after completing its share, provided that K shares cover all items. Each item is committed as done by only one worker, so K such exits leave no item undone.
  */
 final class ShareOptions {
   private static final Logger LOG = LoggerFactory.getLogger(ShareOptions.class);
@@ -43,7 +41,9 @@ final class ShareOptions {
     return maxItems == null ? WorkerSettings.UNLIMITED : maxItems;
   }
 
-  /** Refuses what can mean nothing. */
+  /**
+   * Rejects values below 1, and --completions without --max-items.
+   */
   void check() {
     atLeastOne("--max-items", maxItems);
     atLeastOne("--completions", completions);
@@ -57,19 +57,23 @@ final class ShareOptions {
     refuseIf(number != null && number < 1, option + " must be at least 1, not " + number + ".");
   }
 
-  /** Refuses shares that are too small, before anything is run, if the total is known by then. */
+  /**
+   * Fails before any item runs if the shares cannot cover all items. Does nothing while the total number of items is unknown.
+   */
   void check(LedgerReading ledger) {
     if (completions != null) {
       ledger.summary().ifPresent(this::suffices);
     }
   }
 
-  /** Whether all shares together are the whole; false as long as nobody knows how much that is. */
+  /**
+   * Returns true if the shares together cover all items, and false while the total number of items is unknown. Throws a configuration error if they do not cover them.
+   */
   private boolean suffices(JobSummary job) {
     if (job.total() < 0) {
       return false;
     }
-    // Rounded up.
+    // Divide and round up.
     long wanted = -Math.floorDiv(-job.total(), maxItems());
     refuseIf(
         completions != null && completions < wanted,
@@ -79,7 +83,9 @@ final class ShareOptions {
     return true;
   }
 
-  /** What the process exits with, if its worker ended so and has done so many items. */
+  /**
+   * Returns the process's exit code, given the code with which the worker ended and the number of items that it completed.
+   */
   <L extends Ledger & LedgerReading> ExitCode exitCode(ExitCode code, long done, L ledger) {
     if (completions == null || code != ExitCode.STOPPED || done < maxItems()) {
       return code;
@@ -92,7 +98,7 @@ final class ShareOptions {
       return code;
     }
     try {
-      // The total that was read is on disk, and with it everything before.
+      // Wait until the total that was just read, and everything before it, is on disk.
       ledger.barrier().toCompletableFuture().join();
     } catch (CompletionException e) {
       throw GleanerException.unreachable(

@@ -14,8 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Brings SIGTERM, and a launcher's end, to a worker, until that has {@code ended}. The exit code
- * after SIGTERM is the worker's own: a shutdown hook waits for it and halts the process with it.
+ * Stops a worker on SIGTERM, or when the process that launched it exits. After SIGTERM, a shutdown hook waits for {@code ended} and halts the process with the worker's own exit code.
  */
 record StopSignals(
     Worker worker,
@@ -23,13 +22,19 @@ record StopSignals(
     HandlerSettings handling,
     TerminationLog lastWord,
     CompletableFuture<ExitCode> ended) {
-  /** For giving everything back once no handler runs. Without it the leases run out instead. */
+  /**
+   * The time allowed for releasing items after the last handler has ended. If that takes longer, their leases expire instead.
+   */
   private static final Duration GIVING_BACK = Duration.ofSeconds(1);
 
-  /** A launcher's servers may have gone with it: no use in waiting long for them. */
+  /**
+   * How long to wait for a clean stop after the launcher has exited. It is short because the launcher's embedded servers may be gone too.
+   */
   private static final Duration AFTER_THE_LAUNCHER = Duration.ofSeconds(4);
 
-  /** Listens from now on; if {@code launched}, the end of standard input is the launcher's. */
+  /**
+   * Starts listening for SIGTERM. If {@code launched} is true, the end of standard input also stops the worker, because it means that the launcher has exited.
+   */
   void listen(boolean launched) {
     Runtime.getRuntime().addShutdownHook(new Thread(this::terminated, "stop-on-signal"));
     if (launched) {
@@ -44,12 +49,14 @@ record StopSignals(
     }
   }
 
-  /** Its end of our standard input is closed when it dies, whatever it dies of. */
+  /**
+   * Waits for the launcher to exit and then stops the worker. However the launcher dies, the system closes its end of this process's standard input.
+   */
   private void awaitLauncher() {
     try {
       System.in.transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
-      // As good as the end.
+      // Treat a read error like the end of the input.
     }
     worker.stop(0);
     ExitCode code = await(AFTER_THE_LAUNCHER);

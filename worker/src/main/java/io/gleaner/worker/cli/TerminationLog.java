@@ -9,15 +9,23 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 
-/** The file in which a supervisor looks for a worker's last word, as Kubernetes does. */
+/**
+ * Writes the reason for a worker's exit to a file, where a supervisor such as Kubernetes can read it.
+ */
 record TerminationLog(Map<String, String> env, PrintWriter err) {
-  /** The environment variable that names the file; without it nothing is written. */
+  /**
+   * The environment variable that names the file. If it is unset or empty, nothing is written.
+   */
   static final String VARIABLE = "GLEANER_TERMINATION_LOG";
 
-  /** The kubelet cuts a container's message off behind so many bytes. */
+  /**
+   * The kubelet truncates a container's termination message to this many bytes.
+   */
   private static final int MAX_BYTES = 4096;
 
-  /** Writes why the worker ends, over what was there; to fail at that changes nothing. */
+  /**
+   * Replaces the file's content with the message. A failure to write is printed but does not affect the exit code.
+   */
   void write(String sentence) {
     String file = env.getOrDefault(VARIABLE, "");
     if (file.isEmpty()) {

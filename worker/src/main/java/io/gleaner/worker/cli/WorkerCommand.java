@@ -35,7 +35,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Takes items from a Job's queue and runs a handler for each, until all is done. */
+/**
+ * The {@code gleaner worker} command, which takes items from a Job's queue and runs a handler for each until the Job ends.
+ */
 @Command(
     name = "gleaner worker",
     mixinStandardHelpOptions = true,
@@ -194,7 +196,7 @@ final class WorkerCommand implements Callable<Integer> {
       share.check(ledger);
       WorkerEffect.Exit end = running.run();
       code = share.exitCode(end.code(), running.itemsDone(), ledger);
-      // Before the hook of a signal hears of the end: it halts the process.
+      // Write the message before completing "ended", because the shutdown hook then halts the process.
       lastWord.write(end.sentence());
       return code;
     } catch (GleanerException e) {

@@ -13,7 +13,9 @@ import java.util.Arrays;
 import java.util.Map;
 import picocli.CommandLine;
 
-/** The program {@code gleaner worker}. */
+/**
+ * The entry point of {@code gleaner worker}.
+ */
 public final class WorkerMain {
   /** If this system property is true, logging is left as the class path configures it. */
   public static final String KEEP_LOGGING_PROPERTY = "gleaner.keepLogging";
@@ -36,7 +38,9 @@ public final class WorkerMain {
     System.exit(commandLine(System.getenv(), err).execute(own));
   }
 
-  /** The program, ready to be executed or described. */
+  /**
+   * Returns the configured picocli command line, for running the worker or printing its help.
+   */
   public static CommandLine commandLine(Map<String, String> env, PrintWriter err) {
     TerminationLog lastWord = new TerminationLog(env, err);
     WorkerCommand command = new WorkerCommand(env, lastWord);
@@ -44,7 +48,7 @@ public final class WorkerMain {
     program.getCommandSpec().version(PackagedFile.version(WorkerMain.class));
     return program
         .setErr(err)
-        // A command's own words may begin with an @, or look like options.
+        // The arguments of the user's command may begin with @ or look like options.
         .setExpandAtFiles(false)
         .setStopAtPositional(true)
         .setExecutionStrategy(

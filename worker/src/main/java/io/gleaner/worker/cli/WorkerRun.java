@@ -27,12 +27,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A worker from its first connection to its end, in a process of its own or on a thread of another
- * program's.
- *
- * @param firstSlot the number that handlers see for the first slot of this worker
- * @param launched whether somebody else tells of lost servers, once for all workers
- * @see WorkerSettings what the other parameters are
+ * Sets up and runs one worker, from connecting to the servers to closing everything. The worker may have its own process or run on a thread of another program.
+ * @param firstSlot the slot number that handlers see for this worker's first slot
+ * @param launched true if a coordinator started this worker, and reports lost servers once for all its workers
+ * @see WorkerSettings the other parameters
  */
 public record WorkerRun(
     JobName job,
@@ -46,14 +44,20 @@ public record WorkerRun(
     int firstSlot,
     boolean launched) {
 
-  /** What is done with a worker that is ready. */
+  /**
+   * The caller's code that runs a worker once it has been set up.
+   */
   @FunctionalInterface
   public interface Work {
-    /** Lets it work until its end. */
+    /**
+     * Runs the worker until it ends, and returns the exit code.
+     */
     ExitCode with(Worker worker, Handler handler, RedisLedger ledger) throws InterruptedException;
   }
 
-  /** One with the usual limits, for a Job that the caller looks after. */
+  /**
+   * Returns a worker run with the default limits, for a Job that the caller coordinates.
+   */
   public static WorkerRun launched(
       JobName job,
       String uid,
@@ -67,13 +71,15 @@ public record WorkerRun(
     return new WorkerRun(job, uid, id, endpoints, handling, choice, all, batch, 1, true);
   }
 
-  /** Connects, has the work done, and closes all; fails if the worker cannot begin, or gives up. */
+  /**
+   * Connects to the servers, passes the worker to {@code work}, and closes everything afterwards. Throws if the worker cannot start or cannot continue.
+   */
   public ExitCode run(ServerWait wait, PrintStream err, Work work) throws InterruptedException {
     if (launched) {
       LogLevels.set(Ledger.class.getName(), "ERROR");
     }
     if (!launched) {
-      // Who launches workers has just connected to the same broker.
+      // Only a standalone worker waits for the broker: a launcher has just connected to it.
       AmqpConnections.await(endpoints, wait);
     }
     int slots =
@@ -99,7 +105,7 @@ public record WorkerRun(
       try {
         return work.with(worker, opened, ledger);
       } catch (GleanerException e) {
-        // Where others get items done it is this machine or this moment: exit 2 would end the Job.
+        // If items have succeeded before, the handler's problem is local or temporary. Exit with 1 then, because exit code 2 would end the whole Job.
         boolean own =
             opened.defect() != null && ledger.summary().filter(it -> it.done() > 0).isPresent();
         throw own ? GleanerException.permanent(String.valueOf(e.getMessage()), e) : e;
@@ -107,7 +113,9 @@ public record WorkerRun(
     }
   }
 
-  /** What a worker says of the error that ended it. */
+  /**
+   * Returns the message to show the user for the error that ended a worker.
+   */
   public static String sentence(Exception error) {
     return error instanceof GleanerException
         ? String.valueOf(error.getMessage())

@@ -6,11 +6,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * One attempt at one item, as a handler gets it. Attempts and slots are counted from 1.
- *
- * @param ahead hands out some of those that follow in this slot, if any. The handler may begin
- *     them: while it {@link Handler#isAhead} each is started in its turn, unless {@link
- *     Handler#takeBack} is called
+ * The input for one attempt at one item. Attempts and slots are numbered from 1.
+ * @param ahead supplies further items of the same slot for pipelining, possibly none. The handler may begin them early. While {@link Handler#isAhead} is true, the worker still calls {@link Handler#start} for each in turn, or else cancels them with {@link Handler#takeBack}.
  */
 public record Assignment(
     String job,
@@ -20,7 +17,9 @@ public record Assignment(
     int slot,
     Bytes item,
     Supplier<List<Assignment>> ahead) {
-  /** Refuses numbers below their first. */
+  /**
+   * Rejects a negative index, and an attempt or slot number below 1.
+   */
   public Assignment {
     if (index < 0 || attempt < 1 || slot < 1) {
       throw new IllegalArgumentException(
@@ -28,7 +27,9 @@ public record Assignment(
     }
   }
 
-  /** The item with its index. */
+  /**
+   * Returns the item together with its index.
+   */
   public WorkItem workItem() {
     return new WorkItem(index, item);
   }

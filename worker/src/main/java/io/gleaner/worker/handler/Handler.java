@@ -4,35 +4,38 @@ import io.gleaner.ledger.AttemptOutcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs items: the port between a worker's life and what it runs. Safe for use by any thread. */
+/**
+ * The interface through which a worker runs items, whether by a command, a stream handler or Java code. Implementations must be thread-safe.
+ */
 public interface Handler extends AutoCloseable {
   /**
-   * Starts one attempt and returns at once.
-   *
-   * @param whenEnded called exactly once, whatever happens, also after {@link
-   *     RunningAttempt#terminate} and {@link RunningAttempt#kill}; on a thread of the handler's,
-   *     and only when nothing of the item runs any more. It must not block for long, and must not
-   *     throw.
+   * Starts one attempt and returns immediately.
+   * @param whenEnded called exactly once, even after {@link RunningAttempt#terminate} or {@link RunningAttempt#kill}. It is called on one of the handler's threads, after all work on the item has stopped. It must not throw or block for long.
    */
   RunningAttempt start(Assignment assignment, Consumer<AttemptOutcome> whenEnded);
 
-  /** Whether a slot may still be at work on what it has taken ahead. Between attempts. */
+  /**
+   * Returns true if the slot may still be working on items that it took from {@link Assignment#ahead}. Call only between attempts.
+   */
   default boolean isAhead(int slot) {
     return false;
   }
 
-  /** Ends what a slot has begun {@link Assignment#ahead}, and waits for that. Between attempts. */
+  /**
+   * Stops the slot's work on items that it took from {@link Assignment#ahead}, and waits until it has stopped. Call only between attempts.
+   */
   default void takeBack(int slot) {}
 
   /**
-   * What a person must mend before any item can be run; null unless that has shown. From then on an
-   * attempt that fails says nothing about its item.
+   * Returns a problem that the user must fix before any item can run, or null if none has been detected. Once there is such a problem, a failed attempt is not the item's fault.
    */
   default @Nullable String defect() {
     return null;
   }
 
-  /** Kills what still runs, waits for it to end, and frees the handler's threads. */
+  /**
+   * Kills the running attempts, waits for them to end, and stops the handler's threads.
+   */
   @Override
   void close();
 }

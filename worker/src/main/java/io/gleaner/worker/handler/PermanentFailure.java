@@ -2,16 +2,22 @@ package io.gleaner.worker.handler;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown by a {@link WorkHandler} to fail its item for good: no further attempt is made. */
+/**
+ * Thrown by a {@link WorkHandler} to fail its item permanently, so that it is not retried.
+ */
 public class PermanentFailure extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** Fails the item with a sentence that says why. */
+  /**
+   * Creates a failure whose message is reported as the reason why the item failed.
+   */
   public PermanentFailure(String message) {
     this(message, null);
   }
 
-  /** Fails the item with a sentence that says why, and what was behind it. */
+  /**
+   * Creates a failure with the reason to report and the exception that caused it.
+   */
   public PermanentFailure(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

@@ -1,10 +1,16 @@
 package io.gleaner.worker.handler;
 
-/** An attempt that was started. Both methods are safe at any time, any number of times. */
+/**
+ * A handle for stopping an attempt. Both methods may be called at any time and any number of times.
+ */
 public interface RunningAttempt {
-  /** Asks it to stop: SIGTERM to a command's whole process group, an interrupt to Java code. */
+  /**
+   * Asks the attempt to stop, by sending SIGTERM to a command's process group or by interrupting Java code.
+   */
   void terminate();
 
-  /** Stops it: SIGKILL to a command's whole process group. */
+  /**
+   * Forces the attempt to stop, by sending SIGKILL to a command's process group. Java code is interrupted, and the worker halts if it does not return within the grace period.
+   */
   void kill();
 }

@@ -20,15 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A handler whose attempts run on threads of its own, or have one each that waits for a program.
- * What is started while an ending is told goes on the same thread: for short items a change of
- * threads costs more than the item.
+ * A base class for handlers that use one thread per running attempt. An attempt that is started from the previous attempt's completion callback reuses that thread, because switching threads costs more than running a short item.
  */
 public abstract class ThreadedHandler<R extends RunningAttempt> implements Handler {
-  /** So many items an attempt may find: they go to the ledger, and from there, in one piece. */
+  /**
+   * The maximum number of new items that one attempt may find. They travel to and from the ledger in a single message.
+   */
   public static final int MOST_FOUND = 1 << 16;
 
-  /** So large together, in bytes: one item may have as many. */
+  /**
+   * The maximum total size of the items that one attempt may find, in bytes.
+   */
   public static final int MOST_FOUND_BYTES = 8 << 20;
 
   private static final long PAUSE_NANOS = 1_000_000;
@@ -38,12 +40,18 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   private final AtomicInteger threads = new AtomicInteger();
   private final ExecutorService executor;
 
-  /** Also the lock for {@link #busyThreads}. */
+  /**
+   * The tasks for which the system could not create a thread. This is also the lock for {@link #busyThreads}.
+   */
   private final Queue<Runnable> withoutThread = new ArrayDeque<>();
 
   private int busyThreads;
 
-  /** Starts no thread yet; each gets a name that begins so, and is prepared, before it starts. */
+  /**
+   * Creates the handler without starting any thread.
+   * @param name the prefix of the threads' names
+   * @param prepared configures each new thread before it starts
+   */
   protected ThreadedHandler(String name, Consumer<Thread> prepared) {
     this.executor =
         Executors.newCachedThreadPool(
@@ -54,10 +62,14 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
             });
   }
 
-  /** An attempt that is about to be started. */
+  /**
+   * Creates the handle for an attempt that is about to start.
+   */
   protected abstract R attempt(Assignment assignment);
 
-  /** Runs an attempt to its end, on this thread. */
+  /**
+   * Runs an attempt on the current thread and returns its outcome.
+   */
   protected abstract AttemptOutcome run(R attempt, Assignment assignment, Stopwatch watch);
 
   @Override
@@ -73,7 +85,9 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     return run;
   }
 
-  /** Gives a task a thread. If the system has none left, the next thread that is free takes it. */
+  /**
+   * Runs a task on a pool thread. If the system cannot create another thread, the task waits for the next free one.
+   */
   private void submit(Runnable task) {
     synchronized (withoutThread) {
       try {
@@ -100,7 +114,9 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     }
   }
 
-  /** Kills all that run; whether they have ended in time, which an interrupt does not cut short. */
+  /**
+   * Kills all running attempts, and returns true if they ended within the timeout. An interrupt does not shorten the wait.
+   */
   protected final boolean end(Duration patience) {
     executor.shutdown();
     running.forEach(RunningAttempt::kill);
@@ -116,13 +132,17 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     return executor.isTerminated();
   }
 
-  /** Kills all that run, and waits until they have ended. */
+  /**
+   * Kills all running attempts and waits until they have ended.
+   */
   @Override
   public void close() {
     end(Duration.ofNanos(Long.MAX_VALUE));
   }
 
-  /** Runs a task on the current thread, and what it was told to go on with. */
+  /**
+   * Runs a task on the current thread, followed by any tasks that are started from its completion callback or are waiting for a thread.
+   */
   private void runAll(Runnable first) {
     HandlerThread here = (HandlerThread) Thread.currentThread();
     Runnable task = first;
@@ -165,7 +185,9 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     }
   }
 
-  /** No lambda, since one is made for each item: the first compiler makes these slowly. */
+  /**
+   * The task that runs one attempt. It is a record because one is created per item, and code from the C1 compiler creates lambdas slowly.
+   */
   private record Start<R extends RunningAttempt>(
       ThreadedHandler<R> handler,
       R attempt,

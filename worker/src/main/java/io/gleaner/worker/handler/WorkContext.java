@@ -2,29 +2,42 @@ package io.gleaner.worker.handler;
 
 import io.gleaner.item.Bytes;
 
-/** What a {@link WorkHandler} may know about the attempt that it makes. */
+/**
+ * Gives a {@link WorkHandler} information about the current attempt, and lets it add items to the Job.
+ */
 public interface WorkContext {
-  /** The Job's name. */
+  /**
+   * Returns the Job's name.
+   */
   String job();
 
-  /** The item's index, from 0. */
+  /**
+   * Returns the item's index in the Job, starting at 0.
+   */
   long index();
 
-  /** Which start of this item it is, from 1. */
+  /**
+   * Returns the number of this attempt at the item, starting at 1.
+   */
   int attempt();
 
   /**
-   * The fencing token of this attempt's lease: greater than every earlier one of the Job. A store
-   * that refuses a smaller token than it has seen keeps a superseded attempt from writing.
+   * Returns the fencing token of this attempt's lease, which is greater than the token of every earlier attempt at the item. To block writes from a superseded attempt, make your data store reject a token that is lower than one it has already seen for the item.
    */
   long fencingToken();
 
-  /** The id of the worker. */
+  /**
+   * Returns the id of the worker that runs this attempt.
+   */
   String worker();
 
-  /** Adds an item to the Job, once this attempt is done and only if it is the one that counts. */
+  /**
+   * Adds a new item to the Job. The item is added only if this attempt succeeds and its result is committed.
+   */
   void more(Bytes item);
 
-  /** True once the item must stop; the thread is interrupted then, too. */
+  /**
+   * Returns true once the handler must stop working on the item. Its thread is interrupted at the same time.
+   */
   boolean cancelled();
 }

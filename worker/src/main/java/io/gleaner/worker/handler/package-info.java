@@ -1,4 +1,6 @@
-/** What runs an item: the handlers' port, and the interface that users implement in Java. */
+/**
+ * The interfaces for running items: {@code WorkHandler}, which users implement in Java, and {@code Handler}, which the worker calls.
+ */
 @NullMarked
 package io.gleaner.worker.handler;
 

@@ -15,9 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a worker's requests in order, each until it is answered: all of them may be repeated. A
- * heartbeat may not: it says what the worker holds at that moment. Used by the worker's thread
- * only, on which an error that no repetition mends is thrown.
+ * Sends a worker's requests to the ledger in order, and retries each until it is answered. All requests are safe to repeat except heartbeats, which list the grants held at one moment and are therefore dropped on failure.
+ * <p>Only the worker's thread may use this class. An error that retrying cannot fix is thrown on that thread.
  */
 final class LedgerSender {
   private static final Logger LOG = LoggerFactory.getLogger(LedgerSender.class);
@@ -85,7 +84,9 @@ final class LedgerSender {
     }
   }
 
-  /** Fails its round: what was sent after it is sent again after it. */
+  /**
+   * Handles a failed request. After a pause, it is sent again together with all later requests, in the original order; replies to their earlier copies are ignored.
+   */
   private void failed(@Nullable Throwable error) {
     round++;
     GleanerException known = GleanerException.behind(error, GleanerException.class);

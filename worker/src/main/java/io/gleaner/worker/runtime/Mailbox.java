@@ -11,14 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What awaits the worker's one thread: events for its machine, and tasks of the runtime itself. It
- * hears ledger and queue, and tells the person who reads the log of their connections.
+ * The inbox of the worker's thread, which holds events for the state machine and tasks of the runtime. It also listens to the ledger and the queue, and logs when they connect or disconnect.
  */
 final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
 
-  /** Named so that who launches workers, and tells of a lost ledger once, can silence it. */
+  /**
+   * Logs the ledger's connection state. It is a separate logger so that it can be silenced when a coordinator reports a lost ledger once for all its workers.
+   */
   private static final Logger LEDGER_LOG = LoggerFactory.getLogger(Ledger.class);
 
   private final LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
@@ -29,32 +30,44 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
     this.machine = machine;
   }
 
-  /** The time of the worker's thread: milliseconds of a clock that nobody can set. */
+  /**
+   * Returns the current time of the worker's monotonic clock, in milliseconds.
+   */
   static long now() {
     return Math.floorDiv(System.nanoTime(), NANOS_PER_MILLI);
   }
 
-  /** An event for the machine; from any thread. */
+  /**
+   * Queues an event for the state machine. May be called from any thread.
+   */
   void post(WorkerEvent event) {
     tasks.add(() -> machine.accept(event));
   }
 
-  /** An event for the machine, at once; from the worker's thread. */
+  /**
+   * Passes an event to the state machine without queueing it. Only the worker's thread may call this.
+   */
   void deliver(WorkerEvent event) {
     machine.accept(event);
   }
 
-  /** A task for the worker's thread; from any thread. */
+  /**
+   * Queues a task to run on the worker's thread. May be called from any thread.
+   */
   void run(Runnable task) {
     tasks.add(task);
   }
 
-  /** The next task; null when the time has come before there was one. */
+  /**
+   * Waits for the next task and returns it, or returns null if none arrives before the time {@code until}.
+   */
   @Nullable Runnable next(long until) throws InterruptedException {
     return tasks.poll(Math.max(0, until - now()), TimeUnit.MILLISECONDS);
   }
 
-  /** A task that is there, or null. */
+  /**
+   * Returns the next task without waiting, or null if there is none.
+   */
   @Nullable Runnable poll() {
     return tasks.poll();
   }

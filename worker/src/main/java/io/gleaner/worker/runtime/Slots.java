@@ -20,15 +20,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The worker's slots, what runs in them, and what waits for one. The thread that tells of a
- * handler's end starts the next one: the worker's own is not asked. Safe for use by any thread.
- * Handlers are started under the lock: once this is closed, none is about to start.
+ * Runs handlers in a fixed number of slots, and queues the items that are waiting for one. The thread that reports a handler's end starts the next item itself, without involving the worker's thread.
+ * <p>This class is thread-safe. Handlers are started while holding its lock, so none can start after {@link #close} has returned.
  */
 final class Slots {
-  /** Ends a chunk. It is one value in Redis, which cuts off a listener for whom 32 MB wait. */
+  /**
+   * A chunk ends when its output reaches this many bytes. The output is one value in Redis, which disconnects a subscriber that has 32 MB pending.
+   */
   private static final long CHUNK_OUTPUT = 4 << 20;
 
-  /** A chunk that seems to take longer ends after half of it: others have the rest sooner. */
+  /**
+   * The time limit of a chunk. A chunk that is projected to exceed it ends after half this time, so that other workers get its remaining items sooner.
+   */
   private final long longestChunkMicros;
 
   private final String job;
@@ -55,13 +58,17 @@ final class Slots {
     taken.set(0, firstSlot);
   }
 
-  /** Starts a handler when a slot is free and those before it were started, but not too late. */
+  /**
+   * Queues an item, whose handler starts when a slot is free and all earlier items have started. If that is not before the time {@code startBy}, the item is reported as not started.
+   */
   synchronized void start(WorkItem item, Grant grant, int attempt, long startBy) {
     waiting.add(new Waiting(item, grant, attempt, startBy));
     startNext();
   }
 
-  /** Stops a handler; one that waits is not started. */
+  /**
+   * Stops a running handler, or cancels its start if it is still waiting for a slot.
+   */
   synchronized void stop(Grant grant, boolean hard) {
     Running running = runs.get(grant);
     if (running != null) {
@@ -71,13 +78,17 @@ final class Slots {
     }
   }
 
-  /** Starts nothing that waits now. */
+  /**
+   * Cancels all items that are waiting for a slot, and reports them as not started.
+   */
   synchronized void withdraw() {
     waiting.forEach(each -> notStarted(each.grant));
     waiting.clear();
   }
 
-  /** Starts nothing any more. */
+  /**
+   * Prevents any further handler from starting. Running handlers are not affected.
+   */
   synchronized void close() {
     closed = true;
   }
@@ -97,16 +108,18 @@ final class Slots {
     }
   }
 
-  /** Ends a chunk's run for want of time; what runs of it goes on as a single item. */
+  /**
+   * Ends the run of a chunk that has taken too long. Its running item continues as a single item.
+   */
   synchronized void split(Grant chunk) {
     Running running = runs.get(chunk);
     if (running == null) {
-      // It waits for a slot, or has ended.
+      // The chunk is still waiting for a slot, or has already ended.
       stop(chunk, false);
       return;
     }
     if (running.handedOut > running.outcomes.size() + 1) {
-      // Its handler has more than one of them: no others may get these.
+      // The handler has received several items of the chunk. They must not go to other workers, so let it finish them first.
       running.late = true;
       return;
     }
@@ -123,7 +136,9 @@ final class Slots {
 
   private record Waiting(WorkItem item, Grant grant, int attempt, long startBy) {}
 
-  /** A handler that was started, or a chunk's, one after the other; guarded by the slots. */
+  /**
+   * The run of one item, or of a chunk's items one after another, in one slot. Guarded by the lock of {@link Slots}.
+   */
   private final class Running {
     private final Waiting what;
     private final int slot;
@@ -131,12 +146,16 @@ final class Slots {
     private final List<WorkItem> items;
     private final List<AttemptOutcome> outcomes = new ArrayList<>();
 
-    /** Made once: without the second compiler a method reference costs more than a short item. */
+    /**
+     * Created once per run: without the C2 compiler, creating a method reference costs more than running a short item.
+     */
     private final Consumer<AttemptOutcome> whenEnded = this::ended;
 
     private final Supplier<List<Assignment>> ahead = this::handOut;
 
-    /** The chunk's, until it is split. */
+    /**
+     * The grant of the item or chunk. When a chunk is split, this becomes the grant of its running item.
+     */
     private Grant grant;
 
     private @Nullable RunningAttempt run;
@@ -144,7 +163,9 @@ final class Slots {
     private boolean late;
     private long output;
 
-    /** The handler may have begun the items before this one. */
+    /**
+     * The number of items, from the start of the chunk, that the handler may have begun through pipelining.
+     */
     private int handedOut;
 
     Running(Waiting what, int slot) {
@@ -167,7 +188,9 @@ final class Slots {
       return new Assignment(job, item.index(), what.attempt, token, slot, item.body(), ahead);
     }
 
-    /** As many as have ended, while twice their time and output fit well into a chunk's. */
+    /**
+     * Returns further items of the chunk for the handler to pipeline: as many as have finished so far. Returns none once the chunk has used a quarter of its time or output limit.
+     */
     private List<Assignment> handOut() {
       synchronized (Slots.this) {
         boolean room = micros() < longestChunkMicros / 4 && output < CHUNK_OUTPUT / 4;
@@ -195,7 +218,7 @@ final class Slots {
         if (defect != null) {
           mailbox.post(new WorkerEvent.HandlerUnusable(defect));
           withdraw();
-          // It was no attempt, whether the item stands alone or in a chunk.
+          // The handler is at fault, so this does not count as an attempt, either for a single item or in a chunk.
           leave(new WorkerEvent.HandlerNotStarted(grant));
           return;
         }
@@ -214,7 +237,9 @@ final class Slots {
       }
     }
 
-    /** Frees the slot, and tells how a single item has ended, or how far a chunk has come. */
+    /**
+     * Frees the slot and starts the next waiting item. Posts {@code ofItem} for a single item, or the outcomes so far for a chunk.
+     */
     private void leave(WorkerEvent ofItem) {
       handler.takeBack(slot);
       mailbox.post(Chunk.is(grant.index()) ? chunkEnded(false) : ofItem);

@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A worker at work: one thread that takes one event after the other to the {@link WorkerMachine}
- * and carries out what it decides. The queue is connected only once the Job is open, since the
- * Job's lease decides the heartbeat of that connection.
+ * A worker's event loop. One thread passes events to the {@link WorkerMachine} and performs the resulting effects. The queue is connected only after the Job has been opened, because the connection's heartbeat interval depends on the Job's lease.
  */
 public final class Worker {
   private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
-  /** A collector that is only slower than the workers makes room within so many polls. */
+  /**
+   * The number of polls to wait before warning about uncollected results. A collector that is merely slower than the workers frees space within that time.
+   */
   private static final int PATIENT_POLLS = 10;
 
   private final WorkerMachine machine;
@@ -43,23 +43,26 @@ public final class Worker {
   private final Consumer<Duration> guard;
   private final long patienceMillis;
 
-  /** Changed by the worker's thread alone; others may look at it. */
+  /**
+   * Written only by the worker's thread; other threads may read it.
+   */
   private volatile WorkerState state = WorkerState.START;
 
   private long wakeAt = Mailbox.now();
 
-  /** When to say that results are not collected, if no item starts before; null since one did. */
+  /**
+   * The time at which to warn about uncollected results, or null if the ledger has not reported any since the last item started.
+   */
   private @Nullable Long complainAt;
 
   private @Nullable ItemConsumer consumer;
   private WorkerEffect.@Nullable Exit exit;
 
   /**
-   * A worker that has not begun.
-   *
-   * @param firstSlot the number that handlers see for the first slot; the others follow it
-   * @param queue makes the connection to the Job's queue, not started, once the Job's spec is known
-   * @param guard hears how long it is, from now, until all handlers must be dead
+   * Creates a worker, which does nothing until {@link #run} is called.
+   * @param firstSlot the slot number that handlers see for the first slot; the other slots are numbered consecutively
+   * @param queue creates the Job's queue consumer, without starting it, once the Job's spec is known
+   * @param guard receives, after each step, the time from now within which all handlers must be killed if the worker freezes
    */
   public Worker(
       String job,
@@ -80,16 +83,16 @@ public final class Worker {
     this.patienceMillis = PATIENT_POLLS * settings.pollMillis();
   }
 
-  /** Asks the worker to stop gracefully, from any thread; what runs may take so long to finish. */
+  /**
+   * Asks the worker to stop gracefully, giving running items {@code drainMillis} to finish. May be called from any thread.
+   */
   public void stop(long drainMillis) {
     mailbox.post(new WorkerEvent.StopAsked(drainMillis));
   }
 
   /**
-   * Works until the Job is over, the worker is asked to stop, or it must give up. Closes the
-   * connection to the queue; handlers and ledger are the caller's to close.
-   *
-   * @throws GleanerException what the worker gave up for
+   * Processes items until the Job has ended, the worker is asked to stop, or a fatal error occurs. Closes the queue connection; the caller must close the handler and the ledger.
+   * @throws GleanerException if the worker cannot continue
    */
   public WorkerEffect.Exit run() throws InterruptedException {
     ledger.subscribe(mailbox);
@@ -106,23 +109,31 @@ public final class Worker {
     }
   }
 
-  /** How many items it has committed as done; for after {@link #run}. */
+  /**
+   * Returns how many items this worker has committed as done. Call it after {@link #run} has returned.
+   */
   public long itemsDone() {
     return machine.describe(state).done();
   }
 
-  /** The worker at this moment, in Prometheus' format; from any thread. */
+  /**
+   * Returns the worker's current metrics in the Prometheus text format. May be called from any thread.
+   */
   public String metrics() {
     WorkerState now = state;
     return new WorkerMetrics(machine.describe(now), now.dead()).text();
   }
 
-  /** From now on no handler is started; from any thread. For a process that is about to halt. */
+  /**
+   * Prevents any further handler from starting, because the process is about to halt. May be called from any thread.
+   */
   public void startNoMore() {
     slots.close();
   }
 
-  /** Waits for something to happen, or for the time, and takes one step for all of it. */
+  /**
+   * Waits for an event or for the next scheduled time, and then runs one step of the state machine with all events that have arrived.
+   */
   private void step() throws InterruptedException {
     Runnable task = mailbox.next(wakeAt);
     long linger = task == null ? 0 : state.lingerMillis(machine.settings());
@@ -144,7 +155,7 @@ public final class Worker {
         consumer = queue.apply(spec);
         consumer.start(mailbox);
       }
-      // Programs that wait for an item may stay for as long as the worker is awake.
+      // Set a deadline even if no item is running: idle stream handlers may live only while the worker keeps taking steps.
       long left = Math.max(0, state.leaseUntil() - Mailbox.now());
       guard.accept(Duration.ofMillis(Math.min(left, spec.leaseMillis())));
     }

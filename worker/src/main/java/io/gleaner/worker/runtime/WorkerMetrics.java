@@ -5,7 +5,9 @@ import io.gleaner.metrics.MetricFamily;
 import java.util.List;
 import java.util.Map;
 
-/** A worker as Prometheus sees it, with the items that it has seen fail for good. */
+/**
+ * A worker's Prometheus metrics. {@code failed} is the number of items that it has committed as dead letters.
+ */
 record WorkerMetrics(WorkerInfo info, long failed) {
   private static final List<MetricFamily<WorkerMetrics>> FAMILIES =
       List.of(

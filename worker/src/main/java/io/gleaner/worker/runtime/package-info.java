@@ -1,4 +1,6 @@
-/** Carries out what the worker's machine decides, and tells it what comes of it. */
+/**
+ * Performs the effects that the worker's state machine decides on, and reports their results back to it as events.
+ */
 @NullMarked
 package io.gleaner.worker.runtime;
 

@@ -4,11 +4,12 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.queue.DeliveryId;
 import io.gleaner.worker.state.InFlightItem.Step;
 
-/** Every fact that ends a delivery waits for a barrier that was asked for once it was known. */
+/**
+ * Acknowledges deliveries once their outcome is durable. A delivery waits for a ledger durability barrier that was requested after the worker learned the outcome.
+ */
 final class Acknowledgements {
   /**
-   * The ledger said that the item is terminal, whoever made it so. It said nothing of a copy that
-   * came after it was asked: that may be a dead letter put back, so it is asked again.
+   * Schedules an item for acknowledgement after the ledger has reported it as finished, by any worker. If another delivery of the item arrived while the request was in flight, the item is claimed again instead, because that delivery may be a dead letter that is being retried.
    */
   static void settle(WorkerDraft draft, InFlightItem item) {
     if (item.joined) {
@@ -25,14 +26,16 @@ final class Acknowledgements {
       if (item.left.isEmpty()) {
         draft.effect(new WorkerEffect.Acknowledge(id));
       } else {
-        // Each of them: one may be lost already, and have come again as another.
+        // Publish the items for every delivery: one delivery may already be lost, and another may be its redelivery.
         Unpacking.unpack(draft, id, item.left);
       }
     }
     draft.drop(item);
   }
 
-  /** Asks for a barrier when something waits for one; one at a time: one sync serves many. */
+  /**
+   * Requests a durability barrier if an item or the Job's end is waiting for one. Only one barrier is in flight at a time, because one disk sync covers many items.
+   */
   static void ask(WorkerDraft draft) {
     boolean wanted =
         draft.state.endBarrier > draft.state.barriers || draft.items.count(Step.SETTLED) > 0;
@@ -46,7 +49,9 @@ final class Acknowledgements {
     }
   }
 
-  /** Slots need not stand still until the first slow barrier has passed. */
+  /**
+   * Marks barriers as slow as soon as the pending one is overdue, so that slots do not sit idle until the first slow barrier completes.
+   */
   static void watch(WorkerDraft draft) {
     if (draft.state.barrierSince != WorkerState.NEVER
         && !draft.state.prefetch.slowBarrier()
@@ -69,8 +74,7 @@ final class Acknowledgements {
   }
 
   /**
-   * Nothing that was learnt before is sure any more, the Job's end included, nor what was learnt
-   * since: its answer may have come over the connection that is lost.
+   * Handles a failed durability barrier by claiming all settled items again and reading the Job's state again. The ledger may have lost what it reported before the barrier was requested, and also what it reported since, because those replies may have come over the broken connection.
    */
   static void broken(WorkerDraft draft) {
     draft.state.barrierSince = WorkerState.NEVER;

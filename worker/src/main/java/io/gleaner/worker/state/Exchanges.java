@@ -17,12 +17,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 
-/** Commits what has ended and claims what waits, in one request at a time. */
+/**
+ * Commits finished items and claims waiting ones. Both travel in one {@code Exchange} request to the ledger, and only one such request is in flight at a time.
+ */
 final class Exchanges {
-  /** Of items and outputs, beyond the first. */
+  /**
+   * Limits the bytes of items and outputs in one request. The first item always fits.
+   */
   private static final long MOST_BYTES = 4L << 20;
 
-  /** What the ledger lets start late at once, of a quick rate. */
+  /**
+   * In a Job with a high rate limit, the ledger grants at once the starts that were missed within this many microseconds.
+   */
   private static final long CATCH_UP_MICROS = 10_000;
 
   static void exchange(WorkerDraft draft) {
@@ -33,7 +39,7 @@ final class Exchanges {
     List<Claim> claims = new ArrayList<>();
     if (draft.working() && draft.due(draft.state.claimsPausedUntil)) {
       List<InFlightItem> waiting = inTurn(draft);
-      // Beside an item that may be the end of this worker nothing is taken ahead.
+      // Do not prefetch while claiming a suspect item, which may crash this worker.
       boolean alone = !waiting.isEmpty() && waiting.get(0).alone;
       boolean batch = !alone && draft.state.prefetch.ahead() > 0;
       int room = Math.min(alone ? draft.freeSlots() : draft.room(), mayStart(draft));
@@ -54,13 +60,17 @@ final class Exchanges {
     }
   }
 
-  /** With a rate: as many as it may let start at once, and one more to be told the next turn. */
+  /**
+   * Returns how many claims are worth sending under the Job's rate limit: as many as the ledger may grant at once, plus one whose refusal tells the worker its next turn. Without a rate limit, there is no maximum.
+   */
   private static int mayStart(WorkerDraft draft) {
     long step = draft.spec().stepMicros();
     return step == 0 ? Integer.MAX_VALUE : (int) (2 + CATCH_UP_MICROS / step);
   }
 
-  /** Of large outputs only some at once: each is in memory several times while it is sent. */
+  /**
+   * Builds the commits for the next request and marks their items as COMMITTING. Large outputs are spread over several requests, because each is in memory several times while it is sent.
+   */
   private static List<Commit> commits(WorkerDraft draft) {
     List<Commit> commits = new ArrayList<>();
     long bytes = 0;
@@ -76,7 +86,9 @@ final class Exchanges {
     return commits;
   }
 
-  /** What waits to be claimed, suspects first; out of turn only what need not be started again. */
+  /**
+   * Returns the waiting items in the order in which to claim them: isolated, then suspect, then the rest. Until the rate limit gives this worker its next turn, only items that already have an outcome are returned, since they need no new start.
+   */
   private static List<InFlightItem> inTurn(WorkerDraft draft) {
     List<InFlightItem> waiting = new ArrayList<>(draft.items.at(Step.WAITING));
     waiting.removeIf(item -> item.outcome == null && !draft.due(draft.state.turnAt));
@@ -101,7 +113,9 @@ final class Exchanges {
         index, jitter(index), item.bodyWanted ? item.work.body() : null, batch, item.isolated);
   }
 
-  /** Spread, not secret: the same number for the same item, so the machine stays a function. */
+  /**
+   * Derives a retry jitter from a seed. A hash is used instead of a random number so that the state machine remains a pure function.
+   */
   private static int jitter(long seed) {
     return (int) Math.floorMod((seed * 0x9E3779B97F4A7C15L) >>> 20, RetryPolicy.JITTER_SCALE + 1L);
   }
@@ -133,13 +147,12 @@ final class Exchanges {
       List<WorkItem> items = WorkItem.from(found.first(), ended.found());
       terminal(draft, item.leaving(items), ended.kind());
     } else if (outcome instanceof CommitOutcome.NotSealed) {
-      // Also where its delivery is lost or was a chunk's: its outcome must not be.
+      // Keep the item even if it has no delivery (it was lost, or belonged to a chunk), so that its outcome is not lost.
       draft.items.put(item.at(Step.PARKED, draft.now + draft.settings.pollMillis()));
     } else if (outcome instanceof CommitOutcome.RetryAfter retry) {
       draft.putOrDrop(item.in(Step.PARKED, draft.now + retry.waitMillis()));
     } else {
-      // Refused: whoever has the item now, the ledger will say. If that is another, or a new grant,
-      // this attempt's result never shows.
+      // The commit was refused. Claim the item again to learn who holds it now. If another worker does, or the grant is a new one, this attempt's result is discarded.
       draft.putOrDrop(item.again(Step.WAITING, false, true));
     }
   }
@@ -159,7 +172,7 @@ final class Exchanges {
     if (outcome instanceof ClaimOutcome.Granted granted) {
       granted(draft, item, granted, sentAt + draft.leaseMillis());
     } else if (outcome instanceof ClaimOutcome.HeldByAnother held) {
-      // Its holder's own delivery may be gone.
+      // Keep the delivery, because the worker that holds the lease may have lost its own.
       draft.putOrDrop(item.in(Step.PARKED, draft.now + held.waitMillis()));
     } else if (outcome instanceof ClaimOutcome.NotYet notYet) {
       draft.putOrDrop(item.in(Step.PARKED, draft.now + notYet.waitMillis()));
@@ -173,7 +186,7 @@ final class Exchanges {
     } else if (outcome instanceof ClaimOutcome.BodyWanted) {
       draft.items.put(item.waiting(true, item.alone));
     } else if (outcome instanceof ClaimOutcome.Suspect) {
-      // There may be many of them: until they are through it is one at a time.
+      // More suspect items may follow, so stop prefetching until they have been processed.
       draft.state.prefetch = draft.state.prefetch.stalled(draft.settings, draft.now);
       draft.putOrDrop(item.waiting(item.bodyWanted, true));
     } else if (outcome instanceof ClaimOutcome.Isolate) {
@@ -184,13 +197,13 @@ final class Exchanges {
       draft.drop(item);
     } else {
       if (outcome instanceof ClaimOutcome.TooSoon tooSoon) {
-        // Whichever item it will be then: others would not be let start either.
+        // The rate limit applies to all items, so the whole worker waits for its turn.
         draft.state.turnAt = draft.now + tooSoon.waitMillis();
       } else if (outcome instanceof ClaimOutcome.ResultsFull full) {
         draft.state.claimsPausedUntil = draft.now + draft.settings.pollMillis();
         draft.effect(new WorkerEffect.ResultsWait(full.waitingBytes()));
       }
-      // Suspended or ended: the view that came along says so, and what to do is decided there.
+      // The item keeps waiting. If the Job is suspended or has ended, the Job view in the same reply says so, and Shutdown handles it.
       draft.putOrDrop(item.in(Step.WAITING, 0));
     }
   }
@@ -199,20 +212,19 @@ final class Exchanges {
       WorkerDraft draft, InFlightItem item, ClaimOutcome.Granted granted, long until) {
     Grant grant = new Grant(item.index(), granted.token());
     if (item.outcome != null && grant.equals(item.grant)) {
-      // What came of it can be committed.
+      // The old grant is still valid, so commit the existing outcome without running the item again.
       draft.items.put(item.at(Step.ENDED, 0).until(until));
       return;
     }
     InFlightItem running = item.granted(grant, granted.attempt(), until);
     running.due = Chunk.is(item.index()) ? draft.now + draft.settings.longestChunkMillis() : 0;
     if (Chunk.is(item.index()) && draft.settings.maxItems() != WorkerSettings.UNLIMITED) {
-      // Its share may end in the middle.
+      // The --max-items limit could be reached in the middle of the chunk, so unpack the chunk without running it.
       Unpacking.ended(draft, running, List.of(), false);
       return;
     }
     long startBy = until - Leases.marginMillis(draft.leaseMillis());
-    // A token is for one start, and they grow. One that is not newer than all was handed on before:
-    // its handler has ended, or was given up unstarted, and nothing of it is known any more.
+    // Fencing tokens increase, and each allows one start. A token that is not newer than the last one started was already used: its handler has ended or was withdrawn, and the outcome is no longer known.
     boolean fresh = grant.token() > draft.state.newestStart;
     if (draft.working() && fresh && draft.now < startBy) {
       draft.state.newestStart = grant.token();

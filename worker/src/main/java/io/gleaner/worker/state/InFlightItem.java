@@ -9,24 +9,36 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedSet;
 
-/** An item or a chunk that a worker has in hand. It never changes: its methods give copies. */
+/**
+ * An item or a chunk that a worker currently holds. Treat instances as immutable: methods return modified copies.
+ */
 final class InFlightItem implements Cloneable {
-  /** Where it stands; CLAIMING, COMMITTING and RELEASING await the ledger's answer. */
+  /**
+   * The stage that an item has reached. In CLAIMING, COMMITTING and RELEASING, it waits for a reply from the ledger.
+   */
   enum Step {
     WAITING,
     CLAIMING,
-    /** Its handler runs, or waits for a slot. */
+    /**
+     * The item's handler is running or is waiting for a free slot.
+     */
     RUNNING,
     ENDED,
     COMMITTING,
-    /** Kept aside until it may be claimed. */
+    /**
+     * The item is held without using a slot until it may be claimed or committed again.
+     */
     PARKED,
     RELEASING,
-    /** Terminal as far as the ledger said: to be acknowledged behind a barrier. */
+    /**
+     * The ledger has reported the item as finished. It is acknowledged after the next durability barrier.
+     */
     SETTLED
   }
 
-  /** Why its handler was told to stop: the lease ends, or the worker is not to go on. */
+  /**
+   * The reason why an item's handler was asked to stop: not at all (NO), its lease is running out (LEASE), or the worker is shutting down (LEAVING).
+   */
   enum Stop {
     NO,
     LEASE,
@@ -35,24 +47,36 @@ final class InFlightItem implements Cloneable {
 
   final WorkItem work;
 
-  /** Unacknowledged; none when they were lost while it ran, several when the queue has copies. */
+  /**
+   * The item's unacknowledged deliveries. Empty if they were lost while the item ran; more than one if the queue contained duplicates.
+   */
   PSortedSet<DeliveryId> deliveries;
 
   Step step = Step.WAITING;
 
-  /** The next claim must carry the body. */
+  /**
+   * True if the next claim must include the item's body, which the ledger needs for a dead letter.
+   */
   boolean bodyWanted;
 
-  /** It is suspect: claimed only to be started at once. */
+  /**
+   * True if the item may have crashed a worker before. Such an item is never prefetched: it is claimed only when a slot is free.
+   */
   boolean alone;
 
-  /** The ledger grants it only if nothing runs beside it. Forgotten when it is parked. */
+  /**
+   * True if the ledger grants the item only when nothing else runs on this worker. Reset when the item is parked.
+   */
   boolean isolated;
 
-  /** Its lease was granted in a batch; CLAIMING: whether it is asked for in one. */
+  /**
+   * True if the lease was granted as part of a prefetched batch. In CLAIMING, true if it is being requested that way.
+   */
   boolean batch;
 
-  /** The right to run it; until a claim is answered, one whose outcome the ledger has not taken. */
+  /**
+   * The grant under which the item runs, or null if there is none. While the item is being claimed again, this is the previous grant, whose commit the ledger refused.
+   */
   @Nullable Grant grant;
 
   int attempt;
@@ -61,19 +85,27 @@ final class InFlightItem implements Cloneable {
 
   Stop stop = Stop.NO;
 
-  /** When its handler was first told to stop. Meaningless while {@link #stop} is NO. */
+  /**
+   * The time at which the handler was first asked to stop. Meaningless while {@link #stop} is NO.
+   */
   long terminatedAt;
 
   boolean killed;
   @Nullable AttemptOutcome outcome;
 
-  /** A copy has come since the ledger was asked: it may be a dead letter that was put back. */
+  /**
+   * True if another delivery of the item arrived while a claim or commit was in flight. The reply does not cover that delivery, which may be a dead letter that is being retried.
+   */
   boolean joined;
 
-  /** PARKED: when to claim again; SETTLED: which barrier it needs; a chunk: when it is split. */
+  /**
+   * What the item waits for, which depends on its step. PARKED: the time at which to try again. SETTLED: the number of the barrier that must pass. A RUNNING chunk: the time at which to split it.
+   */
   long due;
 
-  /** To be published before it is acknowledged: a chunk's single items, or what it has found. */
+  /**
+   * The items to publish before this one is acknowledged: a chunk's unfinished items, or the items that the handler found.
+   */
   List<WorkItem> left = List.of();
 
   InFlightItem(WorkItem work, PSortedSet<DeliveryId> deliveries) {
@@ -85,7 +117,9 @@ final class InFlightItem implements Cloneable {
     return work.index();
   }
 
-  /** The same with something changed. */
+  /**
+   * Returns a copy of this item with {@code change} applied to it.
+   */
   InFlightItem but(Consumer<InFlightItem> change) {
     try {
       InFlightItem copy = (InFlightItem) clone();
@@ -96,7 +130,9 @@ final class InFlightItem implements Cloneable {
     }
   }
 
-  /** Back to where it came from: nothing granted, nothing asked. */
+  /**
+   * Returns a copy of this item in step {@code next}, without its grant and outcome. Only the deliveries and the suspect and isolated flags are kept.
+   */
   InFlightItem in(Step next, long nextDue) {
     InFlightItem bare = new InFlightItem(work, deliveries);
     bare.step = next;
@@ -106,7 +142,9 @@ final class InFlightItem implements Cloneable {
     return bare;
   }
 
-  /** The same grant in another step. */
+  /**
+   * Returns a copy of this item in step {@code next} that keeps its grant and outcome.
+   */
   InFlightItem at(Step next, long nextDue) {
     return but(
         item -> {
@@ -117,7 +155,9 @@ final class InFlightItem implements Cloneable {
         });
   }
 
-  /** To be claimed again, with its body or as a suspect. */
+  /**
+   * Returns a copy of this item that waits to be claimed again, optionally with its body or as a suspect.
+   */
   InFlightItem waiting(boolean withBody, boolean suspect) {
     InFlightItem waiting = in(Step.WAITING, 0);
     waiting.bodyWanted = withBody;
@@ -126,8 +166,7 @@ final class InFlightItem implements Cloneable {
   }
 
   /**
-   * Claimed again, with the outcome that it may have: a ledger that has restarted may say that the
-   * grant still holds. One that was to be started at once stays so, whatever is asked for.
+   * Returns a copy of this item for another claim. It keeps its grant and outcome, because a restarted ledger may reply that the grant is still valid. An item that already ran outside a batch stays outside one, regardless of {@code inBatch}.
    */
   InFlightItem again(Step next, boolean withBody, boolean inBatch) {
     InFlightItem again = in(next, 0);
@@ -164,7 +203,9 @@ final class InFlightItem implements Cloneable {
     return but(item -> item.left = items);
   }
 
-  /** With another delivery, which what was asked before does not cover. */
+  /**
+   * Returns a copy of this item with an additional delivery. Earlier ledger replies do not cover that delivery, so a settled item must be claimed again.
+   */
   InFlightItem joinedBy(DeliveryId another) {
     InFlightItem joined = with(deliveries.plus(another));
     if (step == Step.SETTLED) {
@@ -174,7 +215,9 @@ final class InFlightItem implements Cloneable {
     return joined;
   }
 
-  /** Whether it is parked because only a sealed Job takes the items that it has found. */
+  /**
+   * Returns true if the item is parked until the Job is sealed. Its handler found new items, which the ledger accepts only after the input has ended.
+   */
   boolean awaitsSeal() {
     return step == Step.PARKED && outcome != null;
   }
@@ -188,7 +231,9 @@ final class InFlightItem implements Cloneable {
     return isolated && (step == Step.WAITING || step == Step.CLAIMING || step == Step.RUNNING);
   }
 
-  /** Whether it has a grant that the ledger must go on hearing of. */
+  /**
+   * Returns true if the item has a grant that heartbeats must keep renewing.
+   */
   boolean held() {
     return step == Step.RUNNING || step == Step.ENDED || step == Step.COMMITTING || awaitsSeal();
   }

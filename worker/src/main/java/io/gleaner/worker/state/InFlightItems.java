@@ -11,11 +11,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a worker has in hand, by index. Each step of the machine changes a copy. A list, since a
- * step looks through all of it several times and changes a part: a copy of some hundred references
- * costs less than to walk once through a tree of as many.
+ * The items that a worker currently holds, sorted by index. Each step of the state machine modifies a copy.
+ * <p>The items are kept in a list because a step scans them several times and changes only a few. Copying a few hundred references is cheaper than traversing a tree of that size once.
  */
-// The places of the counts are seen by nobody.
+// The ordinals only index a private array.
 @SuppressWarnings("EnumOrdinal")
 final class InFlightItems {
   private List<InFlightItem> byIndex = new ArrayList<>();
@@ -23,7 +22,9 @@ final class InFlightItems {
   private Map<Integer, Integer> byLane = new HashMap<>();
   private int exclusive;
 
-  /** The same, to be changed while this one stays as it is. */
+  /**
+   * Returns a copy that can be modified without affecting this collection.
+   */
   InFlightItems copy() {
     InFlightItems copy = new InFlightItems();
     copy.byIndex = new ArrayList<>(byIndex);
@@ -63,18 +64,24 @@ final class InFlightItems {
     return at < byIndex.size() && byIndex.get(at).index() == index ? byIndex.get(at) : null;
   }
 
-  /** The item that is at that step under this very grant. */
+  /**
+   * Returns the item that holds exactly this grant and is in this step, or null if there is none.
+   */
   @Nullable InFlightItem get(Grant grant, Step step) {
     InFlightItem item = get(grant.index());
     return item != null && item.step == step && grant.equals(item.grant) ? item : null;
   }
 
-  /** All of them as they are now, in the order of their indexes; later changes do not show. */
+  /**
+   * Returns a snapshot of all items, sorted by index.
+   */
   List<InFlightItem> values() {
     return List.copyOf(byIndex);
   }
 
-  /** Those that are at a step now, in the order of their indexes. */
+  /**
+   * Returns a snapshot of the items that are in the given step, sorted by index.
+   */
   List<InFlightItem> at(Step step) {
     List<InFlightItem> found = new ArrayList<>(count(step));
     for (int i = 0; found.size() < count(step); i++) {
@@ -107,7 +114,9 @@ final class InFlightItems {
     }
   }
 
-  /** Where an item is, or would be. */
+  /**
+   * Returns the list position of the item with this index, or the position at which it would be inserted.
+   */
   private int find(long index) {
     int from = 0;
     int to = byIndex.size();

@@ -4,14 +4,14 @@ import io.gleaner.worker.state.InFlightItem.Step;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an item that may be killing workers with nothing beside it, so that the next death has only
- * one explanation. The worker claims nothing else, lets its running items finish, and gives all
- * other deliveries back to the queue.
+ * Runs an item that may be crashing workers on its own, so that another crash can be blamed on that item. The worker claims nothing else, lets its running items finish, and returns all other deliveries to the queue.
  */
 final class Isolation {
   private Isolation() {}
 
-  /** Makes an item wait until the worker is free for it. */
+  /**
+   * Marks an item as isolated and makes it wait until the worker runs nothing else.
+   */
   static void begin(WorkerDraft draft, InFlightItem item) {
     draft.putOrDrop(item.waiting(item.bodyWanted, true).but(each -> each.isolated = true));
   }
@@ -31,7 +31,7 @@ final class Isolation {
     InFlightItem next = null;
     for (InFlightItem item : draft.items.values()) {
       if (item.excludesOthers() && item.step != Step.WAITING) {
-        // Another worker may get to the waiting ones sooner.
+        // An isolated item is already being claimed or run. Keep no other: another worker may reach them sooner.
         return null;
       }
       next = next == null && item.excludesOthers() ? item : next;

@@ -6,18 +6,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Opens and cancels lanes so that the credit left adds up to the free slots, and to what is taken
- * ahead. A parked delivery uses credit of its lane for as long as it is parked, and a foreign one
- * until it is set aside, which no broker does that blocks publishers: another lane makes up for
- * them.
+ * Opens and cancels lanes (queue consumers) so that their unused credit (prefetch count) adds up to the free slots plus the number of items to prefetch.
+ * <p>A parked delivery uses up credit for as long as it is parked. So does another Job's message until it has been moved aside, which cannot happen while the broker blocks publishers. A new lane replaces that credit.
  */
 final class LaneCredit {
-  /** For what waits for the disk. Each is a channel, and a connection has 2,047 by default. */
+  /**
+   * Limits the lanes that are opened because deliveries are waiting for a slow barrier. Each lane is an AMQP channel, and a connection allows 2,047 by default.
+   */
   private static final int MOST_LANES = 256;
 
   static void adjust(WorkerDraft draft) {
     WorkerState state = draft.state;
-    // What each lane may still bring; of a cancelled one, below 0, what it still holds.
+    // The unused credit of each lane. For a cancelled lane, the value is minus the number of deliveries that it still holds.
     Map<Integer, Integer> left = new HashMap<>(state.lanes);
     left.replaceAll((lane, credit) -> credit - draft.items.deliveries(lane));
     state.aside.forEach(id -> left.computeIfPresent(id.lane(), (lane, credit) -> credit - 1));
@@ -34,8 +34,7 @@ final class LaneCredit {
     int missing = wanted - free;
     if (state.queueUp && missing >= fewest(draft)) {
       if (state.prefetch.slowBarrier()) {
-        // Many deliveries wait, and are acknowledged at once. Their lanes must not get as many
-        // others then: each is replaced when it is used up.
+        // With slow barriers, many deliveries are acknowledged at once, and their lanes would then receive as many new ones. Prevent that by cancelling each lane whose credit is used up.
         state.lanes.forEach(
             (lane, credit) -> {
               if (credit > 0 && left.getOrDefault(lane, 0) <= 0) {
@@ -56,13 +55,17 @@ final class LaneCredit {
         });
   }
 
-  /** A lane is worth so much credit; at the end of a worker's share, what is left of that. */
+  /**
+   * Returns the smallest credit for which it is worth opening a lane. That is 1, unless barriers are slow: then it is about half the prefetch, or less when the worker is close to its --max-items limit.
+   */
   private static int fewest(WorkerDraft draft) {
     long ahead = Math.min(draft.state.prefetch.ahead(), draft.left() - draft.settings.slots());
     return draft.state.prefetch.slowBarrier() && ahead > 0 ? (int) (1 + ahead / 2) : 1;
   }
 
-  /** What is about to be acknowledged makes room in a moment, but where the barrier is slow. */
+  /**
+   * Returns how many more deliveries the worker wants now. Items that are about to be acknowledged count against that number, because their credit returns shortly, unless barriers are slow.
+   */
   private static int wanted(WorkerDraft draft) {
     InFlightItems items = draft.items;
     boolean taking =
@@ -80,7 +83,9 @@ final class LaneCredit {
     return taking ? Math.max(0, coming) : 0;
   }
 
-  /** The newest lane with nothing but surplus credit, else with any. */
+  /**
+   * Chooses the lane to cancel: the newest one whose unused credit is at most {@code surplus}, or else the newest one with any unused credit.
+   */
   private static Map.Entry<Integer, Integer> leastMissed(Map<Integer, Integer> left, int surplus) {
     Comparator<Map.Entry<Integer, Integer>> spare =
         Comparator.comparing(lane -> lane.getValue() <= surplus);

@@ -8,9 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Heartbeats, and the end of handlers whose lease runs out. */
+/**
+ * Renews leases with heartbeats, and stops handlers whose lease is running out.
+ */
 final class Leases {
-  /** By then nothing of a handler may be left: clocks run apart, and a kill takes its time. */
+  /**
+   * Returns how long before its lease expires a handler is killed. The margin allows for clock drift and for the time that killing takes.
+   */
   static long marginMillis(long leaseMillis) {
     return leaseMillis / 15;
   }
@@ -22,7 +26,9 @@ final class Leases {
     return Math.min(draft.settings.graceMillis(), draft.leaseMillis() / 5);
   }
 
-  /** First in every step, since the worker may have been frozen; and last, for what is new. */
+  /**
+   * Stops the handlers whose lease is about to expire. This runs at the start of every step, because the worker may have been frozen, and again at the end, for leases that the step has added.
+   */
   static void enforce(WorkerDraft draft) {
     for (InFlightItem item : draft.items.at(Step.RUNNING)) {
       long killAt = item.leaseUntil - marginMillis(draft.leaseMillis());
@@ -34,7 +40,9 @@ final class Leases {
     }
   }
 
-  /** Tells a handler to stop unless it was told as hard before. */
+  /**
+   * Asks a handler to stop, or kills it if {@code hard} is true. Does nothing if the handler has already received the same or a stronger signal.
+   */
   static void stop(WorkerDraft draft, InFlightItem item, Stop why, boolean hard) {
     boolean told = item.stop != Stop.NO;
     if (told && (item.killed || !hard)) {
@@ -97,8 +105,7 @@ final class Leases {
       }
     }
     if (passed && draft.ended()) {
-      // It listed a grant that the request before it gave back, and the ledger has it again: nobody
-      // leaves until it hears otherwise.
+      // The heartbeat listed a grant that the previous request had returned, so the ledger has recorded it again. No worker can exit until another heartbeat corrects that, so send one now.
       draft.state.renewDue = draft.now;
     }
   }

@@ -10,7 +10,9 @@ import java.util.function.Predicate;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
-/** What comes from the queue, and what is lost with a lane. */
+/**
+ * Applies queue events to the worker's state: new deliveries, and the loss of a lane or of the connection.
+ */
 final class QueueEvents {
   static void heard(WorkerDraft draft, QueueEvent event) {
     if (event instanceof QueueEvent.Delivered delivered) {
@@ -35,7 +37,7 @@ final class QueueEvents {
     long index = delivery.item().index();
     InFlightItem known = draft.items.get(index);
     if (!draft.state.lanes.containsKey(delivery.id().lane())) {
-      // It was on its way when the lane was closed, so the queue has it again: it will come back.
+      // The delivery was in transit when its lane was closed. The queue has requeued it and will deliver it again.
       return;
     }
     if (!draft.working()) {
@@ -43,7 +45,7 @@ final class QueueEvents {
     } else if (!delivery.uid().equals(draft.state.uid)) {
       draft.effect(new WorkerEffect.SetAside(delivery.id(), "it belongs to another Job"));
     } else if (known != null) {
-      // A copy, or the delivery that replaces one lost with its channel while the item runs here.
+      // This is a duplicate, or a redelivery after the channel was lost while the item runs here.
       draft.items.put(known.joinedBy(delivery.id()));
     } else {
       draft.items.put(new InFlightItem(delivery.item(), TreePSet.singleton(delivery.id())));
@@ -55,13 +57,15 @@ final class QueueEvents {
 
   private static void down(WorkerDraft draft) {
     draft.state.queueUp = false;
-    // An opening that is still on its way must not open a lane on the next connection.
+    // Close all lanes, so that a pending request to open one is not carried out on the next connection.
     draft.state.lanes.keySet().forEach(lane -> draft.effect(new WorkerEffect.CloseLane(lane)));
     draft.state.lanes = TreePMap.empty();
     forget(draft, id -> true);
   }
 
-  /** The deliveries are back in the queue, and what neither runs nor awaits an answer goes too. */
+  /**
+   * Forgets lost deliveries, which the queue has requeued. An item without any delivery is dropped too, unless it is running, has an outcome to commit, or is waiting for a ledger reply.
+   */
   private static void forget(WorkerDraft draft, Predicate<DeliveryId> lost) {
     draft.state.aside =
         draft.state.aside.minusAll(draft.state.aside.stream().filter(lost).toList());

@@ -12,9 +12,13 @@ import io.gleaner.worker.state.InFlightItem.Stop;
 import java.util.List;
 import java.util.Objects;
 
-/** How a worker lets go of what it holds, and leaves: with a verdict, as asked, or giving up. */
+/**
+ * Returns the items that a worker holds, and makes the worker exit. A worker exits because the Job has ended, because it was asked to stop, or because of a fatal error.
+ */
 final class Shutdown {
-  /** Brings what is in hand to an end when the worker is not to go on; runs in every step. */
+  /**
+   * Stops handlers and returns items if the worker is shutting down, and otherwise does nothing. Called in every step.
+   */
   static void letGo(WorkerDraft draft) {
     if (draft.working() || !draft.registered()) {
       return;
@@ -45,8 +49,7 @@ final class Shutdown {
   }
 
   /**
-   * Returns when a handler's grace period ends. Heartbeats go on until then; if they fail, {@link
-   * Leases#enforce} kills the handler earlier.
+   * Returns the time at which a handler's grace period ends. Heartbeats continue until then; if they fail, {@link Leases#enforce} kills the handler earlier.
    */
   private static long killAt(WorkerDraft draft, InFlightItem item) {
     long terminatedAt = item.stop == Stop.NO ? draft.now : item.terminatedAt;
@@ -60,15 +63,16 @@ final class Shutdown {
     }
     boolean complete = draft.state.view != null && draft.state.view.phase() == Phase.COMPLETE;
     if (complete && draft.state.failure == null) {
-      // Every item of a complete Job is terminal; the barrier before the acknowledgement asks the
-      // ledger to stand by it.
+      // Every item of a complete Job is finished, so acknowledge it. The barrier before the acknowledgement confirms that the Job's end is durable.
       Acknowledgements.settle(draft, item);
     } else {
       draft.giveBack(item);
     }
   }
 
-  /** A handler has ended: its outcome goes to the ledger, or its item back. */
+  /**
+   * Prepares a finished handler's outcome for the next commit. If the Job has ended, or the handler failed after it was asked to stop, the item is released instead.
+   */
   static void handlerEnded(WorkerDraft draft, InFlightItem item, AttemptOutcome outcome) {
     boolean stopped = item.stop != Stop.NO && outcome.kind() != AttemptOutcome.Kind.DONE;
     if (draft.ended() || stopped) {
@@ -78,20 +82,26 @@ final class Shutdown {
     }
   }
 
-  /** A failure by its exit code; one that is for good already stays so. */
+  /**
+   * Applies the Job's exit code rules (--on-exit) to a failed attempt. Successes and permanent failures are returned unchanged.
+   */
   static AttemptOutcome judged(WorkerDraft draft, AttemptOutcome outcome) {
     return outcome.kind() == AttemptOutcome.Kind.FAILED
         ? outcome.as(AttemptOutcome.Kind.of(draft.spec().retry().failures().of(outcome.exitCode())))
         : outcome;
   }
 
-  /** Gives an item back to the ledger first; its delivery follows when that is answered. */
+  /**
+   * Schedules an item's grant to be returned to the ledger. The delivery is kept until the ledger has replied.
+   */
   static void release(WorkerDraft draft, InFlightItem item, boolean started) {
     draft.items.put(item.at(Step.RELEASING, 0));
     (started ? draft.unfinished : draft.unstarted).add(Objects.requireNonNull(item.grant));
   }
 
-  /** Sends what is to be given back to the ledger, all at once. */
+  /**
+   * Sends the releases that were scheduled in this step: one request for started items and one for unstarted items.
+   */
   static void giveBack(WorkerDraft draft) {
     String worker = draft.settings.id();
     if (!draft.unfinished.isEmpty()) {
@@ -111,7 +121,9 @@ final class Shutdown {
     }
   }
 
-  /** Leaves when nothing is in hand any more; runs at the end of every step. */
+  /**
+   * Moves a worker that is shutting down towards its exit, once it holds no more items. Called at the end of every step.
+   */
   static void depart(WorkerDraft draft) {
     if (draft.state.gone) {
       return;
@@ -128,7 +140,7 @@ final class Shutdown {
         stopped(draft, "Stopped before the Job was opened.");
       }
     } else if (draft.ended()) {
-      // The barrier that its last items wait for is the end's too.
+      // One barrier covers both the last items and the Job's end.
       boolean settled = draft.items.count(Step.SETTLED) == draft.items.size();
       boolean over = draft.state.view != null && draft.state.view.isOver();
       if (settled && !asking && over && draft.state.endBarrier == 0) {
@@ -148,7 +160,9 @@ final class Shutdown {
     draft.send(new LedgerRequest.Leave(draft.settings.id()));
   }
 
-  /** The worker is crossed off; what the ledger said with it is what the worker exits with. */
+  /**
+   * Handles the ledger's confirmation that the worker is deregistered. The Job view in that reply determines the exit code.
+   */
   static void left(WorkerDraft draft, JobView view) {
     boolean sure = draft.state.endBarrier != 0;
     if (view.phase() == Phase.COMPLETE && sure) {
@@ -164,7 +178,7 @@ final class Shutdown {
                   ? "The Job is suspended; all that was held is given back."
                   : "Stopped as asked; all that was held is given back.");
     } else {
-      // The end was rolled back: the next heartbeat registers this worker again.
+      // The Job's end was rolled back. Keep working; the next heartbeat registers this worker again.
       draft.state.endBarrier = 0;
     }
   }

@@ -7,19 +7,21 @@ import io.gleaner.worker.state.InFlightItem.Step;
 import io.gleaner.worker.state.InFlightItem.Stop;
 
 /**
- * Backup attempts, in a Job that asks for them: a worker with a free slot and nothing to fill it
- * looks for what runs long elsewhere, and a worker whose item another would start as well gives its
- * delivery back and runs on, as it would if the broker had taken it.
+ * Implements backup attempts (--speculate). A worker with a free slot and no waiting items asks the ledger for a straggler, an item that has been running for a long time on another worker. That worker requeues the item's delivery and keeps running it, so that the idle worker can start a second attempt.
  */
 final class Stragglers {
-  /** An item is long when it takes half as long again as this worker's do; in ms per ns. */
+  /**
+   * Converts this worker's mean item time in nanoseconds to the straggler threshold in milliseconds, which is 1.5 times the mean.
+   */
   private static final double LONG = 1.5e-6;
 
   static boolean wanted(WorkerDraft draft) {
     return draft.state.spec != null && draft.state.spec.speculate();
   }
 
-  /** Asks the ledger when it has been idle for a moment; it looks again as long as it is. */
+  /**
+   * Asks the ledger for a straggler once the worker has been idle for a short time, and repeats that while it stays idle.
+   */
   static void seek(WorkerDraft draft) {
     if (!wanted(draft)) {
       return;
@@ -36,7 +38,9 @@ final class Stragglers {
     }
   }
 
-  /** What has never run an item does not know which one is long. */
+  /**
+   * Returns true if the worker has a free slot and nothing to put in it. A worker that has never finished an item does not count as idle, because it cannot judge which items are slow.
+   */
   private static boolean idle(WorkerDraft draft) {
     return draft.working()
         && draft.state.queueUp
@@ -51,12 +55,16 @@ final class Stragglers {
     return draft.leaseMillis() / 15;
   }
 
-  /** A quarter of a second, of the usual lease: by then a queue has brought what it has. */
+  /**
+   * Returns the minimum wait before asking for a straggler, which gives the queue time to deliver any remaining items. It is 250 ms with the default lease.
+   */
   private static long shortest(WorkerDraft draft) {
     return draft.leaseMillis() / 60;
   }
 
-  /** Looks again in a while: the holder may not have heard, or its message not have come here. */
+  /**
+   * Schedules the next search for a straggler. This is needed even if one was found: its holder may have missed the notification, or the delivery may go to another worker.
+   */
   static void sought(WorkerDraft draft, LedgerReply.Sought reply) {
     long longest = draft.leaseMillis() / 3;
     long wait =
@@ -64,7 +72,9 @@ final class Stragglers {
     draft.state.seekDue = draft.now + Math.min(longest, Math.max(shortest(draft), wait));
   }
 
-  /** Another worker would start the item as well. */
+  /**
+   * Handles the notification that an idle worker wants to start a backup attempt of an item. If the item runs here, one of its deliveries is requeued. If it is parked here, it is claimed again.
+   */
   static void handOn(WorkerDraft draft, long index) {
     InFlightItem item = draft.items.get(index);
     if (item == null || !draft.working()) {

@@ -17,12 +17,12 @@ import java.util.Objects;
 import org.pcollections.TreePSet;
 
 /**
- * What becomes of a {@link Chunk} in hand. It is claimed, run, committed and acknowledged as an
- * item is; but what is not done of it then is unpacked: published as single items, before the chunk
- * goes.
+ * Handles the {@link Chunk}s that a worker holds. A chunk is claimed, run, committed and acknowledged like an item. Before it is acknowledged, its unfinished items are unpacked, that is, published as single items.
  */
 final class Unpacking {
-  /** No more items of a chunk are started; the one that runs goes on as a single item. */
+  /**
+   * Stops a chunk from starting more items. The item that is running continues as a single item.
+   */
   static void split(WorkerDraft draft, InFlightItem chunk) {
     if (chunk.due != WorkerState.NEVER) {
       draft.effect(new WorkerEffect.SplitChunk(Objects.requireNonNull(chunk.grant)));
@@ -30,7 +30,9 @@ final class Unpacking {
     }
   }
 
-  /** Splits what has run for too long: one slow item must not hold up its neighbours. */
+  /**
+   * Splits the chunks that have run for too long, so that one slow item does not delay the rest of its chunk.
+   */
   static void splitSlow(WorkerDraft draft) {
     for (InFlightItem item : draft.items.at(Step.RUNNING)) {
       if (Chunk.is(item.index()) && draft.due(item.due)) {
@@ -40,8 +42,7 @@ final class Unpacking {
   }
 
   /**
-   * A chunk's run is over. Items that have failed or found others, and one that still runs, go on
-   * under a lease of their own; what failed because it was stopped has not run at all.
+   * Commits a chunk whose run has ended. An item that failed, found new items or is still running continues under its own lease. An item that failed because the worker stopped it is treated as if it had not run.
    */
   static void ended(
       WorkerDraft draft, InFlightItem chunk, List<AttemptOutcome> outcomes, boolean running) {
@@ -63,7 +64,7 @@ final class Unpacking {
       boolean runs = running && i == outcomes.size();
       if (runs || finder || (outcome != null && chunk.stop == Stop.NO)) {
         kept.add(item.index());
-        // A copy of the item may have come before, and waits for the chunk.
+        // A single delivery of this item may have arrived earlier and be waiting for the chunk to end.
         InFlightItem copy = draft.items.get(item.index());
         InFlightItem single = copy == null ? new InFlightItem(item, TreePSet.empty()) : copy;
         single = single.granted(own, 1, chunk.leaseUntil);
@@ -88,7 +89,9 @@ final class Unpacking {
     }
   }
 
-  /** Has what is left of a chunk published; only then the delivery that brought it is settled. */
+  /**
+   * Requests that the given items be published. The delivery that they came from is acknowledged only after that.
+   */
   static void unpack(WorkerDraft draft, DeliveryId delivery, List<WorkItem> left) {
     draft.state.aside = draft.state.aside.plus(delivery);
     draft.effect(new WorkerEffect.Unpack(delivery, left));

@@ -2,7 +2,9 @@ package io.gleaner.worker.state;
 
 import io.gleaner.worker.state.InFlightItem.Step;
 
-/** Items that wait in hand: parked until their time has come, or for a slot. */
+/**
+ * Manages the items that a worker holds but is not running: those that are parked, and those that are waiting for a slot.
+ */
 final class WaitingItems {
   static void wakeParked(WorkerDraft draft) {
     for (InFlightItem item : draft.items.at(Step.PARKED)) {
@@ -12,7 +14,9 @@ final class WaitingItems {
     }
   }
 
-  /** The Job has changed: it may be sealed. */
+  /**
+   * Retries the commits that are waiting for the Job to be sealed. Called whenever the Job has changed.
+   */
   static void wakeFinders(WorkerDraft draft) {
     draft.items.at(Step.PARKED).stream()
         .filter(InFlightItem::awaitsSeal)
@@ -24,12 +28,14 @@ final class WaitingItems {
     if (item != null && item.step == Step.PARKED) {
       draft.items.put(item.unparked());
     } else if (item != null && item.step == Step.RUNNING && Stragglers.wanted(draft)) {
-      // Its other attempt has decided it, or this one was declared dead: the ledger knows.
+      // Either a backup attempt has finished the item, or this attempt's lease was revoked. Send a heartbeat now to find out.
       draft.state.renewDue = Math.min(draft.state.renewDue, draft.now);
     }
   }
 
-  /** A delivery that no slot waits for goes back: another worker may have one free. */
+  /**
+   * Requeues the waiting items for which this worker has no room, because another worker may have a free slot.
+   */
   static void giveBackSurplus(WorkerDraft draft) {
     if (!draft.working()) {
       return;
@@ -43,7 +49,9 @@ final class WaitingItems {
     }
   }
 
-  /** What waits behind a handler that takes much longer goes back: others may have a slot free. */
+  /**
+   * Withdraws the prefetched items that are stuck behind an unexpectedly slow handler, because another worker may have a free slot.
+   */
   static void withdrawStalled(WorkerDraft draft) {
     Prefetch prefetch = draft.state.prefetch;
     if (draft.working()

@@ -13,9 +13,13 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A state being changed by one event, with the effects so far. */
+/**
+ * The mutable working copy of a worker's state during one step of the {@link WorkerMachine}, with the effects produced so far.
+ */
 final class WorkerDraft {
-  /** So many characters tell one item from another, mostly. */
+  /**
+   * The number of characters of a running item that status reports show. This is usually enough to identify the item.
+   */
   private static final int NAMED = 80;
 
   final WorkerSettings settings;
@@ -26,7 +30,9 @@ final class WorkerDraft {
   final WorkerState state;
   final InFlightItems items;
 
-  /** What is given back to the ledger at the end of the step. */
+  /**
+   * The grants of started items that are released to the ledger at the end of this step.
+   */
   final List<Grant> unfinished = new ArrayList<>();
 
   final List<Grant> unstarted = new ArrayList<>();
@@ -38,7 +44,9 @@ final class WorkerDraft {
     this.items = state.items;
   }
 
-  /** Whether a time has come. If not, the machine is called then at the latest. */
+  /**
+   * Returns true if {@code time} has been reached. Otherwise, schedules the next step for that time at the latest.
+   */
   boolean due(long time) {
     wakeAt = now < time ? Math.min(wakeAt, time) : wakeAt;
     return now >= time;
@@ -57,7 +65,9 @@ final class WorkerDraft {
     return state.awaited.contains(kind);
   }
 
-  /** Whether one may be sent now: it goes neither beside its like, a recovery nor the last one. */
+  /**
+   * Returns false while a request of the same kind, a Recover or a Leave is waiting for its reply.
+   */
   boolean canSend(Class<? extends LedgerRequest> kind) {
     return !awaits(kind)
         && !awaits(LedgerRequest.Recover.class)
@@ -68,7 +78,9 @@ final class WorkerDraft {
     state.awaited = state.awaited.minus(kind);
   }
 
-  /** Stops for want of what only a person can give. */
+  /**
+   * Stops the worker because of a problem that the user must fix. The worker exits with a usage error and this message.
+   */
   void refuse(String why) {
     state.refusal = why;
     state.stopBy = Math.min(state.stopBy, now);
@@ -78,13 +90,17 @@ final class WorkerDraft {
     items.remove(item.index());
   }
 
-  /** Lets go of an item: its deliveries go back to the queue. */
+  /**
+   * Requeues all deliveries of an item and forgets the item.
+   */
   void giveBack(InFlightItem item) {
     item.deliveries.forEach(id -> effect(new WorkerEffect.GiveBack(id)));
     drop(item);
   }
 
-  /** Keeps an item in another step, or forgets it when no delivery of it is left. */
+  /**
+   * Stores the updated item, or forgets it if it has no deliveries left.
+   */
   void putOrDrop(InFlightItem item) {
     if (item.deliveries.isEmpty()) {
       drop(item);
@@ -93,25 +109,33 @@ final class WorkerDraft {
     }
   }
 
-  /** Learns from items that were run how much to take ahead. */
+  /**
+   * Adjusts the prefetch to the total run time and size of {@code count} items that have just finished.
+   */
   void ran(int count, long micros, long bytes) {
     state.prefetch = state.prefetch.ended(count, micros, bytes, now);
     fitPrefetch(items.haveChunk());
   }
 
-  /** Takes as much ahead as fits; nothing where each start is to be asked for at its time. */
+  /**
+   * Recalculates how much to prefetch. A Job with a rate limit or a {@code Wait} rule has no prefetch, because each start must be granted at the time it happens.
+   */
   void fitPrefetch(boolean chunks) {
     if (state.spec == null || !state.spec.paced()) {
       state.prefetch = state.prefetch.fitted(chunks ? spec().chunk() : 1, items.size(), settings);
     }
   }
 
-  /** Slots that no handler and no claim takes; none for more items than its share. */
+  /**
+   * Returns the number of slots that are not taken by a handler or a pending claim, limited by what --max-items still allows.
+   */
   int freeSlots() {
     return room(settings.slots());
   }
 
-  /** How many more items may be claimed: for free slots, and ahead where items are short. */
+  /**
+   * Returns how many more items may be claimed now, counting both free slots and the prefetch.
+   */
   int room() {
     return room(settings.slots() + state.prefetch.ahead());
   }
@@ -125,7 +149,9 @@ final class WorkerDraft {
     return (int) Math.max(0, Math.min(most - taken, share));
   }
 
-  /** How many more items it may run to their end. */
+  /**
+   * Returns how many more items the worker may finish before it reaches --max-items.
+   */
   long left() {
     return settings.maxItems() - state.done - state.dead;
   }
@@ -134,7 +160,9 @@ final class WorkerDraft {
     return state.spec != null;
   }
 
-  /** The Job's spec, for what only a registered worker does. */
+  /**
+   * Returns the Job's spec. The worker must be registered.
+   */
   LedgerSpec spec() {
     return Objects.requireNonNull(state.spec);
   }
@@ -147,7 +175,9 @@ final class WorkerDraft {
     return state.stopBy != WorkerState.NEVER;
   }
 
-  /** Neither ended, nor stopping, nor giving up. */
+  /**
+   * Returns true if the worker is registered and may take new items: the Job has not ended, and the worker is neither stopping nor failing.
+   */
   boolean working() {
     return registered() && state.failure == null && !ended() && !stopping();
   }

@@ -7,51 +7,83 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.queue.DeliveryId;
 import java.util.List;
 
-/** What a worker wants done. */
+/**
+ * An action that the {@link WorkerMachine} asks the runtime to perform.
+ */
 public sealed interface WorkerEffect {
-  /** Send it, again and again until it is answered. */
+  /**
+   * Sends a request to the ledger, and retries it until it is answered. Heartbeats are not retried.
+   */
   record Send(LedgerRequest request) implements WorkerEffect {}
 
-  /** Ask for a durability barrier. */
+  /**
+   * Requests a durability barrier from the ledger.
+   */
   record Barrier(long number) implements WorkerEffect {}
 
-  /** Open a lane. */
+  /**
+   * Opens a lane: a queue consumer that may hold {@code credit} unacknowledged deliveries.
+   */
   record OpenLane(int lane, int credit) implements WorkerEffect {}
 
-  /** End a lane's supply; its deliveries stay. */
+  /**
+   * Stops new deliveries on a lane. Those already received can still be acknowledged.
+   */
   record CancelLane(int lane) implements WorkerEffect {}
 
-  /** Close a lane that holds nothing. */
+  /**
+   * Closes a lane that holds no deliveries.
+   */
   record CloseLane(int lane) implements WorkerEffect {}
 
-  /** Acknowledge a delivery. */
+  /**
+   * Acknowledges a delivery, which removes it from the queue.
+   */
   record Acknowledge(DeliveryId delivery) implements WorkerEffect {}
 
-  /** Give a delivery back to the queue. */
+  /**
+   * Returns a delivery to the queue.
+   */
   record GiveBack(DeliveryId delivery) implements WorkerEffect {}
 
-  /** Move a message that is not this Job's aside. */
+  /**
+   * Moves a message that does not belong to this Job out of the Job's queue.
+   */
   record SetAside(DeliveryId delivery, String why) implements WorkerEffect {}
 
-  /** Start the item's handler, or a chunk's in turn, once a slot is free, but not after startBy. */
+  /**
+   * Starts the handler for an item, or for each item of a chunk in turn, as soon as a slot is free. Nothing is started after the time {@code startBy}.
+   */
   record StartHandler(WorkItem item, Grant grant, int attempt, long startBy)
       implements WorkerEffect {}
 
-  /** Start no more items of a chunk. What runs goes on by its own index, with the chunk's token. */
+  /**
+   * Stops a chunk from starting more items. The running item continues under its own index, with the chunk's fencing token.
+   */
   record SplitChunk(Grant chunk) implements WorkerEffect {}
 
-  /** Publish these items, of a chunk or found by one, then acknowledge the delivery. */
+  /**
+   * Publishes the given items and then acknowledges the delivery. They are a chunk's unfinished items, or items that a handler found.
+   */
   record Unpack(DeliveryId delivery, List<WorkItem> items) implements WorkerEffect {}
 
-  /** Start none of the handlers that wait for a slot. */
+  /**
+   * Cancels the start of all handlers that are still waiting for a slot.
+   */
   record WithdrawHandlers() implements WorkerEffect {}
 
-  /** Stop a handler, or do not start it if it waits for a slot: TERM, or KILL when hard. */
+  /**
+   * Stops a handler with SIGTERM, or with SIGKILL if {@code hard} is true. A handler that is still waiting for a slot is never started.
+   */
   record StopHandler(Grant grant, boolean hard) implements WorkerEffect {}
 
-  /** No item is granted until results are collected: a person may have to be told. */
+  /**
+   * Reports that the ledger grants no items until the {@code bytes} of waiting results are collected. The runtime warns the user if this lasts.
+   */
   record ResultsWait(long bytes) implements WorkerEffect {}
 
-  /** End the process. */
+  /**
+   * Ends the worker with an exit code and a message that explains it.
+   */
   record Exit(ExitCode code, String sentence) implements WorkerEffect {}
 }

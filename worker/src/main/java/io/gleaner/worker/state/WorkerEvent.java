@@ -7,52 +7,79 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.queue.QueueEvent;
 import java.util.List;
 
-/** What can happen to a worker. */
+/**
+ * An input to the {@link WorkerMachine}.
+ */
 public sealed interface WorkerEvent {
-  /** Time has passed. */
+  /**
+   * Time has passed, and nothing else has happened.
+   */
   record Tick() implements WorkerEvent {}
 
-  /** The ledger has answered; leases count from when the request was sent. */
+  /**
+   * The ledger has replied to a request. Leases in the reply are measured from {@code sentAt}, the time at which the request was sent.
+   */
   record Answered(LedgerRequest request, LedgerReply reply, long sentAt) implements WorkerEvent {}
 
-  /** A heartbeat was lost. It is not sent again: by then it would say what is not so any more. */
+  /**
+   * A heartbeat got no reply. It is not resent, because its list of grants would be out of date.
+   */
   record Unanswered(LedgerRequest.Renew request) implements WorkerEvent {}
 
-  /** Everything answered before the barrier was asked for is durable. */
+  /**
+   * A barrier has passed: everything that the ledger answered before the barrier was requested is durable.
+   */
   record BarrierPassed(long number) implements WorkerEvent {}
 
-  /** The barrier says nothing. */
+  /**
+   * A barrier has failed, so the ledger's earlier replies may not be durable.
+   */
   record BarrierBroken(long number) implements WorkerEvent {}
 
-  /** The queue has said something. */
+  /**
+   * The queue has reported an event.
+   */
   record OfQueue(QueueEvent event) implements WorkerEvent {}
 
   /**
-   * A handler has ended, and nothing of it is left. For each start exactly one of this and {@link
-   * HandlerNotStarted} comes.
+   * A handler has ended, and none of its processes is left. Every requested start of a single item leads to either this event or {@link HandlerNotStarted}, exactly once.
    */
   record HandlerEnded(Grant grant, AttemptOutcome outcome, long tookMicros)
       implements WorkerEvent {}
 
-  /** A chunk's run has ended, with its first items' outcomes; the next may still run, alone. */
+  /**
+   * A chunk's run has ended. {@code outcomes} has one entry for each finished item, from the start of the chunk. If {@code running} is true, the next item is still running as a single item.
+   */
   record ChunkEnded(Grant chunk, List<AttemptOutcome> outcomes, boolean running, long tookMicros)
       implements WorkerEvent {}
 
-  /** A handler that was to be started has not been, and will not be. */
+  /**
+   * A handler whose start was requested has not been started and never will be.
+   */
   record HandlerNotStarted(Grant grant) implements WorkerEvent {}
 
-  /** No item can be run until a person has mended what the sentence says. */
+  /**
+   * The handler cannot run any item until the user fixes the problem that {@code why} describes.
+   */
   record HandlerUnusable(String why) implements WorkerEvent {}
 
-  /** A hint: the Job has changed. */
+  /**
+   * The ledger has notified the worker that the Job has changed. The notification is only a hint and may be lost.
+   */
   record JobChanged() implements WorkerEvent {}
 
-  /** A hint: an idle worker would start the item as well. */
+  /**
+   * The ledger has notified the worker that an idle worker wants to start a backup attempt of this item.
+   */
   record Straggler(long index) implements WorkerEvent {}
 
-  /** A hint: its holder has given the item back or lost it, or one of two attempts decided it. */
+  /**
+   * The ledger has notified the worker that a lease on this item has ended: its holder released or lost it, or one of two concurrent attempts finished the item.
+   */
   record Freed(long index) implements WorkerEvent {}
 
-  /** The worker is asked to stop gracefully: what runs may take so long to finish. */
+  /**
+   * The worker is asked to stop gracefully. Running items get {@code drainMillis} to finish.
+   */
   record StopAsked(long drainMillis) implements WorkerEvent {}
 }

@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePVector;
 
 /**
- * A worker's life: consume, claim, run, renew, commit, acknowledge, leave. A pure function of its
- * state, the event and the time, in milliseconds of the process's monotonic clock; the runtime
- * around it carries the effects out and brings back what comes of them.
+ * The state machine that decides what a worker does: consume, claim, run, renew, commit, acknowledge and exit. It is a pure function of the state, the events and the time, which is given in milliseconds of the process's monotonic clock. The runtime performs the resulting effects and feeds their results back as events.
  */
 public record WorkerMachine(WorkerSettings settings) {
-  /** Takes one step for all that has come in meanwhile, in its order. */
+  /**
+   * Applies the events in order, and returns the new state and the effects to perform. The given state is not modified.
+   */
   public Next next(WorkerState state, List<WorkerEvent> events, long now) {
     WorkerDraft draft = new WorkerDraft(state, settings, now);
     if (!draft.state.gone) {
       Leases.enforce(draft);
       for (WorkerEvent event : events) {
-        // Who has left says nothing more: a heartbeat would register the worker again.
+        // Ignore events after the exit, because a heartbeat would register the worker again.
         if (!draft.state.gone) {
           handle(draft, event);
         }
@@ -37,7 +37,9 @@ public record WorkerMachine(WorkerSettings settings) {
     return new Next(draft.state, draft.effects, wakeAt);
   }
 
-  /** The worker as it describes itself in that state. */
+  /**
+   * Returns the status that a worker in the given state reports to the ledger.
+   */
   public WorkerInfo describe(WorkerState state) {
     return new WorkerDraft(state, settings, 0).info();
   }
@@ -169,7 +171,7 @@ public record WorkerMachine(WorkerSettings settings) {
   private static void see(WorkerDraft draft, JobView view) {
     draft.state.view = view;
     if (view.epoch() != draft.state.epoch) {
-      // The Job was reopened: this may be another end than the one that is known to be durable.
+      // The Job was reopened, so an earlier barrier does not make its current end durable.
       draft.state.endBarrier = 0;
     }
     draft.state.epoch = view.epoch();
@@ -184,7 +186,9 @@ public record WorkerMachine(WorkerSettings settings) {
     }
   }
 
-  /** What a restarted Redis did not answer is sent again once the ledger has recovered. */
+  /**
+   * Handles the reply that Redis has restarted by asking the ledger to recover. Exchanges, chunk commits and releases are sent again after the recovery.
+   */
   private static void restarted(WorkerDraft draft, LedgerRequest request) {
     if (request instanceof LedgerRequest.Exchange
         || request instanceof LedgerRequest.CommitChunk
@@ -199,7 +203,9 @@ public record WorkerMachine(WorkerSettings settings) {
     }
   }
 
-  /** Holders take up their own leases first of all: nobody else is granted anything yet. */
+  /**
+   * Resumes after the ledger has recovered. The heartbeat is sent first, to regain this worker's leases while the ledger still grants nothing to other workers.
+   */
   private static void recovered(WorkerDraft draft) {
     if (draft.registered() && !draft.awaits(LedgerRequest.Renew.class)) {
       draft.state.renewDue = draft.now + draft.leaseMillis() / 3;
@@ -234,6 +240,8 @@ public record WorkerMachine(WorkerSettings settings) {
             ExitCode.JOB_FAILED, "The Job had failed and is deleted: " + verdict.reason() + ".");
   }
 
-  /** What a step led to: effects in their order, and when to take the next one at the latest. */
+  /**
+   * The result of one step: the new state, the effects to perform in order, and the latest time for the next step.
+   */
   public record Next(WorkerState state, List<WorkerEffect> effects, long wakeAt) {}
 }

@@ -1,17 +1,16 @@
 package io.gleaner.worker.state;
 
 /**
- * What a worker is told at its start.
- *
- * @param id new at every process start
- * @param uid the Job's uid; empty to take the Job that is open under the name
- * @param slots how many items it runs at once
- * @param graceMillis how long a handler has between TERM and KILL
- * @param maxParked how many deliveries it keeps aside before it takes no more
- * @param maxItems after so many items that it ran to their end (done, or a dead letter) it leaves
- * @param pollMillis how often it looks for what it waits for, when nobody tells it
- * @param maxAhead how many short items it takes at most beyond those that run
- * @param batchMillis how long these may take together, by the measured time of its handlers
+ * The settings of a worker, which are fixed when it starts.
+ * @param id the worker's id, which is different for every process
+ * @param uid the Job's uid, or empty to accept whichever Job currently has the name
+ * @param slots how many items the worker runs at once
+ * @param graceMillis the time between SIGTERM and SIGKILL when a handler is stopped
+ * @param maxParked how many deliveries may be parked before the worker stops taking new ones
+ * @param maxItems how many items the worker finishes (as done or as dead letters) before it exits
+ * @param pollMillis how often the worker polls the ledger for a change if no notification arrives
+ * @param maxAhead the maximum number of items to prefetch in addition to the running ones
+ * @param batchMillis the maximum time that the prefetched items may take together, estimated from earlier items
  */
 public record WorkerSettings(
     String id,
@@ -28,13 +27,15 @@ public record WorkerSettings(
   /** The {@link #maxItems} of a worker that stays until the Job's end. */
   public static final long UNLIMITED = Long.MAX_VALUE;
 
-  // What the settings of these names are unless somebody says otherwise.
+  // The defaults of the settings with the same names.
   public static final int DEFAULT_MAX_PARKED = 200;
   public static final int DEFAULT_MAX_AHEAD = 256;
   public static final long DEFAULT_BATCH_MILLIS = 250;
   public static final long DEFAULT_POLL_MILLIS = 500;
 
-  /** How long the items of a chunk may take together, before others get what is left of it. */
+  /**
+   * Returns how long a chunk may run before its remaining items are handed to other workers.
+   */
   public long longestChunkMillis() {
     return 4 * batchMillis;
   }

@@ -14,79 +14,111 @@ import org.pcollections.PVector;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
 
-/** All that a worker remembers. The machine changes a copy, never what it has handed out. */
+/**
+ * The complete state of a worker. The {@link WorkerMachine} modifies only a copy, so a state that it has returned never changes.
+ */
 public final class WorkerState implements Cloneable {
-  /** A time that does not come. */
+  /**
+   * A time that is never reached.
+   */
   public static final long NEVER = Long.MAX_VALUE;
 
-  /** A worker that has just started. */
+  /**
+   * The state of a worker that has just started.
+   */
   public static final WorkerState START = new WorkerState();
 
-  // The Job: its uid is empty, its spec and its view are null until the worker is registered.
+  // The Job's identity, spec and latest known state. Until the worker is registered, uid is empty and the others are null.
   String uid = "";
   @Nullable LedgerSpec spec;
   @Nullable JobView view;
 
-  /** The ledger's epoch as last heard of. */
+  /**
+   * The latest ledger epoch that the worker has seen. The epoch increases when Redis restarts or the Job is reopened.
+   */
   long epoch;
 
   InFlightItems items = new InFlightItems();
 
-  /** The credit of each of its consumers, 0 once it is cancelled. */
+  /**
+   * The credit (prefetch count) of each queue consumer, by lane number. A cancelled lane has credit 0.
+   */
   PSortedMap<Integer, Integer> lanes = TreePMap.empty();
 
   int nextLane = 1;
   boolean queueUp;
 
-  /** What its lanes hold that is being set aside or unpacked. */
+  /**
+   * The deliveries that are being set aside or unpacked. They still use their lane's credit.
+   */
   PSet<DeliveryId> aside = HashTreePSet.empty();
 
-  /** The kinds of requests that await an answer; all but a few go one at a time. */
+  /**
+   * The kinds of ledger requests that are waiting for a reply. For most kinds, only one request is in flight at a time.
+   */
   PSet<Class<?>> awaited = HashTreePSet.empty();
 
-  /** What must be sent again after a recovery. */
+  /**
+   * The requests to send again once the ledger has recovered from a Redis restart.
+   */
   PVector<LedgerRequest> again = TreePVector.empty();
 
-  /** How many barriers were asked for, and since when the last one is awaited, if it is. */
+  /**
+   * The number of durability barriers requested so far, which is also the number of the latest one.
+   */
   long barriers;
 
   long barrierSince = NEVER;
 
-  /** The barrier that the end waits for, 0 for none yet. */
+  /**
+   * The number of the barrier that must pass before the worker exits with the Job's result, or 0 if none is needed yet.
+   */
   long endBarrier;
 
-  // When a heartbeat is due, and a look for a straggler, which is never while it is not idle.
+  // The times of the next heartbeat and of the next search for a straggler. The latter is NEVER unless the worker is idle.
   long renewDue;
   long seekDue = NEVER;
 
-  // Nothing is claimed before these: results wait to be collected; the Job's rate.
+  // No item is claimed before these times. The first is set when too many results wait to be collected, the second by the Job's rate limit.
   long claimsPausedUntil;
   long turnAt;
 
-  /** When handlers that still run are stopped, {@link #NEVER} when not asked to stop. */
+  /**
+   * The time at which running handlers are stopped, or {@link #NEVER} if the worker is not stopping.
+   */
   long stopBy = NEVER;
 
-  /** Why it stops for want of what only a person can give it, null when it does not. */
+  /**
+   * The problem that the user must fix and that makes the worker stop, or null if there is none.
+   */
   @Nullable String refusal;
 
-  /** Why the worker gives up, null when it does not. */
+  /**
+   * The exit to take because the Job's ledger is gone, or null while the ledger exists.
+   */
   WorkerEffect.@Nullable Exit failure;
 
-  /** It has left. */
+  /**
+   * True once the worker has decided to exit. It ignores all later events.
+   */
   boolean gone;
 
-  /** The newest token under which it has started a handler, 0 for none. */
+  /**
+   * The highest fencing token under which the worker has started a handler, or 0 if it has started none.
+   */
   long newestStart;
 
   Prefetch prefetch = Prefetch.UNKNOWN;
 
-  // How many items it has committed: as done, and as dead letters.
+  // The numbers of items that this worker has committed as done and as dead letters.
   long done;
   long dead;
 
   private WorkerState() {}
 
-  /** The same, to be changed. */
+  /**
+   * Returns a copy that can be modified without affecting this state.
+   */
   WorkerState copy() {
     try {
       WorkerState copy = (WorkerState) clone();
@@ -97,17 +129,23 @@ public final class WorkerState implements Cloneable {
     }
   }
 
-  /** The Job's spec, null until the worker is registered. */
+  /**
+   * Returns the Job's spec, or null until the worker is registered.
+   */
   public @Nullable LedgerSpec spec() {
     return spec;
   }
 
-  /** How many items it has committed as dead letters. */
+  /**
+   * Returns how many items this worker has committed as dead letters.
+   */
   public long dead() {
     return dead;
   }
 
-  /** So long a worker collects what happens: a step for each short item costs more than that. */
+  /**
+   * Returns how long the worker should collect events before its next step. With short items, one step per item would cost more than the items themselves.
+   */
   public long lingerMillis(WorkerSettings settings) {
     int waiting = items.count(InFlightItem.Step.RUNNING) - settings.slots();
     if (spec != null && items.haveChunk()) {
@@ -118,7 +156,9 @@ public final class WorkerState implements Cloneable {
     return prefetch.lingerMillis(waiting, settings);
   }
 
-  /** When the first lease of a running handler ends, {@link #NEVER} when none runs. */
+  /**
+   * Returns the earliest time at which the lease of a running handler expires, or {@link #NEVER} if no handler is running.
+   */
   public long leaseUntil() {
     return items.at(InFlightItem.Step.RUNNING).stream()
         .mapToLong(item -> item.leaseUntil)

@@ -1,4 +1,6 @@
-/** A worker's life as a pure function of its state, the time and what has just happened. */
+/**
+ * The worker's decisions, as a pure function of its state, the latest events and the time.
+ */
 @NullMarked
 package io.gleaner.worker.state;
 

@@ -22,8 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a command for each item: in a session of its own, killed as one, with standard input empty
- * or the item, standard output as the result, and one thread that waits for it all.
+ * Runs a command for each item. The command gets its own session, so that all its processes can be killed together. Its standard input is empty or contains the item, and its standard output is the result. One thread handles each command's pipes and waits for its end.
  */
 public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   private final CommandLine command;
@@ -37,7 +36,9 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   private final ThreadLocal<Pipes> pipes = ThreadLocal.withInitial(PipedProgram::newPipes);
   private final AtomicBoolean missed = new AtomicBoolean();
 
-  /** A handler that starts nothing yet. Without {@code files} no command need write any. */
+  /**
+   * Creates the handler without starting any process. If {@code files} is null, commands are not required to write an output file.
+   */
   public CommandHandler(
       CommandLine command,
       ExecSettings settings,
@@ -89,7 +90,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     try {
       file = command.program(words.get(0));
     } catch (GleanerException e) {
-      // Only where the command's name depends on the item. The first time is worth a word at once.
+      // This happens only if the program's name depends on the item. Print the first such error immediately.
       String hint = "; to have a shell read it, add --shell";
       String sentence = e.getMessage() + (words.get(0).text().strip().contains(" ") ? hint : "");
       if (!missed.getAndSet(true)) {
@@ -128,7 +129,9 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     return run(attempt, assignment, output, watch);
   }
 
-  /** One run of a command, which is ended when its time or its output exceeds the limit. */
+  /**
+   * One run of a command. The command is killed if it exceeds its time limit or its output limit.
+   */
   private final class Run {
     private final PipedProgram program;
     private final ItemStderr errors;
@@ -146,8 +149,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     }
 
     /**
-     * Carries it out, until nothing of the command is left, and says what has come of it; null if
-     * it never ran.
+     * Waits until the command and all its processes have ended, and returns the outcome. Returns null if a signal killed the process before it could execute the command.
      */
     @Nullable AttemptOutcome toEnd(ProcessAttempt attempt, Stopwatch watch) {
       ExitStatus status;
@@ -169,12 +171,14 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       errors.end();
       String error = error(status);
       Kind kind = tooLarge ? Kind.FAILED_FOR_GOOD : error.isEmpty() ? Kind.DONE : Kind.FAILED;
-      // Cut in the middle of a line, it would be printed as a part of the next result.
+      // Discard truncated output: it may end in the middle of a line, and would then be joined to the next result.
       Bytes result = tooLarge ? Bytes.EMPTY : Bytes.wrap(output.toByteArray());
       return watch.outcome(kind, status.exitCode(), result, error, errors.tail());
     }
 
-    /** Returns why the attempt has failed, or an empty string if it has not. */
+    /**
+     * Returns why the attempt has failed, or an empty string if it has succeeded.
+     */
     private String error(ExitStatus status) {
       if (tooLarge) {
         return settings.tooLarge();
@@ -198,7 +202,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       program.pipes.close(PipedProgram.STDIN);
       boolean finished =
           program.awaitSurvivors(linger, settings.grace(), this::take, errors, () -> tooLarge);
-      // What they were writing may be incomplete, so the item must run again.
+      // If the attempt was stopped, files written by background processes may be incomplete, so the item must run again.
       cutShort = attempt.stopRequested();
       if (!finished && !cutShort && !tooLarge) {
         errors.tell(PipedProgram.killedSurvivors(timeoutFirst ? "--item-timeout" : "--linger"));
@@ -208,7 +212,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     private void awaitEnd(ItemTimeout alarm) {
       while (true) {
         program.await(alarm.millisLeft());
-        // A command need not read its input: that nobody reads it any more is no error.
+        // A command may close its standard input without reading it; that is not an error.
         written = program.pipes.write(PipedProgram.STDIN, input, written);
         if (written == input.length) {
           program.pipes.close(PipedProgram.STDIN);

@@ -26,16 +26,24 @@ public final class CommandLine {
   private final boolean itemOnStdin;
   private final Environment environment;
 
-  /** The file to execute; null if it depends on the item. */
+  /**
+   * The file to execute, or null if it depends on the item.
+   */
   private final @Nullable Bytes program;
 
-  /** Whether env(1) starts the command, because it begins with assignments. */
+  /**
+   * True if the command begins with variable assignments, and is therefore started through env(1).
+   */
   private final boolean assigns;
 
-  /** The names between braces that could be columns. */
+  /**
+   * The names in braces in the command, which may refer to columns of an item.
+   */
   private final Set<String> names;
 
-  /** Replaced when an item has one of the {@link #names} that no item had before. */
+  /**
+   * The parsed command. It is replaced whenever an item has one of the {@link #names} that no earlier item had.
+   */
   private CommandWords words;
 
   private CommandLine(CommandWords words, boolean itemOnStdin, Map<String, String> env) {
@@ -56,17 +64,18 @@ public final class CommandLine {
     }
   }
 
-  /** Reads a command that was given without options for a shell. */
+  /**
+   * Resolves a command that was given without any shell options.
+   */
   public static CommandLine resolve(List<Bytes> words, boolean itemOnStdin, boolean columns) {
     return resolve(CommandWords.of(words, itemOnStdin, columns), itemOnStdin, System.getenv());
   }
 
   /**
-   * Finds a command's program, once for all items unless its name has a placeholder.
-   *
-   * @param itemOnStdin whether items are written to its standard input, and not appended
-   * @param env the variables that decide which shell runs it, and whether one must
-   * @throws GleanerException configuration, if there is no command, or none that may be executed
+   * Resolves a command and finds its program. If the program's name contains a placeholder, the search is repeated for each item instead.
+   * @param itemOnStdin true if each item is written to standard input instead of being appended as an argument
+   * @param env the environment variables that determine whether a shell is needed, and which one
+   * @throws GleanerException a configuration error if the command is empty or its program cannot be executed
    */
   public static CommandLine resolve(
       CommandWords words, boolean itemOnStdin, Map<String, String> env) {
@@ -97,7 +106,9 @@ public final class CommandLine {
         || (ImpliedShell.isNeeded(texts(command), style, env) && !isProgram(command.get(0)));
   }
 
-  /** Searches by bytes, and so also finds a program whose name Java cannot spell. */
+  /**
+   * Returns true if the word names an executable program. The search uses bytes, so it also finds names that are invalid in Java's file name encoding.
+   */
   private static boolean isProgram(Bytes word) {
     try {
       return ProgramSearch.find(word, Environment.ofThisProcess()).size() > 0;
@@ -118,7 +129,9 @@ public final class CommandLine {
     return itemOnStdin;
   }
 
-  /** Returns the words for one item; fails if it lacks a column or a shell would evaluate it. */
+  /**
+   * Returns the command's words for one item. Throws if the item lacks a column that the command uses, or if a shell would evaluate the item as code.
+   */
   List<Bytes> words(Assignment assignment, @Nullable Bytes output) {
     CommandWords command = learnKeys(assignment.item());
     List<Bytes> expanded =
@@ -135,7 +148,9 @@ public final class CommandLine {
     return expanded;
   }
 
-  /** Remembers which of the names an item has, so that later items without them fail. */
+  /**
+   * Records which of the {@link #names} this item has as keys, so that later items without those keys fail. Returns the updated command.
+   */
   private synchronized CommandWords learnKeys(Bytes item) {
     List<String> unknown = CommandWords.withoutKey(names, words.keys());
     Set<String> found = unknown.isEmpty() ? Set.of() : CommandWords.keysAmong(unknown, item);
@@ -145,7 +160,9 @@ public final class CommandLine {
     return words;
   }
 
-  /** Returns the file to execute for the first of the {@link #words}; fails if there is none. */
+  /**
+   * Returns the file to execute for the first word of an expanded command. Throws if no such program exists.
+   */
   Bytes program(Bytes commandWord) {
     return program != null ? program : ProgramSearch.find(commandWord, environment);
   }

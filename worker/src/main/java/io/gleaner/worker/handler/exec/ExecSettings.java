@@ -14,14 +14,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How items are run.
- *
- * @param worker the worker's id, given to commands as GLEANER_WORKER
- * @param timeout how long one item may take, null for as long as it likes
- * @param grace from SIGTERM to SIGKILL, or how long Java code may go on after it was interrupted
- * @param maxResult how many bytes an item's result may have
- * @param secrets names of environment variables that commands must not see
- * @param linger how long the processes that a command leaves behind may go on
+ * The settings that control how a handler runs items.
+ * @param worker the worker's id, which commands receive as GLEANER_WORKER
+ * @param timeout the time limit for one item, or null for no limit
+ * @param grace the time between SIGTERM and SIGKILL, or how long Java code may continue after an interrupt
+ * @param maxResult the maximum size of an item's result, in bytes
+ * @param secrets the names of environment variables to hide from commands
+ * @param linger how long a command's background processes may continue after it has exited
  */
 public record ExecSettings(
     String worker,
@@ -40,7 +39,9 @@ public record ExecSettings(
   private static final String SLOT = "GLEANER_SLOT";
   private static final String MORE = "GLEANER_MORE";
 
-  /** Keeps a copy of the names, and refuses what makes no sense. */
+  /**
+   * Copies the set of secrets and rejects negative limits.
+   */
   public ExecSettings {
     secrets = Set.copyOf(secrets);
     if (maxResult < 0 || grace.isNegative() || (timeout != null && timeout.isNegative())) {
@@ -48,7 +49,9 @@ public record ExecSettings(
     }
   }
 
-  /** Creates settings under which the processes that a command leaves are killed at once. */
+  /**
+   * Creates settings under which a command's background processes are stopped as soon as it exits.
+   */
   public ExecSettings(
       String worker,
       @Nullable Duration timeout,
@@ -58,19 +61,25 @@ public record ExecSettings(
     this(worker, timeout, grace, maxResult, secrets, Duration.ZERO);
   }
 
-  /** What programs inherit: neither the secrets nor what is said of another item. */
+  /**
+   * Returns the environment that programs inherit. It omits the secrets, and the per-item variables that this process may have inherited from an outer Gleaner run.
+   */
   Environment environment() {
     Set<String> hidden = new HashSet<>(secrets);
     hidden.addAll(List.of(JOB, INDEX, ATTEMPT, TOKEN, WORKER, SLOT, MORE, OUTPUT));
     return Environment.ofThisProcess().filter(name -> !hidden.contains(name));
   }
 
-  /** What a program that is given one item after the other finds there: nothing of an item. */
+  /**
+   * Returns the variables to set for a stream handler. They describe no item, because the program handles many.
+   */
   List<Bytes> variables(String job) {
     return List.of(variable(JOB, job), variable(WORKER, worker));
   }
 
-  /** What a command finds there about its attempt, with the files for what it makes of it. */
+  /**
+   * Returns the variables that describe an attempt to its command, including the paths of the files for found items and for --output.
+   */
   List<Bytes> variables(Assignment assignment, String more, @Nullable Bytes output) {
     List<Bytes> variables =
         new ArrayList<>(
@@ -92,7 +101,9 @@ public record ExecSettings(
     return Bytes.utf8(name + "=" + value);
   }
 
-  /** Says that a result is too large. */
+  /**
+   * Returns the failure reason for a result that exceeds {@link #maxResult}.
+   */
   public String tooLarge() {
     return String.format(
         Locale.ROOT,
@@ -100,7 +111,9 @@ public record ExecSettings(
         maxResult);
   }
 
-  /** Says that the time was up. */
+  /**
+   * Returns the failure reason for an item that exceeds its {@link #timeout}.
+   */
   public String timedOut() {
     BigDecimal seconds =
         BigDecimal.valueOf(Objects.requireNonNull(timeout).toMillis(), MILLI_DIGITS);

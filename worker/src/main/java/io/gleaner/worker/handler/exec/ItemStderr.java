@@ -9,7 +9,9 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Cuts an item's standard error into lines for the sink, and keeps its end. For one thread. */
+/**
+ * Splits an item's standard error into lines for a {@link Sink}, and keeps the last few kilobytes for the failure report. Not thread-safe.
+ */
 public final class ItemStderr {
   static final int LONGEST_LINE = 8 * 1024;
   static final int TAIL = 4 * 1024;
@@ -25,7 +27,9 @@ public final class ItemStderr {
     this.item = item;
   }
 
-  /** Takes the first {@code count} bytes of an array. */
+  /**
+   * Processes the first {@code count} bytes of the array.
+   */
   void accept(byte[] bytes, int count) {
     if (count == 0) {
       return;
@@ -40,19 +44,25 @@ public final class ItemStderr {
     }
   }
 
-  /** Says something of the item that is not its own. */
+  /**
+   * Sends a message from Gleaner about this item to the sink. The message is not added to the {@link #tail}.
+   */
   void tell(String sentence) {
     sink.line(item, sentence);
   }
 
-  /** Passes on what has no line end. */
+  /**
+   * Sends the last line to the sink if it had no line terminator.
+   */
   void end() {
     if (length > 0) {
       pass(length);
     }
   }
 
-  /** The last {@link #TAIL} bytes or a little less, cut where a character begins. */
+  /**
+   * Returns the end of the standard error: at most {@link #TAIL} bytes, starting at a character boundary.
+   */
   String tail() {
     int from = Math.max(0, tail.length - TAIL);
     String text = new String(tail, from, tail.length - from, StandardCharsets.UTF_8);
@@ -75,7 +85,9 @@ public final class ItemStderr {
     length -= end;
   }
 
-  /** Where to cut a line that is full, so that no character is cut in two. */
+  /**
+   * Returns the offset at which to split an overlong line without splitting a UTF-8 character.
+   */
   private int endOfWholeCharacters() {
     ByteBuffer bytes = ByteBuffer.wrap(line, 0, length);
     CharsetDecoder decoder =
@@ -93,10 +105,14 @@ public final class ItemStderr {
     tail = joined;
   }
 
-  /** Where lines of the commands' standard error go. Called by many threads at once. */
+  /**
+   * Receives the lines that commands write to standard error. Implementations must be thread-safe.
+   */
   @FunctionalInterface
   public interface Sink {
-    /** Takes a line without its end, or a piece of one that is longer than 8 KiB. */
+    /**
+     * Receives one line without its terminator. A line longer than 8 KiB arrives in several pieces.
+     */
     void line(WorkItem item, String line);
   }
 }

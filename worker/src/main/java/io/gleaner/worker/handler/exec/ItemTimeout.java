@@ -4,7 +4,9 @@ import io.gleaner.worker.handler.posix.Child;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** An item's time: SIGTERM when it is up, SIGKILL after the grace period. Used by one thread. */
+/**
+ * A timer that reports when to signal a process: SIGTERM at the timeout, and SIGKILL one grace period later. Not thread-safe.
+ */
 final class ItemTimeout {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -13,14 +15,18 @@ final class ItemTimeout {
   private long dueAfterNanos;
   private int next;
 
-  /** An alarm that runs from now on; without a timeout it never rings. */
+  /**
+   * Starts the timer now. If {@code timeout} is null, no signal is ever due.
+   */
   ItemTimeout(@Nullable Duration timeout, Duration grace) {
     graceNanos = grace.toNanos();
     dueAfterNanos = timeout == null ? 0 : timeout.toNanos();
     next = timeout == null ? 0 : Child.TERM;
   }
 
-  /** Milliseconds until the next signal is due, rounded up; −1 if none will be. */
+  /**
+   * Returns the milliseconds until the next signal is due, rounded up, or -1 if no more signals will be due.
+   */
   int millisLeft() {
     if (next == 0) {
       return -1;
@@ -29,7 +35,9 @@ final class ItemTimeout {
     return (int) Math.min((left + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI, Integer.MAX_VALUE);
   }
 
-  /** The signal that is due now, once; 0 if none is. */
+  /**
+   * Returns the signal that is due now, or 0 if none is. Each signal is returned only once.
+   */
   int dueSignal() {
     if (next == 0 || System.nanoTime() - startedAt < dueAfterNanos) {
       return 0;

@@ -13,19 +13,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The files in which commands say what items they have found, one for each attempt. Most write
- * none: what that costs is a name, and one look whether the file is there.
- *
- * @param folder the worker's own, which its guard removes where the worker cannot
+ * Manages the files (GLEANER_MORE) to which commands write the new items that they find, one file per attempt. Most commands write none, so the file is not created in advance.
+ * @param folder the worker's temporary directory, which the guard process removes if the worker dies
  */
 record MoreFiles(File folder) implements AutoCloseable {
-  /** Enough to see that it is too much. */
+  /**
+   * Reading stops after this many bytes, which is enough to detect that the limits on found items are exceeded.
+   */
   private static final int MOST_READ =
       ThreadedHandler.MOST_FOUND_BYTES + ThreadedHandler.MOST_FOUND + 1;
 
   /**
-   * The name of an attempt's file, which is not there. Its folder is, again if the system has
-   * cleaned up: a command whose redirection fails may go on as if nothing was wrong.
+   * Returns the path of an attempt's file, without creating the file. The directory is created if it is missing, for example after a cleanup of /tmp, because a command may ignore a failed redirection and lose its items.
    */
   String name(Assignment assignment) {
     if (!folder.isDirectory()) {
@@ -34,13 +33,15 @@ record MoreFiles(File folder) implements AutoCloseable {
             folder.toPath(),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       } catch (IOException e) {
-        // Another slot was faster; or the command that needs it says so, with its name.
+        // Either another slot has just created the directory, or the command will report the path when it fails to write there.
       }
     }
     return folder + "/" + assignment.index() + "-" + assignment.token();
   }
 
-  /** What a command has written, if it is wanted; it is gone after that. */
+  /**
+   * Returns the items in an attempt's file and deletes the file. Returns an empty list if the file does not exist or {@code wanted} is false.
+   */
   static List<Bytes> take(String name, boolean wanted) throws IOException {
     File file = new File(name);
     if (!file.isFile()) {
@@ -53,11 +54,13 @@ record MoreFiles(File folder) implements AutoCloseable {
     }
   }
 
-  /** Lines; or, where there is a NUL byte, what these end, as {@code find -print0} has it. */
+  /**
+   * Splits the content into items: at NUL bytes if it contains any, as written by {@code find -print0}, and otherwise at newlines.
+   */
   static List<Bytes> items(byte[] content) {
     String text = Bytes.wrap(content).latin1();
     String[] parts = text.split(text.indexOf(0) >= 0 ? "\0" : "\n", ThreadedHandler.MOST_FOUND + 2);
-    // Nothing comes after the last end.
+    // A final separator does not start another item.
     int count = parts.length - (parts[parts.length - 1].isEmpty() ? 1 : 0);
     return Stream.of(parts).limit(count).map(Bytes::latin1).toList();
   }

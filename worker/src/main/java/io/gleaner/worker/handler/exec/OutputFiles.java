@@ -25,10 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has each attempt write its item's file in a {@linkplain PrivateFile place of its own}. Whoever
- * collects the results puts the file of the one that counts in place.
- *
- * @param maxResult how many bytes an item's result may have, with its file where that is sent
+ * Implements --output in the worker. Each attempt writes to its own {@linkplain PrivateFile private file}, and the result collector later moves the committed attempt's file to its final name.
+ * @param maxResult the maximum size of an item's result in bytes, including the file if it is sent with the result
  */
 public record OutputFiles(OutputSettings settings, int maxResult) {
   static final String MISSING = "exited with 0, but has not written {output}";
@@ -36,7 +34,9 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
   private static final int NAMED = 3;
   private static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
 
-  /** Has the command write the item's file by the name that it gets, unless it is up to date. */
+  /**
+   * Runs {@code command}, passing it the path to which it must write the item's output file. Skips the command if the existing file is up to date.
+   */
   AttemptOutcome run(
       Assignment assignment, Stopwatch watch, Function<Bytes, AttemptOutcome> command) {
     ReplacementValues values =
@@ -79,7 +79,9 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
     return outcome;
   }
 
-  /** Why an item cannot have this file; null if it can. */
+  /**
+   * Returns why this name cannot be used for an output file, or null if it can.
+   */
   private @Nullable String wrong(Bytes name) {
     String text = name.latin1();
     if (text.isEmpty() || text.endsWith("/") || text.indexOf('\0') >= 0) {
@@ -93,7 +95,9 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
         : null;
   }
 
-  /** As make has it: not if one of them is missing. */
+  /**
+   * Returns true if both files exist and the target is not older than the source, as in make.
+   */
   private static boolean isUpToDate(Path target, Bytes source) {
     try {
       return source.latin1().indexOf('\0') < 0
@@ -105,11 +109,13 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
     }
   }
 
-  /** It is done only with a whole file, which survives a crash. */
+  /**
+   * Checks the output file after the command has ended. The attempt succeeds only if the file exists and has been synced to disk or attached to the result.
+   */
   private AttemptOutcome finished(AttemptOutcome outcome, Path written, Bytes name, Stopwatch watch)
       throws IOException {
     if (outcome.kind() != Kind.DONE) {
-      // Where it was: what earlier attempts have left there goes with the item's result.
+      // Report the path even on failure, so that the collector can remove the files that the item's attempts left there.
       return settings.sent() ? outcome : outcome.with(OutputFile.at(RawPath.name(written)));
     }
     if (!Files.isRegularFile(written)) {
@@ -131,7 +137,9 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
     }
   }
 
-  /** Some programs choose a name of their own, as for each page of a document. */
+  /**
+   * Returns the failure reason for a missing output file. It lists a few files that were written instead, because some programs choose their own names, such as one per page of a document.
+   */
   private static String missing(Path written) throws IOException {
     try (Stream<Path> others = Files.list(written.getParent())) {
       Stream<String> names = others.limit(NAMED).map(each -> String.valueOf(each.getFileName()));

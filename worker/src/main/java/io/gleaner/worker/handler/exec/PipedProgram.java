@@ -13,28 +13,35 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
 
 /**
- * A program that was started for items, with pipes to its standard streams. The guard knows of it
- * as long as it runs. Used by one thread at a time; signals may come from any.
+ * A child process that handles items, with pipes to its standard streams. It is registered with the guard process while it runs. Only one thread at a time may use an instance, but any thread may signal the process.
  */
 final class PipedProgram implements AutoCloseable {
-  // Places among the pipes: its standard streams, and the descriptor that tells its end.
+  // Indexes into Pipes: the three standard streams, and the descriptor that signals the process's exit.
   static final int STDIN = 0;
   static final int STDOUT = 1;
   static final int STDERR = 2;
   private static final int END = 3;
 
-  /** Both pipes hold no more; a process that escaped from the group may write on for ever. */
+  /**
+   * Limits the bytes read after the program has exited. The two output pipes cannot hold more, and a process that left the group could otherwise keep the worker reading forever.
+   */
   private static final int MOST_LEFT = 2 << 20;
 
-  /** Between two looks where the system cannot wake us when a process ends. */
+  /**
+   * The longest interval between polls for the process's exit, on systems that have no pidfd.
+   */
   private static final int LONGEST_PAUSE_MILLIS = 20;
 
-  /** Between two looks at the processes that an ended program has left; each look reads /proc. */
+  /**
+   * The longest interval between polls for the background processes of a program that has exited. Each poll reads /proc.
+   */
   private static final int LONGEST_SURVIVOR_PAUSE_MILLIS = 100;
 
   final Pipes pipes;
 
-  /** Leads a group of its own. */
+  /**
+   * The program's process, which leads its own process group.
+   */
   final Child process;
 
   private final ProcessGuard guard;
@@ -48,15 +55,15 @@ final class PipedProgram implements AutoCloseable {
     this.process = process;
   }
 
-  /** Room for the pipes of one program after another. */
+  /**
+   * Returns an empty set of pipes, which can be reused for one program after another.
+   */
   static Pipes newPipes() {
     return new Pipes(END + 1);
   }
 
   /**
-   * Starts a program. Its end is seen by a descriptor alone, if the system has such a thing: its
-   * outputs stay open here until this is closed, since a pipe that ends before the program would
-   * wake this thread twice more for each item.
+   * Starts a program. If the system has pidfds, only the pidfd signals the program's exit, and the worker keeps the write ends of the output pipes open until {@link #close}. Otherwise the end of each pipe would wake this thread, which costs two more wake-ups per item.
    */
   static PipedProgram start(
       Spawner spawner,
@@ -89,18 +96,24 @@ final class PipedProgram implements AutoCloseable {
     }
   }
 
-  /** From now on the worker sees when nobody has the outputs open any more. */
+  /**
+   * Closes the worker's copies of the child's ends of the output pipes, so that the worker sees end of file when the child closes them.
+   */
   void letGoOutputs() {
     letGo(STDOUT);
     letGo(STDERR);
   }
 
-  /** From now on the worker sees when nobody has the input open any more. */
+  /**
+   * Closes the worker's copy of the child's end of the input pipe, so that writing fails once the child has closed it.
+   */
   void letGoInput() {
     letGo(STDIN);
   }
 
-  /** How much it has left in its input; after {@link #finish}, unless that was let go. */
+  /**
+   * Returns how many bytes the program left unread in its standard input. Call it after {@link #finish}. Returns 0 if {@link #letGoInput} was called.
+   */
   int unread() {
     pipes.close(STDIN);
     pipes.toRead(STDIN, theirs[STDIN]);
@@ -113,7 +126,9 @@ final class PipedProgram implements AutoCloseable {
     return all;
   }
 
-  /** Waits until a pipe is ready, the program has ended, or so long; below 0: for ever. */
+  /**
+   * Waits until a pipe is ready, the program has exited, or {@code millis} have passed. A negative value means no timeout. May return early.
+   */
   void await(int millis) {
     int wait = millis;
     if (process.descriptor() == Pipes.NONE && millis != 0) {
@@ -123,7 +138,9 @@ final class PipedProgram implements AutoCloseable {
     pipes.await(wait);
   }
 
-  /** Reads what is ready of its outputs, and returns how much that was. */
+  /**
+   * Reads the available standard output and standard error without blocking, and returns the number of bytes read.
+   */
   int read(ObjIntConsumer<byte[]> output, ItemStderr errors) {
     int count = pipes.read(STDOUT);
     output.accept(pipes.bytes(), count);
@@ -132,7 +149,9 @@ final class PipedProgram implements AutoCloseable {
     return count + errorCount;
   }
 
-  /** Of a program that has ended, reads what it wrote after the last look. */
+  /**
+   * Reads the output that is still in the pipes after the program has exited.
+   */
   void readRest(ObjIntConsumer<byte[]> output, ItemStderr errors) {
     int left = MOST_LEFT;
     int count;
@@ -143,7 +162,9 @@ final class PipedProgram implements AutoCloseable {
     } while (count > 0 && left > 0);
   }
 
-  /** Whether it had ended when the last wait was over. */
+  /**
+   * Returns true if the program had exited when the last {@link #await} returned.
+   */
   boolean ended() {
     return (process.descriptor() == Pipes.NONE || pipes.ready(END)) && process.ended();
   }
@@ -156,7 +177,7 @@ final class PipedProgram implements AutoCloseable {
    * <p>Call this only if {@link Child#hasSurvivors} has returned true.
    *
    * @param abandon ends the wait at once when it returns true
-   * @return true if they all ended by themselves
+   * @return true if all processes ended without being signalled
    */
   boolean awaitSurvivors(
       Duration linger,
@@ -183,7 +204,9 @@ final class PipedProgram implements AutoCloseable {
     return !signalled;
   }
 
-  /** Returns the warning that survivors were killed when the time of an option was up. */
+  /**
+   * Returns the warning that background processes were killed because the time limit set by {@code option} expired.
+   */
   static String killedSurvivors(String option) {
     return ("the command left processes running in the background, and they were killed when the"
             + " time of %1$s was up. Files that they were writing may be incomplete. Make the"
@@ -199,7 +222,9 @@ final class PipedProgram implements AutoCloseable {
     }
   }
 
-  /** Kills what is left of its group, and waits for that. Its output stays readable. Call once. */
+  /**
+   * Kills the remaining processes of the program's group, waits for them, and returns the program's exit status. The output can still be read afterwards. Call only once.
+   */
   ExitStatus finish() {
     pipes.toRead(END, Pipes.NONE);
     return process.finish(() -> guard.remove(process.pid()));

@@ -5,8 +5,7 @@ import io.gleaner.worker.handler.posix.Child;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt that a process works on. Signals may come from any thread, also before there is a
- * process and after there is none; they reach it only while it works on this attempt.
+ * An attempt that is run by a child process. Any thread may stop it at any time. Signals reach the process only while it is attached to this attempt.
  */
 final class ProcessAttempt implements RunningAttempt {
   private @Nullable Child child;
@@ -26,7 +25,9 @@ final class ProcessAttempt implements RunningAttempt {
     return requested != 0;
   }
 
-  /** A process works on it from now on, and gets the signal that came before. */
+  /**
+   * Attaches the process that runs this attempt. If a stop was already requested, the process is signalled immediately.
+   */
   synchronized void attach(Child working) {
     child = working;
     if (requested != 0) {
@@ -34,7 +35,9 @@ final class ProcessAttempt implements RunningAttempt {
     }
   }
 
-  /** The process does not work on it any more: no signal reaches it after this. */
+  /**
+   * Detaches the process, so that later requests to stop this attempt do not reach it.
+   */
   synchronized void detach() {
     child = null;
   }

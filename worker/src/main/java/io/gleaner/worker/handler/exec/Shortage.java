@@ -20,7 +20,9 @@ final class Shortage {
     T run() throws SpawnException;
   }
 
-  /** Repeats {@code start} until it works, fails for another reason, or the attempt is stopped. */
+  /**
+   * Retries {@code start} until it succeeds, fails for a reason other than a resource shortage, or the attempt is stopped.
+   */
   <T> T outlast(ProcessAttempt attempt, Consumer<String> warning, Start<T> start)
       throws SpawnException {
     while (true) {

@@ -15,15 +15,17 @@ import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A program that is given one item after the other. Used by one thread at a time. */
+/**
+ * One running process of a stream handler, which receives items and replies to them in order. Only one thread at a time may use an instance.
+ */
 final class StreamChild {
-  // A character of a string can take six: \u0000.
+  // In a JSON string, one byte can take up to six characters when it is escaped.
   private static final long LONGEST_ESCAPE = 6;
   private static final long ROOM_FOR_THE_REST = 64 * 1024;
 
   private static final Duration FIRST_ANSWER = Duration.ofSeconds(15);
 
-  // While many answers are to come, some are let gather: to wake for each costs more than it does.
+  // While many replies are outstanding, pause briefly so that several arrive together. Waking up for each reply would cost more than the item itself.
   private static final int GATHERED = 8;
   private static final long GATHER_NANOS = 100_000;
 
@@ -31,13 +33,19 @@ final class StreamChild {
   private final LineBuffer lines;
   private final Duration grace;
 
-  /** Whether its time was up, and it was ended. */
+  /**
+   * True if the program exceeded the item timeout and was signalled.
+   */
   boolean timedOut;
 
-  /** Whether its last answer has asked for lines ahead. */
+  /**
+   * True if the program's last reply asked for pipelining.
+   */
   boolean wantsAhead;
 
-  /** Whether it has ended without reading a byte: no item can have killed it. */
+  /**
+   * True if the program exited without reading any input, so that no item can have caused the exit.
+   */
   boolean readNothing;
 
   private final String worker;
@@ -51,31 +59,37 @@ final class StreamChild {
     this.program = program;
     this.worker = settings.worker();
     this.grace = settings.grace();
-    // A line that holds the largest result in any spelling.
+    // Allow a line long enough for the largest result, even if every byte is escaped.
     long longest = LONGEST_ESCAPE * settings.maxResult() + ROOM_FOR_THE_REST;
     this.lines = new LineBuffer((int) Math.min(longest, 1 << 30));
     program.letGoOutputs();
   }
 
-  /** Whether it was given lines that it has not answered yet. */
+  /**
+   * Returns true if the program has received pipelined items whose replies have not been consumed yet.
+   */
   boolean isAhead() {
     return unanswered > 0;
   }
 
-  /** Whether it runs and has written nothing since its last answer. */
+  /**
+   * Returns true if the program can take another item: it is running, its pipes are open, and it has written nothing since its last reply.
+   */
   boolean isFit() {
     program.pipes.await(0);
     lines.add(program.pipes.bytes(), program.pipes.read(STDOUT));
     return !isCutOff() && lines.isEmpty() && !program.ended();
   }
 
-  /** Whether it has said something that nobody had asked for. */
+  /**
+   * Returns true if the program wrote to standard output while it had no item.
+   */
   boolean spokeUnasked() {
     return !lines.isEmpty();
   }
 
   /**
-   * Gives it an item, unless it has that already; null if no line comes, or one that is too long.
+   * Sends an item to the program, unless it was already sent through pipelining, and returns the reply line. Returns null if the program exits without a reply, times out, or writes a line that is too long.
    */
   byte @Nullable [] ask(Assignment assignment, ItemStderr errors, ItemTimeout alarm) {
     lastErrors = errors;
@@ -90,7 +104,9 @@ final class StreamChild {
     return line == null ? awaitAnswer(errors, alarm) : line;
   }
 
-  /** The last answer counts only when all was written. */
+  /**
+   * Returns the next complete reply line, or null if there is none to use. The last outstanding reply is accepted only after the whole request has been written.
+   */
   private byte @Nullable [] answer() {
     boolean early = written < request.length && !isAhead();
     return timedOut || early || saidTooMuch() ? null : lines.next();
@@ -98,7 +114,7 @@ final class StreamChild {
 
   private byte @Nullable [] awaitAnswer(ItemStderr errors, ItemTimeout alarm) {
     boolean cutOff = false;
-    // How long it may live after it closed a pipe that it is of no use without.
+    // Limits how long the program may keep running after it has closed its standard input or output.
     ItemTimeout farewell = new ItemTimeout(null, grace);
     ItemTimeout silence = new ItemTimeout(heard ? null : FIRST_ANSWER, grace);
     while (!saidTooMuch()) {
@@ -121,7 +137,7 @@ final class StreamChild {
       if (line != null) {
         heard = true;
         program.letGoInput();
-        // What it wrote before its answer is there by now.
+        // Collect what the program wrote to standard error before it replied.
         program.pipes.await(0);
         errors.accept(program.pipes.bytes(), program.pipes.read(STDERR));
         return line;
@@ -143,17 +159,23 @@ final class StreamChild {
     return null;
   }
 
-  /** Whether its line is longer than it may be. */
+  /**
+   * Returns true if the program's current output line exceeds the maximum length.
+   */
   boolean saidTooMuch() {
     return lines.tooLong();
   }
 
-  /** Nothing more will be asked: a program that reads to the end of its input ends by itself. */
+  /**
+   * Closes the program's standard input, which makes a well-behaved program exit.
+   */
   void endInput() {
     program.pipes.close(STDIN);
   }
 
-  /** Waits until it has ended by itself, no longer than that; its last item hears what it says. */
+  /**
+   * Waits until the program exits or {@link System#nanoTime} reaches the deadline. Its standard error is attributed to its last item.
+   */
   void awaitEnd(long deadlineNanos) {
     ItemStderr errors = Objects.requireNonNull(lastErrors);
     while (!program.process.ended()) {
@@ -175,7 +197,9 @@ final class StreamChild {
     errors.end();
   }
 
-  /** Kills what is left of its group, waits until that is gone, and frees everything. Call once. */
+  /**
+   * Kills the remaining processes of the program's group, waits for them, and closes the pipes. Call only once.
+   */
   ExitStatus end() {
     try (program) {
       ExitStatus status = program.finish();
@@ -193,7 +217,9 @@ final class StreamChild {
     return one < 0 ? other : other < 0 ? one : Math.min(one, other);
   }
 
-  /** Cuts what comes in pieces into lines. Used by one thread at a time. */
+  /**
+   * Collects bytes and splits them into lines. Not thread-safe.
+   */
   private static final class LineBuffer {
     private final int longest;
     private byte[] bytes = new byte[8 * 1024];
@@ -201,12 +227,16 @@ final class StreamChild {
     private int length;
     private int searched;
 
-    /** Lines of so many bytes at most, without their end. */
+    /**
+     * Creates a buffer for lines of at most {@code longest} bytes, not counting the newline.
+     */
     LineBuffer(int longest) {
       this.longest = longest;
     }
 
-    /** Takes the first {@code count} bytes of an array. */
+    /**
+     * Appends the first {@code count} bytes of the array.
+     */
     void add(byte[] more, int count) {
       if (start > 0) {
         System.arraycopy(bytes, start, bytes, 0, length - start);
@@ -221,7 +251,9 @@ final class StreamChild {
       length += count;
     }
 
-    /** The next line that is whole, without its end; null if there is none yet. */
+    /**
+     * Removes and returns the next complete line without its newline, or returns null if there is none yet.
+     */
     byte @Nullable [] next() {
       int end = firstEnd();
       if (end == length) {
@@ -233,7 +265,9 @@ final class StreamChild {
       return line;
     }
 
-    /** Whether the next line is too long, perhaps before it is whole. */
+    /**
+     * Returns true if the next line exceeds the maximum length, even if it is not complete yet.
+     */
     boolean tooLong() {
       return firstEnd() - start > longest;
     }
@@ -242,7 +276,9 @@ final class StreamChild {
       return length == start;
     }
 
-    /** Where the next line ends; the end of all if it is not whole yet. */
+    /**
+     * Returns the offset of the next newline, or the end of the data if there is none.
+     */
     private int firstEnd() {
       while (searched < length && bytes[searched] != '\n') {
         searched++;

@@ -22,18 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one program running for each slot, and gives it the slot's items one after the other, as
- * JSON Lines (docs/stream-handlers.md). A program that fails its item by dying, by taking too long
- * or by an answer that cannot be understood is ended with its whole process group; the next item
- * starts another. Where none has ever answered, one that keeps exiting without having read its item
- * is a {@link #defect}.
+ * Keeps one program running per slot and sends it items as JSON Lines (see docs/stream-handlers.md). If the program exits, times out or writes an invalid reply, the attempt fails, the program's process group is killed, and the next item starts a new process. If no process has ever replied and the program repeatedly exits without reading its input, the handler reports a {@link #defect}.
  */
 public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private static final Logger LOG = LoggerFactory.getLogger(StreamHandler.class);
 
   private static final int LONGEST_QUOTE = 300;
 
-  /** One start may fail by chance. */
+  /**
+   * How often a program that exits without reading is started before it counts as broken. A single start may fail by chance.
+   */
   private static final int STARTS = 3;
 
   private final Bytes file;
@@ -44,13 +42,17 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private final Spawner spawner;
   private final Shortage shortage = new Shortage();
 
-  /** The programs that are between two attempts, by slot. */
+  /**
+   * The programs that are currently between two attempts, by slot number.
+   */
   private final Map<Integer, StreamChild> idle = new ConcurrentHashMap<>();
 
   private volatile boolean worked;
   private volatile @Nullable String defect;
 
-  /** A handler that starts nothing yet; in the program's words nothing is replaced. */
+  /**
+   * Creates the handler without starting any process. Placeholders in {@code words} are not expanded.
+   */
   public StreamHandler(
       Bytes file,
       List<Bytes> words,
@@ -89,7 +91,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     return defect;
   }
 
-  /** Programs without an item get the end of their input, and the grace period to end. */
+  /**
+   * Closes the standard input of each idle program, and kills those that have not exited after the grace period.
+   */
   @Override
   public void close() {
     super.close();
@@ -103,7 +107,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     }
   }
 
-  /** Gives an item to its slot's program, and makes an ending of what came of it. */
+  /**
+   * Sends an item to its slot's program and converts the reply into an outcome.
+   */
   @Override
   protected AttemptOutcome run(ProcessAttempt run, Assignment assignment, Stopwatch watch) {
     return run(run, assignment, watch, 1);
@@ -156,7 +162,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, settings.tooLarge(), errors.tail());
     }
     boolean byItself = status.signal() == 0 && !child.timedOut && !run.stopRequested();
-    // What has worked before may work again: then the attempt fails as any other.
+    // The program counts as broken only if it has never replied. Otherwise this is an ordinary failed attempt.
     if (child.readNothing && byItself && !worked) {
       if (start < STARTS) {
         return run(run, assignment, watch, start + 1);
@@ -173,11 +179,13 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
         child.timedOut
             ? settings.timedOut()
             : "its program ended without an answer: " + status.text();
-    // An end without an answer is a failure, whatever the program says.
+    // Exiting without a reply is a failure, even with exit code 0.
     return watch.failed(Kind.FAILED, Math.max(1, status.exitCode()), error, errors.tail());
   }
 
-  /** The slot's own program, or a new one. It belongs to the caller. */
+  /**
+   * Takes the slot's idle program if it is still usable, and otherwise starts a new one. The caller must end the program or return it to {@link #idle}.
+   */
   private StreamChild program(Assignment assignment) throws SpawnException {
     StreamChild there = idle.remove(assignment.slot());
     if (there != null && (there.isAhead() || there.isFit())) {

@@ -18,15 +18,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a program that stays is given, and what it answers: a JSON object in a line each, as
- * docs/stream-handlers.md has it. Fields that are not known pass.
+ * Writes the requests and parses the replies of the stream protocol, which has one JSON object per line (see docs/stream-handlers.md). Unknown fields in a reply are ignored.
  */
 final class StreamLines {
   private static final int LONGEST_ERROR = 4096;
   private static final int LONGEST_EXCERPT = 120;
   private static final int GREATEST_EXIT_CODE = 255;
 
-  // How long a line may be is limited before it is read.
+  // Jackson's limit on string length is lifted because StreamChild already limits the length of a line.
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(
@@ -46,7 +45,9 @@ final class StreamLines {
 
   private StreamLines() {}
 
-  /** An item's line with its end, and those of others behind it. */
+  /**
+   * Returns the request lines for {@code first} and then {@code others}, each ending in a newline.
+   */
   static byte[] request(Assignment first, List<Assignment> others, String worker) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(256 * (1 + others.size()));
     try (JsonGenerator json = JSON.createGenerator(out).setRootValueSeparator(null)) {
@@ -60,7 +61,9 @@ final class StreamLines {
     return out.toByteArray();
   }
 
-  /** The index comes first, for readers that take it by hand. */
+  /**
+   * Writes one request line. The index is the first field, for programs that extract it without a JSON parser.
+   */
   private static void write(JsonGenerator json, Assignment assignment, String worker)
       throws IOException {
     json.writeStartObject();
@@ -79,7 +82,9 @@ final class StreamLines {
     json.writeRaw('\n');
   }
 
-  /** What a line, without its end, says about an item. */
+  /**
+   * Parses a reply line, given without its newline, and checks that it refers to the assigned item.
+   */
   static Answer answer(byte[] line, Assignment assignment) {
     try (JsonParser json = JSON.createParser(line)) {
       StreamLines answer = new StreamLines();
@@ -145,7 +150,9 @@ final class StreamLines {
     return json.getLongValue();
   }
 
-  /** What is no string has no way to end its own line. */
+  /**
+   * Returns the result bytes for a JSON value. A string is used as is, null is empty, and any other value becomes its JSON text followed by a newline.
+   */
   private static Bytes result(JsonToken value, JsonParser json) throws IOException {
     if (value == JsonToken.VALUE_NULL) {
       return Bytes.EMPTY;
@@ -154,7 +161,9 @@ final class StreamLines {
     return value == JsonToken.VALUE_STRING ? text : Bytes.latin1(text.latin1() + "\n");
   }
 
-  /** A string is its text; anything else is its JSON. */
+  /**
+   * Returns the content of a JSON string, or the JSON text of any other value.
+   */
   private static Bytes text(JsonToken value, JsonParser json) throws IOException {
     if (value == JsonToken.VALUE_STRING) {
       return Bytes.utf8(json.getText());
@@ -178,7 +187,7 @@ final class StreamLines {
               .formatted(index, attempt == null ? "" : ", attempt " + attempt));
     }
     if (ok) {
-      // So it is called in a file of results: all outputs would be lost without a word.
+      // Result files call this field "output", so the mistake is likely. Ignoring it would silently lose all results.
       require(result != null || !hasOutput, "has an output and no result: name it result");
       return new Answer(false, 0, result == null ? Bytes.EMPTY : result, more, "", ahead);
     }
@@ -195,7 +204,9 @@ final class StreamLines {
     return text.length() <= longest ? text : text.substring(0, longest) + "…";
   }
 
-  /** Done with exit code 0, else failed as a command is; a program that is broken must go. */
+  /**
+   * A parsed reply. Exit code 0 means success, and any other code is treated like a command's. If {@code isBroken} is true, the reply was invalid and the program must be replaced.
+   */
   record Answer(
       boolean isBroken, int exitCode, Bytes result, List<Bytes> more, String error, boolean ahead) {
     static Answer broken(String what) {

@@ -1,4 +1,6 @@
-/** Handlers that run a command for each item, or give items to one that stays. */
+/**
+ * Handlers that run external programs: either one command per item, or one long-running program per slot.
+ */
 @NullMarked
 package io.gleaner.worker.handler.exec;
 

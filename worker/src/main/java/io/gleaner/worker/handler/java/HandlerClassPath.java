@@ -17,9 +17,13 @@ import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Jars and folders of classes that hold users' handlers; its classes stay loaded until closed. */
+/**
+ * The jars and class directories that contain the user's handlers, with the class loader for them.
+ */
 record HandlerClassPath(String text, URLClassLoader loader) implements AutoCloseable {
-  /** Opens a class path; classes of the worker itself come first. */
+  /**
+   * Opens a class path. The worker's own classes take precedence over classes with the same name in it.
+   */
   static HandlerClassPath open(List<Path> entries) {
     String text = entries.stream().map(Path::toString).collect(Collectors.joining(":"));
     URL[] urls = new URL[entries.size()];
@@ -38,7 +42,9 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
     return new HandlerClassPath(text, new URLClassLoader("handlers", urls, parent));
   }
 
-  /** The handler of that name, or the only one there is; else a configuration error. */
+  /**
+   * Returns the handler with this name, or the only handler if {@code name} is null. Throws a configuration error unless exactly one matches.
+   */
   WorkHandler find(@Nullable String name) {
     Class<?> type = name == null ? null : classNamed(name);
     if (type != null && WorkHandler.class.isAssignableFrom(type)) {
@@ -99,7 +105,7 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
     List<WorkHandler> all = new ArrayList<>();
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
-    // As it will be when they run: also for the threads that they start here.
+    // Construct handlers under the context class loader that they will run with, so that threads started by their constructors inherit it.
     thread.setContextClassLoader(loader);
     try {
       ServiceLoader.load(WorkHandler.class, loader).forEach(all::add);

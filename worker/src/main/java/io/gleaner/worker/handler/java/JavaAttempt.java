@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The thread of one attempt: interrupted only while it runs this attempt, never a later one. */
+/**
+ * One attempt by a Java handler. Stopping it interrupts its thread only while the thread runs this attempt, never during a later one.
+ */
 final class JavaAttempt implements RunningAttempt, WorkContext {
   final Assignment assignment;
   private final JavaHandler handler;
@@ -44,7 +46,9 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
     handler.reportAfter(this, "had to stop");
   }
 
-  /** Its time is up, unless it has ended before. */
+  /**
+   * Marks the attempt as timed out and interrupts it, unless it has already ended.
+   */
   void timeOut(String sentence) {
     synchronized (this) {
       if (ended) {
@@ -56,13 +60,17 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
     handler.reportAfter(this, sentence);
   }
 
-  /** This thread runs it from now on; false if it must not start any more. */
+  /**
+   * Binds the attempt to the current thread. Returns false if the attempt was already cancelled and must not start.
+   */
   synchronized boolean begin() {
     thread = Thread.currentThread();
     return !cancelled;
   }
 
-  /** This thread does not run it any more; no interrupt is left over for what comes next. */
+  /**
+   * Unbinds the current thread and clears its interrupt flag, so that the next attempt on the thread is not affected.
+   */
   synchronized void end() {
     thread = null;
     ended = true;
@@ -99,7 +107,9 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
     more.add(item);
   }
 
-  /** The items that were added. */
+  /**
+   * Returns the items that the handler has added with {@link #more(Bytes)}.
+   */
   synchronized List<Bytes> more() {
     return List.copyOf(more);
   }

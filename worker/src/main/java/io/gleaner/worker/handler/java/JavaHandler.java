@@ -25,8 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs users' Java code on threads of its own. A thread cannot be killed: code that ignores being
- * interrupted is reported, so that the worker halts itself in time.
+ * Runs the user's {@link WorkHandler} on a pool of threads. A thread cannot be killed, so a handler that ignores an interrupt is reported to a callback, which must halt the worker.
  */
 public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   private static final Logger LOG = LoggerFactory.getLogger(JavaHandler.class);
@@ -46,7 +45,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     super(
         "handler",
         thread -> {
-          // Code that never returns must not keep the worker from exiting.
+          // A handler that never returns must not prevent the worker from exiting.
           thread.setDaemon(true);
           thread.setContextClassLoader(classPath.loader());
         });
@@ -59,11 +58,10 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   /**
-   * Loads the handler of this name, or the only one there is, from jars and folders.
-   *
-   * @param unstoppable told, with a sentence for a person, that a handler goes on though it must
-   *     not: the worker's process must halt before the item's lease ends; must not block
-   * @throws io.gleaner.failure.GleanerException configuration, if that cannot be
+   * Loads a handler from jars and class directories.
+   * @param name the handler's name, or null if the class path contains only one
+   * @param unstoppable receives a message for the user when a handler ignores an interrupt; it must not block, and must halt the process before the item's lease expires
+   * @throws io.gleaner.failure.GleanerException a configuration error if the handler cannot be found or loaded
    */
   public static JavaHandler load(
       List<Path> entries,
@@ -84,7 +82,9 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     return new JavaAttempt(assignment, this);
   }
 
-  /** Interrupts what still runs; what ignores that is reported, and not waited for any longer. */
+  /**
+   * Interrupts the running attempts and waits for them, for about the grace period. An attempt that ignores the interrupt is reported as unstoppable.
+   */
   @Override
   public void close() {
     if (end(settings.grace().plusSeconds(1))) {
@@ -104,7 +104,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     try {
       return call(run, watch);
     } catch (Throwable e) {
-      // Even the text of what users' code has thrown is users' code.
+      // The exception's own getMessage() or toString() is user code too, and may throw.
       return failed(watch, Kind.FAILED, "the handler threw " + e.getClass().getName(), null);
     } finally {
       if (alarm != null) {
@@ -113,7 +113,9 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     }
   }
 
-  /** Calls the handler and turns whatever comes of it into an ending. */
+  /**
+   * Calls the user's handler and converts its result or exception into an outcome.
+   */
   private AttemptOutcome call(JavaAttempt run, Stopwatch watch) {
     Bytes result = null;
     Throwable thrown = null;
@@ -123,7 +125,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
         result = handler.handle(run, run.assignment.item());
       }
     } catch (Throwable e) {
-      // Users' code may throw anything, errors too; the worker must not end by it.
+      // User code may throw anything, including an Error, and that must not end the worker.
       thrown = e;
     } finally {
       run.end();

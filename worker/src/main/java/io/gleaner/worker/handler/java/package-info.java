@@ -1,4 +1,6 @@
-/** Handlers in Java, run by the worker's own threads. */
+/**
+ * Loads the user's Java handlers and runs them on threads of the worker's process.
+ */
 @NullMarked
 package io.gleaner.worker.handler.java;
 

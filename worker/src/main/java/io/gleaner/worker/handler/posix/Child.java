@@ -11,12 +11,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process of ours that leads a process group of its own. The group's number cannot pass to
- * another process while the leader is unreaped or any member is left. Once the group has been seen
- * empty, nothing is signalled.
+ * A child process that leads its own process group. The system cannot reuse the group's id while the leader is unreaped or any member is alive. Once the group has been found empty, no more signals are sent to it.
  */
 public final class Child {
-  // Signals.
+  // Signal numbers.
   public static final int KILL = 9;
   public static final int TERM = 15;
 
@@ -29,7 +27,9 @@ public final class Child {
   private static final int SI_CODE = 8;
   private static final int CLD_EXITED = 1;
 
-  /** What terminals and supervisors send to a whole group: HUP, INT, QUIT and TERM. */
+  /**
+   * The signals that terminals and supervisors send to a whole process group: HUP, INT, QUIT and TERM.
+   */
   private static final Set<Integer> TO_GROUPS = Set.of(1, 2, 3, TERM);
 
   private final int pid;
@@ -43,39 +43,48 @@ public final class Child {
     this.pidfd = withDescriptor ? (int) Libc.Linux.syscall(PIDFD_OPEN, pid, 0) : Pipes.NONE;
   }
 
-  /** Its process number, which is its group's too. */
+  /**
+   * Returns the process id, which is also the id of its process group.
+   */
   public int pid() {
     return pid;
   }
 
   /**
-   * A descriptor that becomes readable when it ends, or {@link Pipes#NONE} where the system has no
-   * such thing (before Linux 5.3, or elsewhere): then {@link #ended} must be asked now and again.
+   * Returns a pidfd that becomes readable when the process exits. Returns {@link Pipes#NONE} if the system has no pidfds (before Linux 5.3, or not Linux); the caller must then poll {@link #ended}.
    */
   public int descriptor() {
     return pidfd;
   }
 
-  /** Sends a signal to every process of its group, unless the group is gone. */
+  /**
+   * Sends a signal to every process in the child's group, unless the group is known to be empty.
+   */
   public synchronized void signalGroup(int signal) {
     if (!gone) {
       Libc.kill(-pid, signal);
     }
   }
 
-  /** Whether it has ended. It is not reaped by asking. */
+  /**
+   * Returns true if the process has exited, without reaping it.
+   */
   public boolean ended() {
     return waitUnreaped(WNOHANG);
   }
 
-  /** Waits until it has ended. It is not reaped by that. */
+  /**
+   * Waits until the process has exited, without reaping it.
+   */
   public void awaitEnd() {
     while (!waitUnreaped(0)) {
       Thread.onSpinWait();
     }
   }
 
-  /** Reaps the process, which must have ended. Returns true if others of its group still run. */
+  /**
+   * Reaps the process, which must have exited, and returns true if other processes in its group are still running.
+   */
   public synchronized boolean hasSurvivors() {
     ExitStatus unused = reap();
     gone = gone || !groupExists() || onlyZombies();
@@ -83,8 +92,7 @@ public final class Child {
   }
 
   /**
-   * Kills what is left of its group, reaps it, and waits until all is gone. Call once.
-   *
+   * Kills the remaining processes of the group, reaps the child, and waits until the group is empty. Call only once.
    * @param afterKilling runs as soon as the group needs no more signals
    */
   public ExitStatus finish(Runnable afterKilling) {
@@ -104,8 +112,7 @@ public final class Child {
   }
 
   /**
-   * Whether it died of a signal to our own group, as of Ctrl-C, which it was in for a moment. Then
-   * its program never ran.
+   * Returns true if the child was killed before it executed its program. A new child is briefly in the worker's process group, where a signal to that group, such as Ctrl-C, can reach it.
    */
   public boolean diedUnborn(ExitStatus exit) {
     return unexecuted && TO_GROUPS.contains(exit.signal());
@@ -136,10 +143,10 @@ public final class Child {
       info.clear();
       int result = Libc.waitid(P_PID, pid, info, WEXITED | Libc.WNOWAIT | options);
       if (result != 0) {
-        // Interrupted: ask again. Anything else means that there is no such child any more.
+        // After EINTR the caller must try again. Any other error means that the child no longer exists.
         return Native.getLastError() != Libc.EINTR;
       }
-      // Otherwise there is nothing to report yet.
+      // The first field (si_signo) is still 0 if the child has not exited yet.
       boolean ended = info.getInt(0) != 0;
       unexecuted =
           ended
@@ -149,12 +156,13 @@ public final class Child {
     }
   }
 
-  /** A matter of microseconds, unless a process hangs in the system, where no signal reaches it. */
+  /**
+   * Waits until the killed group has no live process. This takes microseconds, unless a process is stuck in an uninterruptible system call.
+   */
   private void awaitEmptyGroup() {
     int pause = 1;
     while (groupExists()) {
-      // What is left may be dead already and merely not reaped, for ever if nobody does that (a
-      // container whose first process does not); only /proc can tell.
+      // The remaining processes may be zombies, which stay forever in a container whose init process does not reap them. Only /proc shows that.
       if (pause > 1 && onlyZombies()) {
         return;
       }
@@ -167,17 +175,17 @@ public final class Child {
     if (Libc.kill(-pid, 0) != 0) {
       return Native.getLastError() != Libc.ESRCH;
     }
-    // Orphans become ours if this process is the first of its container; then nobody else reaps.
+    // If this process is PID 1 of its container, it inherits the group's orphans and must reap them.
     try (Memory word = new Memory(Integer.BYTES)) {
       while (Libc.waitpid(-pid, word, WNOHANG) > 0) {
-        // another one gone
+        // Each call reaps one process.
       }
     }
     return Libc.kill(-pid, 0) == 0 || Native.getLastError() != Libc.ESRCH;
   }
 
   private boolean onlyZombies() {
-    // Not ProcessHandle.allProcesses(): it reads the stat of each process too, and keeps no group.
+    // ProcessHandle.allProcesses() is not used: it reads every process's stat file but does not expose the process group.
     String[] names = new File("/proc").list();
     return names != null
         && ProcessStat.of(ProcessHandle.current().pid()).isPresent()

@@ -13,16 +13,19 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A process environment as bytes, each {@code NAME=value}. {@link System#getenv} decodes it, and
- * what does not decode is lost.
+ * A process environment as raw {@code NAME=value} bytes. {@link System#getenv} is not enough, because it loses bytes that are invalid in the current encoding.
  */
 public record Environment(List<Bytes> entries) {
-  /** Keeps a copy of the entries. */
+  /**
+   * Copies the list of entries.
+   */
   public Environment {
     entries = List.copyOf(entries);
   }
 
-  /** The environment that the user started this process with. */
+  /**
+   * Returns the environment with which the user started this process.
+   */
   public static Environment ofThisProcess() {
     NativeLibrary process = NativeLibrary.getProcess();
     Pointer variable =
@@ -31,7 +34,7 @@ public record Environment(List<Bytes> entries) {
             : process.getGlobalVariableAddress("environ");
     Pointer array = variable.getPointer(0);
     Pointer[] entries = array == null ? new Pointer[0] : array.getPointerArray(0);
-    // Each byte is one character here, so that nothing is lost.
+    // Decode as ISO-8859-1, which maps each byte to one character and so loses nothing.
     Map<String, String> variables = new LinkedHashMap<>();
     for (Pointer entry : entries) {
       String[] parts = entry.getString(0, "ISO-8859-1").split("=", 2);
@@ -45,7 +48,9 @@ public record Environment(List<Bytes> entries) {
     return new Environment(restored);
   }
 
-  /** The value of the first variable of that name, each byte a character. */
+  /**
+   * Returns the value of the first variable with this name, decoded as ISO-8859-1.
+   */
   Optional<String> value(String name) {
     return entries.stream()
         .filter(entry -> nameOf(entry).equals(name))
@@ -53,7 +58,9 @@ public record Environment(List<Bytes> entries) {
         .findFirst();
   }
 
-  /** The variables whose names pass. */
+  /**
+   * Returns an environment with only the variables whose names match the predicate.
+   */
   public Environment filter(Predicate<String> names) {
     return new Environment(entries.stream().filter(entry -> names.test(nameOf(entry))).toList());
   }

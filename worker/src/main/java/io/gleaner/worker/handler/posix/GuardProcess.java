@@ -9,9 +9,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * One guard process, a shell script in a session of its own, and the pipes to it: one for process
- * groups, one for deadlines. The guard has the only copies of their other ends, and no child of the
- * worker inherits these. They are used by one thread at a time.
+ * One running guard process (guard.sh, in its own session) and the two pipes to it: one for process groups and one for deadlines. Only the guard holds the read ends, and no other child of the worker inherits the write ends. Only one thread at a time may use an instance.
  */
 final class GuardProcess {
   private static final String SHELL = "/bin/sh";
@@ -36,7 +34,7 @@ final class GuardProcess {
         Stream.of(SHELL, "-c", SCRIPT, "gleaner-guard", workerId, pid, folder)
             .map(Bytes::utf8)
             .toList();
-    // Not GLEANER_WORKER, which it looks for in others, nor any secret.
+    // Pass only PATH. The guard must not see secrets, nor have GLEANER_WORKER, by which it finds the processes to kill.
     Environment environment = Environment.ofThisProcess().filter("PATH"::equals);
     Spawner spawner = Spawner.forOwnPrograms(environment);
     Pipes pipes = new Pipes(2);
@@ -45,7 +43,7 @@ final class GuardProcess {
     try {
       timers = pipes.openToWrite(TIMERS);
       groups = pipes.openToWrite(GROUPS);
-      // It reads both: only the three standard descriptors can be handed to a child.
+      // Only descriptors 0 to 2 can be passed to a child, so the guard reads deadlines from 0 and groups from 2. Descriptor 1 lets its timers write to the groups pipe.
       int echo = pipes.descriptor(GROUPS);
       Bytes file = arguments.get(0);
       return new GuardProcess(
@@ -63,26 +61,34 @@ final class GuardProcess {
     }
   }
 
-  /** Tells of a process group without ever waiting; a guard that does not take it is killed. */
+  /**
+   * Sends a line that adds or removes a process group, without blocking. If the guard does not accept the line, it is killed, and {@link HandlerGuard} starts a new one.
+   */
   void send(String line) {
     write(GROUPS, line);
   }
 
-  /** Sets the deadline, whatever it was before, in the same way. */
+  /**
+   * Replaces the guard's deadline with one that is {@code seconds} from now, without blocking.
+   */
   void deadlineIn(double seconds) {
     deadlines++;
-    // First of all it is set: what is told of a group after this comes after it.
+    // Announce the deadline on the groups pipe first, so that the guard sees it before any group that is added later.
     write(GROUPS, "d " + deadlines);
     write(TIMERS, String.format(Locale.US, "%s %.3f", deadlines, seconds));
   }
 
-  /** Ends the input: the guard kills what is left, then itself. Nothing can be sent any more. */
+  /**
+   * Closes the pipes, which makes the guard kill all remaining handlers and then itself. Nothing can be sent afterwards.
+   */
   void closeInput() {
     pipes.close(GROUPS);
     pipes.close(TIMERS);
   }
 
-  /** Waits until the guard has ended, and nothing of it can act any more. Call once. */
+  /**
+   * Waits until the guard has exited, and kills any of its timers that remain. Call only once.
+   */
   void awaitEnd() {
     child.awaitEnd();
     ExitStatus unused = child.finish(() -> {});
@@ -92,7 +98,7 @@ final class GuardProcess {
     byte[] bytes = (line + "\n").getBytes(StandardCharsets.US_ASCII);
     pipes.await(0);
     if (pipes.write(pipe, bytes, 0) < bytes.length) {
-      // Dead, or so stuck that its pipe is full: another is started then, and told everything.
+      // The guard is dead, or stuck with a full pipe. Kill it, so that a new one is started and sent the full state.
       child.signalGroup(Child.KILL);
     }
   }

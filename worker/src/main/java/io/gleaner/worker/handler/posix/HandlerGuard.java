@@ -14,12 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that no handler outlives its worker. A small process reads from pipes that only the
- * worker writes. When they end, because the worker closed them or died, it kills every process
- * group that it was told of; where /proc exists, also every process that has GLEANER_WORKER with
- * this worker's id in its environment: one that has left its group, or was not told of yet. When a
- * deadline passes without a newer one, because the worker is frozen, it does the same, and stays.
- * If it dies it is started again and told again.
+ * Ensures that no handler outlives its worker, by means of a small guard process that reads from pipes that only the worker writes to.
+ * <p>When the worker closes the pipes or dies, the guard kills every registered process group. If /proc exists, it also kills every process whose GLEANER_WORKER variable has this worker's id, which covers processes that left their group or were not registered yet. If a deadline passes because the worker is frozen, the guard kills the same processes but keeps running.
+ * <p>If the guard dies, it is restarted and sent the current groups and deadline.
  */
 public final class HandlerGuard implements ProcessGuard, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerGuard.class);
@@ -39,7 +36,9 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
     this.process = process;
   }
 
-  /** Starts a guard for a worker by its id; a GleanerException if there can be none. */
+  /**
+   * Starts a guard for the worker with this id. Throws a GleanerException if the guard process cannot be started.
+   */
   public static HandlerGuard start(String workerId) {
     if (!ID.matcher(workerId).matches()) {
       throw new IllegalArgumentException("not an id of a worker: " + workerId);
@@ -51,7 +50,9 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
     return guard;
   }
 
-  /** For files of a worker's handlers; it goes with the worker. Whoever needs it makes it. */
+  /**
+   * Returns the temporary directory for a worker's handlers, without creating it. The guard deletes it when the worker exits.
+   */
   public static Path folder(String workerId) {
     return Path.of(System.getProperty("java.io.tmpdir"), "gleaner-" + workerId);
   }
@@ -69,9 +70,7 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
   }
 
   /**
-   * Has all handlers killed after this time, counted from now, unless a newer deadline comes
-   * before. One that is hardly later than the last is not passed on: whoever is awake comes with
-   * another before that has passed.
+   * Makes the guard kill all handlers after {@code time}, unless this method is called again before then. A deadline that is only slightly later than the current one is not sent, because a responsive worker sets another before the current one expires.
    */
   public synchronized void deadlineIn(Duration time) {
     long next = System.nanoTime() + time.toNanos();
@@ -82,7 +81,9 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
     }
   }
 
-  /** Kills what is left of the handlers, ends the guard and waits for that. */
+  /**
+   * Kills any remaining handlers, stops the guard process and waits for it to exit.
+   */
   @Override
   public void close() {
     synchronized (this) {
@@ -122,7 +123,7 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
     if (closed) {
       return false;
     }
-    // Not before its end: a part of the old guard that is left would take that for our end.
+    // Close the pipes only after the old guard is completely gone. A surviving part of it would conclude that the worker has died and kill the handlers.
     process.closeInput();
     try {
       process = GuardProcess.start(workerId);

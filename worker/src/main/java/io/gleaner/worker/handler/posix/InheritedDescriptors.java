@@ -12,16 +12,13 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * The descriptors above 2 that Gleaner was called with, as for {@code <(...)} or {@code 3>log}.
- * Commands get them under the same numbers, as they would from a shell.
- *
- * <p>A worker in the process that was called has them open. A worker in a process of its own has
- * not, because Java closes them in every child. Its commands open them again through /proc.
+ * The file descriptors above 2 that Gleaner inherited from its caller, for example through {@code <(...)} or {@code 3>log}. Commands get them under the same numbers, as they would from a shell.
+ * <p>A worker that runs inside the original process has them open. A worker in a separate process does not, because Java closes them in every child, so its commands reopen them through /proc.
  */
 final class InheritedDescriptors {
   static final InheritedDescriptors NONE = new InheritedDescriptors();
 
-  // Linux's flags of open(2) and types of files.
+  // Linux's open(2) flags and file type bits.
   private static final int ACCESS_MODE = 3;
   private static final int READ_ONLY = 0;
   private static final int READ_WRITE = 2;
@@ -38,7 +35,9 @@ final class InheritedDescriptors {
 
   private InheritedDescriptors() {}
 
-  /** Returns those that the launcher has recorded in an environment. */
+  /**
+   * Returns the inherited descriptors that the launcher script has recorded in the environment.
+   */
   static InheritedDescriptors of(Map<String, String> env) {
     String recorded = env.getOrDefault(CallerEnvironment.DESCRIPTORS, "");
     if (recorded.indexOf(' ') < 0 || !recorded.matches("[0-9]{1,9}( [0-9]{1,9})++")) {
@@ -60,23 +59,29 @@ final class InheritedDescriptors {
     return numbers.contains(descriptor);
   }
 
-  /** Returns the highest of them, or 2 if there are none. */
+  /**
+   * Returns the highest inherited descriptor, or 2 if there are none.
+   */
   int highest() {
     return numbers.isEmpty() ? 2 : numbers.last();
   }
 
-  /** Adds the file actions that provide them. These must follow those for descriptors 0 to 2. */
+  /**
+   * Adds the posix_spawn file actions that give a child the inherited descriptors. Call this after adding the actions for descriptors 0 to 2.
+   */
   void addTo(Pointer actions) {
     for (Reopened each : reopened) {
       Libc.posix_spawn_file_actions_addopen(actions, each.number, each.path, each.flags, 0);
     }
     if (Libc.MACOS) {
-      // There, posix_spawn closes whatever no action names.
+      // On macOS, posix_spawn closes every descriptor that no action names.
       numbers.forEach(number -> Libc.posix_spawn_file_actions_adddup2(actions, number, number));
     }
   }
 
-  /** Returns false for a descriptor that cannot be opened again, or only at the risk of a hang. */
+  /**
+   * Prepares to reopen a descriptor of process {@code owner} through /proc. Returns false if it cannot be reopened, or if opening it could block.
+   */
   private boolean prepareReopening(long owner, int number) {
     Path link = Path.of("/proc/" + owner + "/fd/" + number);
     try {
@@ -91,7 +96,7 @@ final class InheritedDescriptors {
       }
       Memory path = new Memory(link.toString().length() + 1L);
       path.setString(0, link.toString(), "US-ASCII");
-      // Each command gets a position of its own, so writers must append.
+      // Each command gets its own file offset, so writers must append.
       int flags = mode | NO_CONTROLLING_TERMINAL | (mode == READ_ONLY ? 0 : APPEND);
       reopened.add(new Reopened(number, path, flags));
       return true;

@@ -9,25 +9,27 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * This process's limit on open files, and the one that commands must get.
- *
- * <p>The JVM raises its soft limit to the hard one, but programs that use select(2) or close every
- * descriptor rely on the low limit that the caller had. posix_spawn(3) cannot set a limit. So the
- * worker returns to the caller's limit if its own needs fit into it, and otherwise starts each
- * command through a program that sets the limit.
+ * Manages this process's limit on open files, and the limit that commands receive.
+ * <p>The JVM raises its soft limit to the hard limit, but programs that use select(2) or close every descriptor rely on the caller's lower limit. posix_spawn(3) cannot set a limit. The worker therefore restores the caller's limit if that is enough for its own needs, and otherwise starts each command through a program that sets the limit.
  */
 final class OpenFileLimit {
-  /** Both ends of two or three pipes, and the descriptor that reports the command's end. */
+  /**
+   * The descriptors needed per command: both ends of two or three pipes, and the pidfd that reports its exit.
+   */
   private static final int PER_COMMAND = 6;
 
-  /** For connections, the guard, logs and whatever else is opened later. */
+  /**
+   * The descriptors reserved for connections, the guard, logs and anything else that is opened later.
+   */
   private static final int RESERVE = 64;
 
   private static final int RLIMIT_NOFILE = Libc.MACOS ? 8 : 7;
 
   private OpenFileLimit() {}
 
-  /** Returns the current soft limit. */
+  /**
+   * Returns the current soft limit on open files.
+   */
   static long soft() {
     return Libc.softLimit(RLIMIT_NOFILE);
   }
@@ -38,7 +40,9 @@ final class OpenFileLimit {
     return (limit - RESERVE - (open == null ? RESERVE : open.length)) / PER_COMMAND;
   }
 
-  /** Returns to the caller's soft limit if that many commands can still run at once. */
+  /**
+   * Lowers the soft limit to the caller's original value, provided that this many commands can still run at once.
+   */
   static void restoreIfEnoughFor(int commands) {
     OptionalLong caller = CallerEnvironment.openFiles(System.getenv());
     if (caller.isPresent()
@@ -54,13 +58,15 @@ final class OpenFileLimit {
     }
   }
 
-  /** Returns the words to put before a command to give it the caller's limit; usually none. */
+  /**
+   * Returns the words to put before a command so that it runs with the caller's limit on open files. Usually none are needed.
+   */
   static List<Bytes> launcher() {
     OptionalLong caller = CallerEnvironment.openFiles(System.getenv());
     if (caller.isEmpty() || caller.getAsLong() >= soft()) {
       return List.of();
     }
-    // A shell is the second choice because dash drops the variables that hold bash's functions.
+    // Prefer prlimit to a shell, because dash drops the environment variables that hold exported bash functions.
     return Executables.onPath("prlimit", System.getenv())
         .map(it -> List.of(it.toString(), "--nofile=" + caller.getAsLong() + ":", "--"))
         .orElseGet(() -> CallerEnvironment.withCallerLimits(System.getenv(), List.of()))

@@ -4,11 +4,12 @@ import com.sun.jna.Memory;
 import com.sun.jna.Native;
 
 /**
- * Pipes to other processes, each at a place of its own: waits until one is ready, then reads and
- * writes without blocking. Worth keeping for the next pipes. Used by one thread at a time.
+ * A fixed-size table of pipes to other processes, addressed by index ({@code place}). It waits with poll(2) until a pipe is ready, and then reads or writes without blocking. An instance owns native buffers and is worth reusing. Only one thread at a time may use it.
  */
 public final class Pipes {
-  /** Number of no descriptor: its place is not waited for. */
+  /**
+   * The value that means "no descriptor". An entry with this value is not polled.
+   */
   public static final int NONE = -1;
 
   private static final int POLLIN = 1;
@@ -26,7 +27,9 @@ public final class Pipes {
   private final Memory buffer = new Memory(BUFFER);
   private final byte[] bytes = new byte[BUFFER];
 
-  /** So many places, all empty. */
+  /**
+   * Creates a table with this many empty entries.
+   */
   public Pipes(int places) {
     fds = new int[places];
     entries = new Memory((long) places * ENTRY);
@@ -35,46 +38,60 @@ public final class Pipes {
     }
   }
 
-  /** Makes a pipe to read from; returns the end to write to, which the caller closes. */
+  /**
+   * Creates a pipe and stores its read end at {@code place}. Returns the write end, which the caller must close.
+   */
   public int openToRead(int place) throws SpawnException {
     int[] ends = newPipe();
     toRead(place, ends[0]);
     return ends[1];
   }
 
-  /** Makes a pipe to write to; returns the end to read from, which the caller closes. */
+  /**
+   * Creates a pipe and stores its write end at {@code place}. Returns the read end, which the caller must close.
+   */
   public int openToWrite(int place) throws SpawnException {
     int[] ends = newPipe();
     set(place, ends[1], POLLOUT);
     return ends[0];
   }
 
-  /** Puts any descriptor here, to wait until it can be read or has ended. */
+  /**
+   * Stores an existing descriptor at {@code place}, to be polled for input or end of file. The previous descriptor is not closed.
+   */
   public void toRead(int place, int fd) {
     set(place, fd, POLLIN);
   }
 
-  /** Whether the place is waited for, as at first. */
+  /**
+   * Enables or disables polling of the descriptor at {@code place}. Polling is enabled initially.
+   */
   public void watch(int place, boolean now) {
     entries.setInt((long) place * ENTRY, now ? fds[place] : NONE);
   }
 
-  /** Waits until something is ready, or so many milliseconds; a negative number is for ever. */
+  /**
+   * Waits until a descriptor is ready or the timeout expires. A negative timeout waits indefinitely.
+   */
   public void await(int timeoutMillis) {
     if (Libc.poll(entries, fds.length, timeoutMillis) < 0) {
-      // A signal came first. The results are then not set, so nothing may count as ready.
+      // A signal interrupted poll, which then sets no results. Mark every entry as not ready.
       for (int place = 0; place < fds.length; place++) {
         entries.setShort((long) place * ENTRY + RESULTS, (short) 0);
       }
     }
   }
 
-  /** Whether the descriptor at this place was ready, ended or in error when the wait ended. */
+  /**
+   * Returns true if the last {@link #await} found the descriptor at {@code place} ready, closed by its peer, or in error.
+   */
   public boolean ready(int place) {
     return entries.getShort((long) place * ENTRY + RESULTS) != 0;
   }
 
-  /** Reads once, if the place is ready, into {@link #bytes}; closes what has ended. */
+  /**
+   * Reads once into {@link #bytes} if the descriptor is ready, and returns the number of bytes read. Closes the descriptor at end of file or on an error.
+   */
   public int read(int place) {
     if (!ready(place)) {
       return 0;
@@ -91,14 +108,15 @@ public final class Pipes {
     return count;
   }
 
-  /** What the last {@link #read} has read, from 0. */
+  /**
+   * Returns the buffer that the last {@link #read} filled, starting at offset 0.
+   */
   public byte[] bytes() {
     return bytes;
   }
 
   /**
-   * Writes as much as certainly does not block, if the place is ready; closes it if nobody reads
-   * any more. Returns from where the rest is to be written.
+   * Writes as much of {@code source}, starting at {@code from}, as is possible without blocking, and returns the offset of the first unwritten byte. Closes the descriptor if the pipe has no reader.
    */
   public int write(int place, byte[] source, int from) {
     if (from == source.length || !ready(place)) {
@@ -113,12 +131,16 @@ public final class Pipes {
     return from + Math.max(count, 0);
   }
 
-  /** This process's end, or {@link #NONE}. */
+  /**
+   * Returns the descriptor at {@code place}, or {@link #NONE} if there is none.
+   */
   public int descriptor(int place) {
     return fds[place];
   }
 
-  /** Closes this end, if there is one. */
+  /**
+   * Closes the descriptor at {@code place}, if there is one.
+   */
   public void close(int place) {
     if (fds[place] != NONE) {
       closeDescriptor(fds[place]);
@@ -126,14 +148,18 @@ public final class Pipes {
     }
   }
 
-  /** Closes a descriptor; {@link #NONE} is none. */
+  /**
+   * Closes a descriptor, or does nothing if it is {@link #NONE}.
+   */
   public static void closeDescriptor(int fd) {
     if (fd != NONE) {
       Libc.close(fd);
     }
   }
 
-  /** The end to read from and the one to write to; no child of another thread inherits them. */
+  /**
+   * Creates a pipe and returns its read end and write end. Children that other threads start do not inherit them.
+   */
   private static int[] newPipe() throws SpawnException {
     while (true) {
       try (Memory pair = new Memory(2 * Integer.BYTES)) {
@@ -142,8 +168,7 @@ public final class Pipes {
           throw new SpawnException(Native.getLastError());
         }
         int[] ends = pair.getIntArray(0, 2);
-        // A process started with standard descriptors closed gets their numbers here. Such a pipe
-        // stays as it is, to fill the gap: in a child these numbers are always something else.
+        // If this process was started with a standard descriptor closed, the pipe may get that number, which means something else in a child. Leave such a pipe open to fill the gap, and create another.
         if (Math.min(ends[0], ends[1]) >= FIRST_AFTER_STANDARD) {
           return ends;
         }

@@ -1,10 +1,16 @@
 package io.gleaner.worker.handler.posix;
 
-/** What is told of every process group that must not outlive the worker. Safe for any thread. */
+/**
+ * Tracks the process groups that must be killed if the worker dies. Implementations must be thread-safe.
+ */
 public interface ProcessGuard {
-  /** A group that is there from now on. Takes microseconds, and never fails. */
+  /**
+   * Registers a process group that has just been started. Takes microseconds and never fails.
+   */
   void add(int group);
 
-  /** A group whose number is about to become free. Takes microseconds, and never fails. */
+  /**
+   * Unregisters a process group, before the system can reuse its id. Takes microseconds and never fails.
+   */
   void remove(int group);
 }

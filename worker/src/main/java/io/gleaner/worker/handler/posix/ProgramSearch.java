@@ -12,7 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the file of a command as execvp(3) does. */
+/**
+ * Finds a command's executable file in the same way as execvp(3).
+ */
 public final class ProgramSearch {
   private static final String DEFAULT_PATH = "/bin:/usr/bin";
   private static final Pattern SHEBANG = Pattern.compile("#![ \t]*([^ \t\n]+)[^\n]*\n");
@@ -22,7 +24,9 @@ public final class ProgramSearch {
 
   private ProgramSearch() {}
 
-  /** Itself if it has a slash, else the first in PATH that may be executed; fails if none is. */
+  /**
+   * Returns the command itself if it contains a slash, and otherwise the first executable file of that name in PATH. Throws a configuration error if there is no such executable.
+   */
   public static Bytes find(Bytes command, Environment environment) {
     GleanerException.refuseIf(command.size() == 0, "the command is empty");
     String name = command.latin1();
@@ -36,7 +40,7 @@ public final class ProgramSearch {
     String path = environment.value("PATH").orElse(DEFAULT_PATH);
     String seen = null;
     for (String folder : path.split(":", -1)) {
-      // An empty folder is the current one.
+      // An empty PATH entry means the current directory.
       String file = (folder.isEmpty() ? "." : folder) + "/" + name;
       String wrong = whatIsWrong(file);
       if (wrong == null) {
@@ -65,7 +69,9 @@ public final class ProgramSearch {
         : "is not executable (no permission to execute it)";
   }
 
-  /** Of a script without its interpreter the system says that the script is not there. */
+  /**
+   * Returns what is wrong with a script's #! line, or null if nothing is. If the interpreter is missing, the system would misleadingly report that the script does not exist.
+   */
   private static @Nullable String whatIsWrongWithFirstLine(String file) {
     Matcher line;
     try (InputStream in = Files.newInputStream(RawPath.of(Bytes.latin1(file)))) {

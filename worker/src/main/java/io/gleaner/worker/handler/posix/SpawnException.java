@@ -1,8 +1,12 @@
 package io.gleaner.worker.handler.posix;
 
-/** The system could not start a process, or not make what it needs. */
+/**
+ * Thrown when the system cannot start a process or create the pipes for it.
+ */
 public final class SpawnException extends Exception {
-  /** What a shell exits with where there is no such program. */
+  /**
+   * The exit code that a shell uses when a program does not exist.
+   */
   public static final int NOT_FOUND = 127;
 
   private static final int NOT_EXECUTABLE = 126;
@@ -22,22 +26,30 @@ public final class SpawnException extends Exception {
     this.errno = errno;
   }
 
-  /** What a shell would exit with: 127 if there is no such program, 126 if it cannot be run. */
+  /**
+   * Returns the exit code that a shell would use: 127 if the program does not exist, and 126 if it cannot be run.
+   */
   public int exitCode() {
     return errno == ENOENT || errno == ENOTDIR ? NOT_FOUND : NOT_EXECUTABLE;
   }
 
-  /** Whether the arguments are longer than the system takes. */
+  /**
+   * Returns true if the arguments exceed the system's size limit.
+   */
   public boolean isTooLong() {
     return errno == E2BIG;
   }
 
-  /** Returns true if the system is out of descriptors, processes or memory for the moment. */
+  /**
+   * Returns true if the system is temporarily out of descriptors, processes or memory.
+   */
   public boolean isShortage() {
     return errno == EMFILE || errno == ENFILE || errno == Libc.EAGAIN || errno == ENOMEM;
   }
 
-  /** Whether the file may be executed, but is in no format that the system knows. */
+  /**
+   * Returns true if the file has execute permission but the system does not recognize its format.
+   */
   boolean isOfUnknownFormat() {
     return errno == ENOEXEC;
   }

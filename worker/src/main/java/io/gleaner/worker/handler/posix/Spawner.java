@@ -11,23 +11,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Starts programs by posix_spawn(3), each in a process group of its own, with no descriptor of the
- * JVM's. Safe for use by several threads.
+ * Starts programs with posix_spawn(3). Each gets its own process group and none of the JVM's own file descriptors. This class is thread-safe.
  */
 public final class Spawner {
-  /** Instead of a descriptor: /dev/null. */
+  /**
+   * Pass this instead of a descriptor to connect a stream to /dev/null.
+   */
   public static final int DEV_NULL = -1;
 
   private static final Bytes SHELL = Bytes.utf8("/bin/sh");
   private static final int O_RDONLY = 0;
   private static final int O_WRONLY = 1;
   private static final int FIRST_AFTER_STANDARD = 3;
-  // Several times what actions, attributes or a set of signals need in any C library.
+  // The bytes to allocate for file actions, attributes or a signal set. This is several times what any C library needs.
   private static final int ROOM = 1024;
   private static final int SET_PROCESS_GROUP = 0x02;
   private static final int SET_SIGNAL_DEFAULTS = 0x04;
   private static final int SET_SIGNAL_MASK = 0x08;
-  // Descriptors that other threads may open between listing and starting, where none closes all.
+  // When descriptors must be closed one by one, close this many beyond the highest open one, because other threads may open more before the child starts.
   private static final int SPARE_DESCRIPTORS = 64;
 
   private final Memory devNull = new Memory(16);
@@ -51,10 +52,8 @@ public final class Spawner {
   }
 
   /**
-   * Returns a spawner for the user's programs, which get the descriptors and the limit on open
-   * files that Gleaner was called with.
-   *
-   * @param onlyOldCalls to do without what came with Linux 5.3 and with glibc 2.26 and later
+   * Returns a spawner for the user's programs, which get the descriptors and the limit on open files that Gleaner was called with.
+   * @param onlyOldCalls true to avoid the features added in Linux 5.3 and in glibc 2.26 or later, as on an older system
    */
   public static Spawner forCommands(Environment environment, boolean onlyOldCalls) {
     InheritedDescriptors descriptors = InheritedDescriptors.of(System.getenv());
@@ -68,12 +67,10 @@ public final class Spawner {
   }
 
   /**
-   * Starts a program's file with all its arguments, from its name on. One that may be executed but
-   * is in no format that the system knows (a script without its first line) is run by /bin/sh, as
-   * execvp(3) does.
-   *
-   * @param variables added to the environment, each {@code NAME=value}
-   * @param stdin descriptor to become standard input, or {@link #DEV_NULL}; so the others
+   * Starts a program. An executable file in an unknown format, such as a script without a #! line, is run by /bin/sh, as execvp(3) does.
+   * @param arguments all arguments, beginning with the program's name
+   * @param variables the {@code NAME=value} entries to add to the environment
+   * @param stdin the descriptor to use as standard input, or {@link #DEV_NULL}; likewise {@code stdout} and {@code stderr}
    */
   public Child spawn(
       Bytes path, List<Bytes> arguments, List<Bytes> variables, int stdin, int stdout, int stderr)
@@ -119,7 +116,9 @@ public final class Spawner {
     }
   }
 
-  /** As C wants them: pointers with a null at their end, then the strings that they point to. */
+  /**
+   * Builds a C string array in one allocation: a null-terminated list of pointers, followed by the strings.
+   */
   private static Memory strings(List<Bytes> all) {
     int pointers = (all.size() + 1) * Long.BYTES;
     int size = pointers;
@@ -160,7 +159,7 @@ public final class Spawner {
       Libc.CloseFrom.posix_spawn_file_actions_addclosefrom_np(actions, descriptors.highest() + 1);
       return;
     }
-    // Sockets of the JVM are not close-on-exec, so each is closed by its number, open or not.
+    // The JVM's sockets are not close-on-exec, so close every descriptor number, whether it is open or not.
     int last = FIRST_AFTER_STANDARD + SPARE_DESCRIPTORS;
     String[] open = new File("/proc/self/fd").list();
     for (String fd : open == null ? new String[0] : open) {
@@ -169,7 +168,9 @@ public final class Spawner {
     closeUpTo(actions, last);
   }
 
-  /** The results are ignored: these calls refuse a number beyond the limit, which is not open. */
+  /**
+   * Adds actions that close descriptors 3 to {@code last}, except the inherited ones. Errors are ignored: they mean that the number is above the limit on open files, and so is not open.
+   */
   private void closeUpTo(Pointer actions, int last) {
     for (int fd = FIRST_AFTER_STANDARD; fd <= last; fd++) {
       if (!descriptors.contains(fd)) {
@@ -179,9 +180,7 @@ public final class Spawner {
   }
 
   /**
-   * What every child starts with: no signal blocked or ignored, as the JVM has some, and a session
-   * of its own, which a terminal's Ctrl-C does not reach. glibc before 2.26 cannot start a session,
-   * so there the child only gets a process group of its own. Made once and never freed.
+   * Builds the spawn attributes shared by all children. They reset the signals that the JVM blocks or ignores, and start a new session, which a terminal's Ctrl-C does not reach. glibc before 2.26 cannot start a session, so there the child only gets its own process group.
    */
   private static Memory attributes(boolean onlyOldCalls) {
     Memory attributes = new Memory(ROOM);
@@ -189,7 +188,7 @@ public final class Spawner {
     Libc.posix_spawnattr_init(attributes);
     if ((onlyOldCalls || !setFlags(attributes, Libc.SPAWN_SETSID))
         && !setFlags(attributes, SET_PROCESS_GROUP | Libc.SPAWN_USEVFORK)) {
-      // A child in our own group could not be killed together with its children.
+      // A child in the worker's own process group could not be killed together with its descendants.
       throw GleanerException.configuration(
           "This system's C library cannot start a command in a process group of its own.");
     }
@@ -201,7 +200,7 @@ public final class Spawner {
       Libc.sigdelset(set, Libc.SIGSTOP);
       Libc.posix_spawnattr_setsigdefault(attributes, set);
     }
-    // Inherited as ignored it would make the system reap our children itself: no exit codes.
+    // Reset SIGCHLD. If it was inherited as ignored, the system would reap children automatically and their exit codes would be lost.
     Libc.signal(Libc.SIGCHLD, null);
     return attributes;
   }

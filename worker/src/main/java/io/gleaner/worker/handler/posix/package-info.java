@@ -1,6 +1,5 @@
 /**
- * Processes as the system has them, without what Java's own interface takes away: arguments as
- * bytes, groups, and one thread that waits for everything. A guard ends them with their worker.
+ * POSIX process control, for what {@link java.lang.ProcessBuilder} lacks: arguments as raw bytes, process groups, and waiting for all of a child's pipes on one thread. A guard process kills the children when their worker dies.
  */
 @NullMarked
 package io.gleaner.worker.handler.posix;
