@@ -62,14 +62,14 @@ final class ShareOptions {
    */
   void check(LedgerReading ledger) {
     if (completions != null) {
-      ledger.summary().ifPresent(this::suffices);
+      ledger.summary().ifPresent(this::sharesCoverAllItems);
     }
   }
 
   /**
    * Returns true if the shares together cover all items, and false while the total number of items is unknown. Throws a configuration error if they do not cover them.
    */
-  private boolean suffices(JobSummary job) {
+  private boolean sharesCoverAllItems(JobSummary job) {
     if (job.total() < 0) {
       return false;
     }
@@ -90,7 +90,7 @@ final class ShareOptions {
     if (completions == null || code != ExitCode.STOPPED || done < maxItems()) {
       return code;
     }
-    if (ledger.summary().filter(this::suffices).isEmpty()) {
+    if (ledger.summary().filter(this::sharesCoverAllItems).isEmpty()) {
       LOG.warn(
           "Did its share, but the Job is not sealed: whether {} completions are all of it is not"
               + " known yet.",

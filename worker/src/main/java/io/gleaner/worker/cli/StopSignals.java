@@ -20,17 +20,17 @@ record StopSignals(
     Worker worker,
     Handler handler,
     HandlerSettings handling,
-    TerminationLog lastWord,
+    TerminationLog terminationLog,
     CompletableFuture<ExitCode> ended) {
   /**
    * The time allowed for releasing items after the last handler has ended. If that takes longer, their leases expire instead.
    */
-  private static final Duration GIVING_BACK = Duration.ofSeconds(1);
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * How long to wait for a clean stop after the launcher has exited. It is short because the launcher's embedded servers may be gone too.
    */
-  private static final Duration AFTER_THE_LAUNCHER = Duration.ofSeconds(4);
+  private static final Duration TIMEOUT_AFTER_LAUNCHER_EXIT = Duration.ofSeconds(4);
 
   /**
    * Starts listening for SIGTERM. If {@code launched} is true, the end of standard input also stops the worker, because it means that the launcher has exited.
@@ -45,7 +45,7 @@ record StopSignals(
   private void terminated() {
     if (!ended.isDone()) {
       worker.stop(handling.drain().toMillis());
-      Runtime.getRuntime().halt(await(handling.longestStop().plus(GIVING_BACK)).code());
+      Runtime.getRuntime().halt(await(handling.longestStop().plus(RELEASE_TIMEOUT)).code());
     }
   }
 
@@ -59,7 +59,7 @@ record StopSignals(
       // Treat a read error like the end of the input.
     }
     worker.stop(0);
-    ExitCode code = await(AFTER_THE_LAUNCHER);
+    ExitCode code = await(TIMEOUT_AFTER_LAUNCHER_EXIT);
     if (!ended.isDone()) {
       worker.startNoMore();
       handler.close();
@@ -71,7 +71,7 @@ record StopSignals(
     try {
       return ended.get(time.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
-      lastWord.write("Asked to stop, and not done with that in " + time.toSeconds() + " s.");
+      terminationLog.write("Asked to stop, and not done with that in " + time.toSeconds() + " s.");
       return ExitCode.TERMINATED;
     }
   }

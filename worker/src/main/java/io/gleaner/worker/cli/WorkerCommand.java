@@ -57,7 +57,7 @@ import picocli.CommandLine.Option;
     })
 final class WorkerCommand implements Callable<Integer> {
   private final Map<String, String> env;
-  private final TerminationLog lastWord;
+  private final TerminationLog terminationLog;
 
   @Option(
       names = "--job",
@@ -125,9 +125,9 @@ final class WorkerCommand implements Callable<Integer> {
   @Option(names = "--verbose", description = "Log more, and show where an error came from.")
   boolean verbose;
 
-  WorkerCommand(Map<String, String> env, TerminationLog lastWord) {
+  WorkerCommand(Map<String, String> env, TerminationLog terminationLog) {
     this.env = env;
-    this.lastWord = lastWord;
+    this.terminationLog = terminationLog;
   }
 
   @Override
@@ -144,20 +144,20 @@ final class WorkerCommand implements Callable<Integer> {
     GleanerException.refuseIf(firstSlot < 1, "--first-slot must be at least 1.");
     String worker =
         id != null ? id : ThisHost.name() + "-" + UUID.randomUUID().toString().substring(0, 8);
-    HandlerSettings said = handlerOptions.settings(drain);
+    HandlerSettings given = handlerOptions.settings(drain);
     GleanerException.refuseIf(
-        sendOutput && said.output() == null,
+        sendOutput && given.output() == null,
         "--send-output sends the file that --output names: give that too.");
-    HandlerSettings handling = sendOutput ? said.sendingOutput() : said;
+    HandlerSettings handling = sendOutput ? given.sendingOutput() : given;
     HandlerChoice choice = HandlerChoice.of(handling, command);
     long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();
-    Endpoints there = endpoints(name);
+    Endpoints endpoints = endpoints(name);
     WorkerRun run =
         new WorkerRun(
             name,
             uid,
             worker,
-            there,
+            endpoints,
             handling,
             choice,
             share.maxItems(),
@@ -190,17 +190,17 @@ final class WorkerCommand implements Callable<Integer> {
       Worker running, HandlerSettings handling, Handler handler, RedisLedger ledger)
       throws InterruptedException {
     CompletableFuture<ExitCode> ended = new CompletableFuture<>();
-    new StopSignals(running, handler, handling, lastWord, ended).listen(launched);
+    new StopSignals(running, handler, handling, terminationLog, ended).listen(launched);
     ExitCode code = ExitCode.ERROR;
-    try (MetricsServer answering = metrics.serve(running::metrics)) {
+    try (MetricsServer metricsServer = metrics.serve(running::metrics)) {
       share.check(ledger);
       WorkerEffect.Exit end = running.run();
       code = share.exitCode(end.code(), running.itemsDone(), ledger);
       // Write the message before completing "ended", because the shutdown hook then halts the process.
-      lastWord.write(end.sentence());
+      terminationLog.write(end.sentence());
       return code;
     } catch (GleanerException e) {
-      lastWord.write(String.valueOf(e.getMessage()));
+      terminationLog.write(String.valueOf(e.getMessage()));
       throw e;
     } finally {
       ended.complete(code);

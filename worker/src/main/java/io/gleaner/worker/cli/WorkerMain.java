@@ -42,8 +42,8 @@ public final class WorkerMain {
    * Returns the configured picocli command line, for running the worker or printing its help.
    */
   public static CommandLine commandLine(Map<String, String> env, PrintWriter err) {
-    TerminationLog lastWord = new TerminationLog(env, err);
-    WorkerCommand command = new WorkerCommand(env, lastWord);
+    TerminationLog terminationLog = new TerminationLog(env, err);
+    WorkerCommand command = new WorkerCommand(env, terminationLog);
     CommandLine program = new CommandLine(command);
     program.getCommandSpec().version(PackagedFile.version(WorkerMain.class));
     return program
@@ -61,7 +61,7 @@ public final class WorkerMain {
         .setExecutionExceptionHandler(
             (error, line, parsed) -> {
               line.getErr().println("gleaner worker: " + WorkerRun.sentence(error));
-              lastWord.write(WorkerRun.sentence(error));
+              terminationLog.write(WorkerRun.sentence(error));
               if (command.verbose) {
                 error.printStackTrace(line.getErr());
               }
@@ -71,7 +71,7 @@ public final class WorkerMain {
             (error, parsed) -> {
               CommandLine line = error.getCommandLine();
               line.getErr().println("gleaner worker: " + error.getMessage());
-              lastWord.write(String.valueOf(error.getMessage()));
+              terminationLog.write(String.valueOf(error.getMessage()));
               line.getErr().println("Try 'gleaner worker --help'.");
               return ExitCode.USAGE.code();
             });

@@ -106,9 +106,9 @@ public record WorkerRun(
         return work.with(worker, opened, ledger);
       } catch (GleanerException e) {
         // If items have succeeded before, the handler's problem is local or temporary. Exit with 1 then, because exit code 2 would end the whole Job.
-        boolean own =
+        boolean localProblem =
             opened.defect() != null && ledger.summary().filter(it -> it.done() > 0).isPresent();
-        throw own ? GleanerException.permanent(String.valueOf(e.getMessage()), e) : e;
+        throw localProblem ? GleanerException.permanent(String.valueOf(e.getMessage()), e) : e;
       }
     }
   }

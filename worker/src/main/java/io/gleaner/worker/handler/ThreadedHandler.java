@@ -26,12 +26,12 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   /**
    * The maximum number of new items that one attempt may find. They travel to and from the ledger in a single message.
    */
-  public static final int MOST_FOUND = 1 << 16;
+  public static final int MAX_FOUND_ITEMS = 1 << 16;
 
   /**
    * The maximum total size of the items that one attempt may find, in bytes.
    */
-  public static final int MOST_FOUND_BYTES = 8 << 20;
+  public static final int MAX_FOUND_BYTES = 8 << 20;
 
   private static final long PAUSE_NANOS = 1_000_000;
   private static final Logger LOG = LoggerFactory.getLogger(ThreadedHandler.class);
@@ -50,14 +50,14 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   /**
    * Creates the handler without starting any thread.
    * @param name the prefix of the threads' names
-   * @param prepared configures each new thread before it starts
+   * @param configureThread configures each new thread before it starts
    */
-  protected ThreadedHandler(String name, Consumer<Thread> prepared) {
+  protected ThreadedHandler(String name, Consumer<Thread> configureThread) {
     this.executor =
         Executors.newCachedThreadPool(
             task -> {
               Thread thread = new HandlerThread(task, name + "-" + threads.incrementAndGet());
-              prepared.accept(thread);
+              configureThread.accept(thread);
               return thread;
             });
   }
@@ -77,8 +77,8 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     R run = attempt(assignment);
     running.add(run);
     Runnable task = new Start<>(this, run, assignment, whenEnded);
-    if (Thread.currentThread() instanceof HandlerThread here && here.telling && here.next == null) {
-      here.next = task;
+    if (Thread.currentThread() instanceof HandlerThread current && current.inCallback && current.next == null) {
+      current.next = task;
     } else {
       submit(task);
     }
@@ -117,12 +117,12 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   /**
    * Kills all running attempts, and returns true if they ended within the timeout. An interrupt does not shorten the wait.
    */
-  protected final boolean end(Duration patience) {
+  protected final boolean end(Duration timeout) {
     executor.shutdown();
     running.forEach(RunningAttempt::kill);
     long startedAt = System.nanoTime();
     boolean interrupted = false;
-    while (!executor.isTerminated() && System.nanoTime() - startedAt < patience.toNanos()) {
+    while (!executor.isTerminated() && System.nanoTime() - startedAt < timeout.toNanos()) {
       LockSupport.parkNanos(PAUSE_NANOS);
       interrupted |= Thread.interrupted();
     }
@@ -144,24 +144,24 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
    * Runs a task on the current thread, followed by any tasks that are started from its completion callback or are waiting for a thread.
    */
   private void runAll(Runnable first) {
-    HandlerThread here = (HandlerThread) Thread.currentThread();
+    HandlerThread current = (HandlerThread) Thread.currentThread();
     Runnable task = first;
     while (task != null) {
-      here.next = null;
+      current.next = null;
       task.run();
-      task = nextTask(here.next);
+      task = nextTask(current.next);
     }
   }
 
   private void execute(R run, Assignment assignment, Consumer<AttemptOutcome> whenEnded) {
     AttemptOutcome outcome = outcome(run, assignment, Stopwatch.start());
     running.remove(run);
-    HandlerThread here = (HandlerThread) Thread.currentThread();
-    here.telling = true;
+    HandlerThread current = (HandlerThread) Thread.currentThread();
+    current.inCallback = true;
     try {
       whenEnded.accept(outcome);
     } finally {
-      here.telling = false;
+      current.inCallback = false;
     }
   }
 
@@ -170,14 +170,14 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
       AttemptOutcome outcome = run(run, assignment, watch);
       List<Bytes> found = outcome.found();
       if (found.isEmpty()
-          || (found.size() <= MOST_FOUND
-              && found.stream().mapToLong(Bytes::size).sum() <= MOST_FOUND_BYTES)) {
+          || (found.size() <= MAX_FOUND_ITEMS
+              && found.stream().mapToLong(Bytes::size).sum() <= MAX_FOUND_BYTES)) {
         return outcome;
       }
       String error =
           "it has found more than %,d items, or more than %,d bytes of them: one item cannot add as"
               + " many at once";
-      error = String.format(Locale.ROOT, error, MOST_FOUND, MOST_FOUND_BYTES);
+      error = String.format(Locale.ROOT, error, MAX_FOUND_ITEMS, MAX_FOUND_BYTES);
       return watch.rejected(outcome, Kind.FAILED_FOR_GOOD, error);
     } catch (RuntimeException | Error e) {
       LOG.error("{} could not be run", assignment.workItem(), e);
@@ -201,7 +201,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   }
 
   private static final class HandlerThread extends Thread {
-    private boolean telling;
+    private boolean inCallback;
     private @Nullable Runnable next;
 
     HandlerThread(Runnable task, String name) {

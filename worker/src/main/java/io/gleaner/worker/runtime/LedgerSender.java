@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class LedgerSender {
   private static final Logger LOG = LoggerFactory.getLogger(LedgerSender.class);
   private static final long FIRST_PAUSE_MILLIS = 50;
-  private static final long LONGEST_PAUSE_MILLIS = 2_000;
+  private static final long MAX_PAUSE_MILLIS = 2_000;
 
   private final Ledger ledger;
   private final Mailbox mailbox;
@@ -99,8 +99,8 @@ final class LedgerSender {
     waiting = true;
     LOG.debug("the ledger does not answer, again in {} ms", pauseMillis, known);
     CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS, mailbox::run)
-        .execute(this::again);
-    pauseMillis = Math.min(pauseMillis * 2, LONGEST_PAUSE_MILLIS);
+        .execute(this::resendAll);
+    pauseMillis = Math.min(pauseMillis * 2, MAX_PAUSE_MILLIS);
     for (LedgerRequest request : List.copyOf(unanswered)) {
       if (request instanceof LedgerRequest.Renew renew) {
         unanswered.remove(request);
@@ -109,7 +109,7 @@ final class LedgerSender {
     }
   }
 
-  private void again() {
+  private void resendAll() {
     waiting = false;
     unanswered.forEach(this::call);
   }

@@ -27,7 +27,7 @@ final class Slots {
   /**
    * A chunk ends when its output reaches this many bytes. The output is one value in Redis, which disconnects a subscriber that has 32 MB pending.
    */
-  private static final long CHUNK_OUTPUT = 4 << 20;
+  private static final long MAX_CHUNK_OUTPUT_BYTES = 4 << 20;
 
   /**
    * The time limit of a chunk. A chunk that is projected to exceed it ends after half this time, so that other workers get its remaining items sooner.
@@ -120,7 +120,7 @@ final class Slots {
     }
     if (running.handedOut > running.outcomes.size() + 1) {
       // The handler has received several items of the chunk. They must not go to other workers, so let it finish them first.
-      running.late = true;
+      running.overdue = true;
       return;
     }
     runs.remove(chunk);
@@ -140,7 +140,7 @@ final class Slots {
    * The run of one item, or of a chunk's items one after another, in one slot. Guarded by the lock of {@link Slots}.
    */
   private final class Running {
-    private final Waiting what;
+    private final Waiting request;
     private final int slot;
     private final long beganAt = System.nanoTime();
     private final List<WorkItem> items;
@@ -160,7 +160,7 @@ final class Slots {
 
     private @Nullable RunningAttempt run;
     private boolean stopped;
-    private boolean late;
+    private boolean overdue;
     private long output;
 
     /**
@@ -168,11 +168,11 @@ final class Slots {
      */
     private int handedOut;
 
-    Running(Waiting what, int slot) {
-      this.what = what;
+    Running(Waiting request, int slot) {
+      this.request = request;
       this.slot = slot;
-      this.grant = what.grant;
-      this.items = Chunk.is(grant.index()) ? Chunk.unpack(what.item) : List.of(what.item);
+      this.grant = request.grant;
+      this.items = Chunk.is(grant.index()) ? Chunk.unpack(request.item) : List.of(request.item);
     }
 
     void begin() {
@@ -184,8 +184,8 @@ final class Slots {
     }
 
     private Assignment assignment(WorkItem item) {
-      long token = what.grant.token();
-      return new Assignment(job, item.index(), what.attempt, token, slot, item.body(), ahead);
+      long token = request.grant.token();
+      return new Assignment(job, item.index(), request.attempt, token, slot, item.body(), ahead);
     }
 
     /**
@@ -193,8 +193,8 @@ final class Slots {
      */
     private List<Assignment> handOut() {
       synchronized (Slots.this) {
-        boolean room = micros() < longestChunkMicros / 4 && output < CHUNK_OUTPUT / 4;
-        if (!room || late || stopped || !Chunk.is(grant.index())) {
+        boolean room = micros() < longestChunkMicros / 4 && output < MAX_CHUNK_OUTPUT_BYTES / 4;
+        if (!room || overdue || stopped || !Chunk.is(grant.index())) {
           return List.of();
         }
         int from = outcomes.size() + 1;
@@ -219,7 +219,7 @@ final class Slots {
           mailbox.post(new WorkerEvent.HandlerUnusable(defect));
           withdraw();
           // The handler is at fault, so this does not count as an attempt, either for a single item or in a chunk.
-          leave(new WorkerEvent.HandlerNotStarted(grant));
+          freeSlot(new WorkerEvent.HandlerNotStarted(grant));
           return;
         }
         outcomes.add(outcome);
@@ -227,22 +227,22 @@ final class Slots {
         boolean chunk = Chunk.is(grant.index());
         boolean begun = handler.isAhead(slot);
         handedOut = begun ? handedOut : 0;
-        boolean inTime = begun || (!late && fits(micros()) && Mailbox.now() < what.startBy);
-        boolean last = outcomes.size() == items.size() || output >= CHUNK_OUTPUT;
+        boolean inTime = begun || (!overdue && fits(micros()) && Mailbox.now() < request.startBy);
+        boolean last = outcomes.size() == items.size() || output >= MAX_CHUNK_OUTPUT_BYTES;
         if (chunk && !last && inTime && !stopped && !closed) {
           begin();
           return;
         }
-        leave(new WorkerEvent.HandlerEnded(grant, outcome, micros()));
+        freeSlot(new WorkerEvent.HandlerEnded(grant, outcome, micros()));
       }
     }
 
     /**
-     * Frees the slot and starts the next waiting item. Posts {@code ofItem} for a single item, or the outcomes so far for a chunk.
+     * Frees the slot and starts the next waiting item. Posts {@code itemEvent} for a single item, or the outcomes so far for a chunk.
      */
-    private void leave(WorkerEvent ofItem) {
+    private void freeSlot(WorkerEvent itemEvent) {
       handler.takeBack(slot);
-      mailbox.post(Chunk.is(grant.index()) ? chunkEnded(false) : ofItem);
+      mailbox.post(Chunk.is(grant.index()) ? chunkEnded(false) : itemEvent);
       runs.remove(grant);
       taken.clear(slot);
       startNext();

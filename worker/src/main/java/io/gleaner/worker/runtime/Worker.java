@@ -31,17 +31,17 @@ public final class Worker {
   /**
    * The number of polls to wait before warning about uncollected results. A collector that is merely slower than the workers frees space within that time.
    */
-  private static final int PATIENT_POLLS = 10;
+  private static final int POLLS_BEFORE_WARNING = 10;
 
   private final WorkerMachine machine;
   private final List<WorkerEvent> arrived = new ArrayList<>();
   private final Mailbox mailbox = new Mailbox(arrived::add);
   private final Ledger ledger;
-  private final LedgerSender calls;
+  private final LedgerSender sender;
   private final Function<LedgerSpec, ItemConsumer> queue;
   private final Slots slots;
   private final Consumer<Duration> guard;
-  private final long patienceMillis;
+  private final long warningDelayMillis;
 
   /**
    * Written only by the worker's thread; other threads may read it.
@@ -53,7 +53,7 @@ public final class Worker {
   /**
    * The time at which to warn about uncollected results, or null if the ledger has not reported any since the last item started.
    */
-  private @Nullable Long complainAt;
+  private @Nullable Long warnAt;
 
   private @Nullable ItemConsumer consumer;
   private WorkerEffect.@Nullable Exit exit;
@@ -75,12 +75,12 @@ public final class Worker {
     this.machine = new WorkerMachine(settings);
     this.ledger = ledger;
     this.queue = queue;
-    this.calls = new LedgerSender(ledger, mailbox);
+    this.sender = new LedgerSender(ledger, mailbox);
     this.slots =
         new Slots(
             job, firstSlot, settings.slots(), settings.longestChunkMillis(), handler, mailbox);
     this.guard = guard;
-    this.patienceMillis = PATIENT_POLLS * settings.pollMillis();
+    this.warningDelayMillis = POLLS_BEFORE_WARNING * settings.pollMillis();
   }
 
   /**
@@ -165,11 +165,11 @@ public final class Worker {
   private void carryOut(WorkerEffect effect) {
     LOG.trace("{}", effect);
     if (effect instanceof WorkerEffect.Send send) {
-      calls.send(send.request());
+      sender.send(send.request());
     } else if (effect instanceof WorkerEffect.Barrier barrier) {
-      calls.barrier(barrier.number());
+      sender.barrier(barrier.number());
     } else if (effect instanceof WorkerEffect.StartHandler start) {
-      complainAt = null;
+      warnAt = null;
       slots.start(start.item(), start.grant(), start.attempt(), start.startBy());
     } else if (effect instanceof WorkerEffect.WithdrawHandlers) {
       slots.withdraw();
@@ -178,7 +178,7 @@ public final class Worker {
     } else if (effect instanceof WorkerEffect.StopHandler stop) {
       slots.stop(stop.grant(), stop.hard());
     } else if (effect instanceof WorkerEffect.ResultsWait waiting) {
-      complain(waiting.bytes());
+      warnOfUncollectedResults(waiting.bytes());
     } else if (effect instanceof WorkerEffect.Exit leave) {
       leave(leave);
     } else {
@@ -186,11 +186,11 @@ public final class Worker {
     }
   }
 
-  private void complain(long waitingBytes) {
-    if (complainAt == null) {
-      complainAt = Mailbox.now() + patienceMillis;
-    } else if (Mailbox.now() >= complainAt) {
-      complainAt = Long.MAX_VALUE;
+  private void warnOfUncollectedResults(long waitingBytes) {
+    if (warnAt == null) {
+      warnAt = Mailbox.now() + warningDelayMillis;
+    } else if (Mailbox.now() >= warnAt) {
+      warnAt = Long.MAX_VALUE;
       LOG.warn(
           "Taking no more items: results of {} bytes wait to be collected, which is the job's"
               + " limit. gleaner results collects them.",

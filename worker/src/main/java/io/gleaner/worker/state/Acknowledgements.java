@@ -12,22 +12,22 @@ final class Acknowledgements {
    * Schedules an item for acknowledgement after the ledger has reported it as finished, by any worker. If another delivery of the item arrived while the request was in flight, the item is claimed again instead, because that delivery may be a dead letter that is being retried.
    */
   static void settle(WorkerDraft draft, InFlightItem item) {
-    if (item.joined) {
-      draft.items.put(item.in(Step.WAITING, 0));
+    if (item.deliveredAgain) {
+      draft.items.put(item.resetTo(Step.WAITING, 0));
     } else {
-      InFlightItem settled = item.in(Step.SETTLED, draft.state.barriers + 1);
-      settled.left = item.left;
+      InFlightItem settled = item.resetTo(Step.SETTLED, draft.state.barriers + 1);
+      settled.toPublish = item.toPublish;
       draft.putOrDrop(settled);
     }
   }
 
   private static void acknowledge(WorkerDraft draft, InFlightItem item) {
     for (DeliveryId id : item.deliveries) {
-      if (item.left.isEmpty()) {
+      if (item.toPublish.isEmpty()) {
         draft.effect(new WorkerEffect.Acknowledge(id));
       } else {
         // Publish the items for every delivery: one delivery may already be lost, and another may be its redelivery.
-        Unpacking.unpack(draft, id, item.left);
+        Unpacking.unpack(draft, id, item.toPublish);
       }
     }
     draft.drop(item);
@@ -36,7 +36,7 @@ final class Acknowledgements {
   /**
    * Requests a durability barrier if an item or the Job's end is waiting for one. Only one barrier is in flight at a time, because one disk sync covers many items.
    */
-  static void ask(WorkerDraft draft) {
+  static void requestBarrier(WorkerDraft draft) {
     boolean wanted =
         draft.state.endBarrier > draft.state.barriers || draft.items.count(Step.SETTLED) > 0;
     if (wanted
@@ -45,14 +45,14 @@ final class Acknowledgements {
       draft.state.barriers++;
       draft.state.barrierSince = draft.now;
       draft.effect(new WorkerEffect.Barrier(draft.state.barriers));
-      watch(draft);
+      detectSlowBarrier(draft);
     }
   }
 
   /**
    * Marks barriers as slow as soon as the pending one is overdue, so that slots do not sit idle until the first slow barrier completes.
    */
-  static void watch(WorkerDraft draft) {
+  static void detectSlowBarrier(WorkerDraft draft) {
     if (draft.state.barrierSince != WorkerState.NEVER
         && !draft.state.prefetch.slowBarrier()
         && draft.due(draft.state.barrierSince + Prefetch.SLOW_BARRIER_MILLIS)) {
@@ -63,7 +63,7 @@ final class Acknowledgements {
   static void passed(WorkerDraft draft, long number) {
     draft.state.prefetch = draft.state.prefetch.barrier(draft.now - draft.state.barrierSince);
     draft.state.barrierSince = WorkerState.NEVER;
-    for (InFlightItem item : draft.items.at(Step.SETTLED)) {
+    for (InFlightItem item : draft.items.inStep(Step.SETTLED)) {
       if (item.due <= number) {
         acknowledge(draft, item);
       }
@@ -81,8 +81,8 @@ final class Acknowledgements {
     draft.state.endBarrier = 0;
     draft.state.view = null;
     draft.state.renewDue = draft.now;
-    for (InFlightItem item : draft.items.at(Step.SETTLED)) {
-      draft.items.put(item.in(Step.WAITING, 0));
+    for (InFlightItem item : draft.items.inStep(Step.SETTLED)) {
+      draft.items.put(item.resetTo(Step.WAITING, 0));
     }
   }
 }

@@ -24,7 +24,7 @@ final class Exchanges {
   /**
    * Limits the bytes of items and outputs in one request. The first item always fits.
    */
-  private static final long MOST_BYTES = 4L << 20;
+  private static final long MAX_REQUEST_BYTES = 4L << 20;
 
   /**
    * In a Job with a high rate limit, the ledger grants at once the starts that were missed within this many microseconds.
@@ -38,20 +38,20 @@ final class Exchanges {
     List<Commit> commits = commits(draft);
     List<Claim> claims = new ArrayList<>();
     if (draft.working() && draft.due(draft.state.claimsPausedUntil)) {
-      List<InFlightItem> waiting = inTurn(draft);
+      List<InFlightItem> waiting = inClaimOrder(draft);
       // Do not prefetch while claiming a suspect item, which may crash this worker.
-      boolean alone = !waiting.isEmpty() && waiting.get(0).alone;
-      boolean batch = !alone && draft.state.prefetch.ahead() > 0;
-      int room = Math.min(alone ? draft.freeSlots() : draft.room(), mayStart(draft));
+      boolean suspect = !waiting.isEmpty() && waiting.get(0).suspect;
+      boolean batch = !suspect && draft.state.prefetch.ahead() > 0;
+      int room = Math.min(suspect ? draft.freeSlots() : draft.room(), maxClaimsUnderRate(draft));
       if (!waiting.isEmpty() && waiting.get(0).isolated && Isolation.isClear(draft)) {
         room = 1;
       }
       long bytes = 0;
       for (InFlightItem item : waiting) {
         bytes += item.bodyWanted ? item.work.body().size() : 0;
-        if (claims.size() < room && (bytes <= MOST_BYTES || claims.isEmpty())) {
+        if (claims.size() < room && (bytes <= MAX_REQUEST_BYTES || claims.isEmpty())) {
           claims.add(claim(item, batch));
-          draft.items.put(item.again(Step.CLAIMING, item.bodyWanted, batch));
+          draft.items.put(item.forAnotherClaim(Step.CLAIMING, item.bodyWanted, batch));
         }
       }
     }
@@ -63,7 +63,7 @@ final class Exchanges {
   /**
    * Returns how many claims are worth sending under the Job's rate limit: as many as the ledger may grant at once, plus one whose refusal tells the worker its next turn. Without a rate limit, there is no maximum.
    */
-  private static int mayStart(WorkerDraft draft) {
+  private static int maxClaimsUnderRate(WorkerDraft draft) {
     long step = draft.spec().stepMicros();
     return step == 0 ? Integer.MAX_VALUE : (int) (2 + CATCH_UP_MICROS / step);
   }
@@ -74,14 +74,14 @@ final class Exchanges {
   private static List<Commit> commits(WorkerDraft draft) {
     List<Commit> commits = new ArrayList<>();
     long bytes = 0;
-    for (InFlightItem item : draft.items.at(Step.ENDED)) {
+    for (InFlightItem item : draft.items.inStep(Step.ENDED)) {
       Commit next = commit(draft, item);
       bytes += next.item().size() + next.outcome().size();
-      if (bytes > MOST_BYTES && !commits.isEmpty()) {
+      if (bytes > MAX_REQUEST_BYTES && !commits.isEmpty()) {
         return commits;
       }
       commits.add(next);
-      draft.items.put(item.at(Step.COMMITTING, 0));
+      draft.items.put(item.moveTo(Step.COMMITTING, 0));
     }
     return commits;
   }
@@ -89,10 +89,10 @@ final class Exchanges {
   /**
    * Returns the waiting items in the order in which to claim them: isolated, then suspect, then the rest. Until the rate limit gives this worker its next turn, only items that already have an outcome are returned, since they need no new start.
    */
-  private static List<InFlightItem> inTurn(WorkerDraft draft) {
-    List<InFlightItem> waiting = new ArrayList<>(draft.items.at(Step.WAITING));
+  private static List<InFlightItem> inClaimOrder(WorkerDraft draft) {
+    List<InFlightItem> waiting = new ArrayList<>(draft.items.inStep(Step.WAITING));
     waiting.removeIf(item -> item.outcome == null && !draft.due(draft.state.turnAt));
-    waiting.sort(Comparator.comparing(item -> item.isolated ? 0 : item.alone ? 1 : 2));
+    waiting.sort(Comparator.comparing(item -> item.isolated ? 0 : item.suspect ? 1 : 2));
     return waiting;
   }
 
@@ -145,15 +145,15 @@ final class Exchanges {
       terminal(draft, item, ended.kind());
     } else if (outcome instanceof CommitOutcome.Found found) {
       List<WorkItem> items = WorkItem.from(found.first(), ended.found());
-      terminal(draft, item.leaving(items), ended.kind());
+      terminal(draft, item.withItemsToPublish(items), ended.kind());
     } else if (outcome instanceof CommitOutcome.NotSealed) {
       // Keep the item even if it has no delivery (it was lost, or belonged to a chunk), so that its outcome is not lost.
-      draft.items.put(item.at(Step.PARKED, draft.now + draft.settings.pollMillis()));
+      draft.items.put(item.moveTo(Step.PARKED, draft.now + draft.settings.pollMillis()));
     } else if (outcome instanceof CommitOutcome.RetryAfter retry) {
-      draft.putOrDrop(item.in(Step.PARKED, draft.now + retry.waitMillis()));
+      draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + retry.waitMillis()));
     } else {
       // The commit was refused. Claim the item again to learn who holds it now. If another worker does, or the grant is a new one, this attempt's result is discarded.
-      draft.putOrDrop(item.again(Step.WAITING, false, true));
+      draft.putOrDrop(item.forAnotherClaim(Step.WAITING, false, true));
     }
   }
 
@@ -161,7 +161,7 @@ final class Exchanges {
     boolean done = kind == AttemptOutcome.Kind.DONE;
     draft.state.done += done ? 1 : 0;
     draft.state.dead += done ? 0 : 1;
-    if (draft.left() <= 0) {
+    if (draft.remainingItems() <= 0) {
       draft.state.stopBy = Math.min(draft.state.stopBy, draft.now);
     }
     Acknowledgements.settle(draft, item);
@@ -173,18 +173,18 @@ final class Exchanges {
       granted(draft, item, granted, sentAt + draft.leaseMillis());
     } else if (outcome instanceof ClaimOutcome.HeldByAnother held) {
       // Keep the delivery, because the worker that holds the lease may have lost its own.
-      draft.putOrDrop(item.in(Step.PARKED, draft.now + held.waitMillis()));
+      draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + held.waitMillis()));
     } else if (outcome instanceof ClaimOutcome.NotYet notYet) {
-      draft.putOrDrop(item.in(Step.PARKED, draft.now + notYet.waitMillis()));
+      draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + notYet.waitMillis()));
     } else if (outcome instanceof ClaimOutcome.Terminal
         || outcome instanceof ClaimOutcome.OutOfAttempts) {
       Acknowledgements.settle(draft, item);
     } else if (outcome instanceof ClaimOutcome.Loose) {
-      Acknowledgements.settle(draft, item.leaving(Chunk.unpack(item.work)));
+      Acknowledgements.settle(draft, item.withItemsToPublish(Chunk.unpack(item.work)));
     } else if (outcome instanceof ClaimOutcome.Finder finder) {
-      Acknowledgements.settle(draft, item.leaving(finder.items()));
+      Acknowledgements.settle(draft, item.withItemsToPublish(finder.items()));
     } else if (outcome instanceof ClaimOutcome.BodyWanted) {
-      draft.items.put(item.waiting(true, item.alone));
+      draft.items.put(item.waiting(true, item.suspect));
     } else if (outcome instanceof ClaimOutcome.Suspect) {
       // More suspect items may follow, so stop prefetching until they have been processed.
       draft.state.prefetch = draft.state.prefetch.stalled(draft.settings, draft.now);
@@ -204,7 +204,7 @@ final class Exchanges {
         draft.effect(new WorkerEffect.ResultsWait(full.waitingBytes()));
       }
       // The item keeps waiting. If the Job is suspended or has ended, the Job view in the same reply says so, and Shutdown handles it.
-      draft.putOrDrop(item.in(Step.WAITING, 0));
+      draft.putOrDrop(item.resetTo(Step.WAITING, 0));
     }
   }
 
@@ -213,7 +213,7 @@ final class Exchanges {
     Grant grant = new Grant(item.index(), granted.token());
     if (item.outcome != null && grant.equals(item.grant)) {
       // The old grant is still valid, so commit the existing outcome without running the item again.
-      draft.items.put(item.at(Step.ENDED, 0).until(until));
+      draft.items.put(item.moveTo(Step.ENDED, 0).withLeaseUntil(until));
       return;
     }
     InFlightItem running = item.granted(grant, granted.attempt(), until);
@@ -225,9 +225,9 @@ final class Exchanges {
     }
     long startBy = until - Leases.marginMillis(draft.leaseMillis());
     // Fencing tokens increase, and each allows one start. A token that is not newer than the last one started was already used: its handler has ended or was withdrawn, and the outcome is no longer known.
-    boolean fresh = grant.token() > draft.state.newestStart;
+    boolean fresh = grant.token() > draft.state.lastStartedToken;
     if (draft.working() && fresh && draft.now < startBy) {
-      draft.state.newestStart = grant.token();
+      draft.state.lastStartedToken = grant.token();
       draft.items.put(running);
       draft.effect(new WorkerEffect.StartHandler(item.work, grant, granted.attempt(), startBy));
     } else {

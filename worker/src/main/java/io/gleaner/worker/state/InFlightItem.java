@@ -62,7 +62,7 @@ final class InFlightItem implements Cloneable {
   /**
    * True if the item may have crashed a worker before. Such an item is never prefetched: it is claimed only when a slot is free.
    */
-  boolean alone;
+  boolean suspect;
 
   /**
    * True if the ledger grants the item only when nothing else runs on this worker. Reset when the item is parked.
@@ -96,7 +96,7 @@ final class InFlightItem implements Cloneable {
   /**
    * True if another delivery of the item arrived while a claim or commit was in flight. The reply does not cover that delivery, which may be a dead letter that is being retried.
    */
-  boolean joined;
+  boolean deliveredAgain;
 
   /**
    * What the item waits for, which depends on its step. PARKED: the time at which to try again. SETTLED: the number of the barrier that must pass. A RUNNING chunk: the time at which to split it.
@@ -106,7 +106,7 @@ final class InFlightItem implements Cloneable {
   /**
    * The items to publish before this one is acknowledged: a chunk's unfinished items, or the items that the handler found.
    */
-  List<WorkItem> left = List.of();
+  List<WorkItem> toPublish = List.of();
 
   InFlightItem(WorkItem work, PSortedSet<DeliveryId> deliveries) {
     this.work = work;
@@ -120,7 +120,7 @@ final class InFlightItem implements Cloneable {
   /**
    * Returns a copy of this item with {@code change} applied to it.
    */
-  InFlightItem but(Consumer<InFlightItem> change) {
+  InFlightItem copyWith(Consumer<InFlightItem> change) {
     try {
       InFlightItem copy = (InFlightItem) clone();
       change.accept(copy);
@@ -133,10 +133,10 @@ final class InFlightItem implements Cloneable {
   /**
    * Returns a copy of this item in step {@code next}, without its grant and outcome. Only the deliveries and the suspect and isolated flags are kept.
    */
-  InFlightItem in(Step next, long nextDue) {
+  InFlightItem resetTo(Step next, long nextDue) {
     InFlightItem bare = new InFlightItem(work, deliveries);
     bare.step = next;
-    bare.alone = alone;
+    bare.suspect = suspect;
     bare.isolated = isolated && next != Step.PARKED;
     bare.due = nextDue;
     return bare;
@@ -145,12 +145,12 @@ final class InFlightItem implements Cloneable {
   /**
    * Returns a copy of this item in step {@code next} that keeps its grant and outcome.
    */
-  InFlightItem at(Step next, long nextDue) {
-    return but(
+  InFlightItem moveTo(Step next, long nextDue) {
+    return copyWith(
         item -> {
           item.step = next;
           item.bodyWanted = false;
-          item.joined = false;
+          item.deliveredAgain = false;
           item.due = nextDue;
         });
   }
@@ -159,17 +159,17 @@ final class InFlightItem implements Cloneable {
    * Returns a copy of this item that waits to be claimed again, optionally with its body or as a suspect.
    */
   InFlightItem waiting(boolean withBody, boolean suspect) {
-    InFlightItem waiting = in(Step.WAITING, 0);
+    InFlightItem waiting = resetTo(Step.WAITING, 0);
     waiting.bodyWanted = withBody;
-    waiting.alone = suspect;
+    waiting.suspect = suspect;
     return waiting;
   }
 
   /**
    * Returns a copy of this item for another claim. It keeps its grant and outcome, because a restarted ledger may reply that the grant is still valid. An item that already ran outside a batch stays outside one, regardless of {@code inBatch}.
    */
-  InFlightItem again(Step next, boolean withBody, boolean inBatch) {
-    InFlightItem again = in(next, 0);
+  InFlightItem forAnotherClaim(Step next, boolean withBody, boolean inBatch) {
+    InFlightItem again = resetTo(next, 0);
     again.bodyWanted = withBody;
     again.batch = inBatch && (batch || outcome == null);
     again.grant = grant;
@@ -179,7 +179,7 @@ final class InFlightItem implements Cloneable {
   }
 
   InFlightItem granted(Grant newGrant, int newAttempt, long until) {
-    InFlightItem running = in(Step.RUNNING, 0);
+    InFlightItem running = resetTo(Step.RUNNING, 0);
     running.batch = batch;
     running.grant = newGrant;
     running.attempt = newAttempt;
@@ -187,31 +187,31 @@ final class InFlightItem implements Cloneable {
     return running;
   }
 
-  InFlightItem ended(AttemptOutcome how) {
-    return at(Step.ENDED, 0).but(item -> item.outcome = how);
+  InFlightItem ended(AttemptOutcome attemptOutcome) {
+    return moveTo(Step.ENDED, 0).copyWith(item -> item.outcome = attemptOutcome);
   }
 
-  InFlightItem until(long time) {
-    return but(item -> item.leaseUntil = time);
+  InFlightItem withLeaseUntil(long time) {
+    return copyWith(item -> item.leaseUntil = time);
   }
 
-  InFlightItem with(PSortedSet<DeliveryId> other) {
-    return but(item -> item.deliveries = other);
+  InFlightItem withDeliveries(PSortedSet<DeliveryId> other) {
+    return copyWith(item -> item.deliveries = other);
   }
 
-  InFlightItem leaving(List<WorkItem> items) {
-    return but(item -> item.left = items);
+  InFlightItem withItemsToPublish(List<WorkItem> items) {
+    return copyWith(item -> item.toPublish = items);
   }
 
   /**
    * Returns a copy of this item with an additional delivery. Earlier ledger replies do not cover that delivery, so a settled item must be claimed again.
    */
-  InFlightItem joinedBy(DeliveryId another) {
-    InFlightItem joined = with(deliveries.plus(another));
+  InFlightItem withAnotherDelivery(DeliveryId another) {
+    InFlightItem joined = withDeliveries(deliveries.plus(another));
     if (step == Step.SETTLED) {
-      return joined.in(Step.WAITING, 0);
+      return joined.resetTo(Step.WAITING, 0);
     }
-    joined.joined = step == Step.CLAIMING || step == Step.COMMITTING;
+    joined.deliveredAgain = step == Step.CLAIMING || step == Step.COMMITTING;
     return joined;
   }
 
@@ -223,7 +223,7 @@ final class InFlightItem implements Cloneable {
   }
 
   InFlightItem unparked() {
-    return awaitsSeal() ? at(Step.ENDED, 0) : in(Step.WAITING, 0);
+    return awaitsSeal() ? moveTo(Step.ENDED, 0) : resetTo(Step.WAITING, 0);
   }
 
   /** Returns true if the worker must claim no other item because of this one. */

@@ -42,12 +42,12 @@ final class InFlightItems {
     return byIndex.size();
   }
 
-  boolean haveChunk() {
+  boolean hasChunk() {
     return !byIndex.isEmpty() && Chunk.is(byIndex.get(0).index());
   }
 
   /** Returns true if an item {@linkplain InFlightItem#excludesOthers excludes others}. */
-  boolean haveExclusive() {
+  boolean hasExclusive() {
     return exclusive > 0;
   }
 
@@ -82,7 +82,7 @@ final class InFlightItems {
   /**
    * Returns a snapshot of the items that are in the given step, sorted by index.
    */
-  List<InFlightItem> at(Step step) {
+  List<InFlightItem> inStep(Step step) {
     List<InFlightItem> found = new ArrayList<>(count(step));
     for (int i = 0; found.size() < count(step); i++) {
       if (byIndex.get(i).step == step) {

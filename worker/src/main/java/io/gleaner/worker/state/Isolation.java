@@ -13,19 +13,19 @@ final class Isolation {
    * Marks an item as isolated and makes it wait until the worker runs nothing else.
    */
   static void begin(WorkerDraft draft, InFlightItem item) {
-    draft.putOrDrop(item.waiting(item.bodyWanted, true).but(each -> each.isolated = true));
+    draft.putOrDrop(item.waiting(item.bodyWanted, true).copyWith(each -> each.isolated = true));
   }
 
   /** Returns true if nothing runs, every outcome has been sent, and --max-items allows one more. */
   static boolean isClear(WorkerDraft draft) {
     InFlightItems items = draft.items;
     return items.count(Step.RUNNING) + items.count(Step.CLAIMING) + items.count(Step.ENDED) == 0
-        && draft.left() > items.count(Step.COMMITTING);
+        && draft.remainingItems() > items.count(Step.COMMITTING);
   }
 
   /** Returns the one isolated item that the worker keeps waiting, or null if there is none. */
   static @Nullable InFlightItem next(WorkerDraft draft) {
-    if (!draft.items.haveExclusive()) {
+    if (!draft.items.hasExclusive()) {
       return null;
     }
     InFlightItem next = null;

@@ -13,32 +13,32 @@ final class LaneCredit {
   /**
    * Limits the lanes that are opened because deliveries are waiting for a slow barrier. Each lane is an AMQP channel, and a connection allows 2,047 by default.
    */
-  private static final int MOST_LANES = 256;
+  private static final int MAX_LANES = 256;
 
   static void adjust(WorkerDraft draft) {
     WorkerState state = draft.state;
     // The unused credit of each lane. For a cancelled lane, the value is minus the number of deliveries that it still holds.
-    Map<Integer, Integer> left = new HashMap<>(state.lanes);
-    left.replaceAll((lane, credit) -> credit - draft.items.deliveries(lane));
-    state.aside.forEach(id -> left.computeIfPresent(id.lane(), (lane, credit) -> credit - 1));
+    Map<Integer, Integer> unused = new HashMap<>(state.lanes);
+    unused.replaceAll((lane, credit) -> credit - draft.items.deliveries(lane));
+    state.aside.forEach(id -> unused.computeIfPresent(id.lane(), (lane, credit) -> credit - 1));
     int wanted = wanted(draft);
     int free = 0;
-    for (int credit : left.values()) {
+    for (int credit : unused.values()) {
       free += Math.max(0, credit);
     }
     while (free > wanted) {
-      Map.Entry<Integer, Integer> lane = leastMissed(left, free - wanted);
+      Map.Entry<Integer, Integer> lane = laneToCancel(unused, free - wanted);
       free -= lane.getValue();
-      cancel(draft, left, lane.getKey());
+      cancel(draft, unused, lane.getKey());
     }
     int missing = wanted - free;
-    if (state.queueUp && missing >= fewest(draft)) {
+    if (state.queueUp && missing >= minLaneCredit(draft)) {
       if (state.prefetch.slowBarrier()) {
         // With slow barriers, many deliveries are acknowledged at once, and their lanes would then receive as many new ones. Prevent that by cancelling each lane whose credit is used up.
         state.lanes.forEach(
             (lane, credit) -> {
-              if (credit > 0 && left.getOrDefault(lane, 0) <= 0) {
-                cancel(draft, left, lane);
+              if (credit > 0 && unused.getOrDefault(lane, 0) <= 0) {
+                cancel(draft, unused, lane);
               }
             });
       }
@@ -48,7 +48,7 @@ final class LaneCredit {
     }
     state.lanes.forEach(
         (lane, credit) -> {
-          if (credit == 0 && left.getOrDefault(lane, 0) == 0) {
+          if (credit == 0 && unused.getOrDefault(lane, 0) == 0) {
             state.lanes = state.lanes.minus(lane);
             draft.effect(new WorkerEffect.CloseLane(lane));
           }
@@ -58,8 +58,8 @@ final class LaneCredit {
   /**
    * Returns the smallest credit for which it is worth opening a lane. That is 1, unless barriers are slow: then it is about half the prefetch, or less when the worker is close to its --max-items limit.
    */
-  private static int fewest(WorkerDraft draft) {
-    long ahead = Math.min(draft.state.prefetch.ahead(), draft.left() - draft.settings.slots());
+  private static int minLaneCredit(WorkerDraft draft) {
+    long ahead = Math.min(draft.state.prefetch.ahead(), draft.remainingItems() - draft.settings.slots());
     return draft.state.prefetch.slowBarrier() && ahead > 0 ? (int) (1 + ahead / 2) : 1;
   }
 
@@ -72,13 +72,13 @@ final class LaneCredit {
         draft.working()
             && draft.due(draft.state.claimsPausedUntil)
             && items.count(Step.PARKED) + draft.state.aside.size() < draft.settings.maxParked();
-    int behind = draft.state.lanes.size() < MOST_LANES ? draft.state.prefetch.behind() : 0;
+    int mayAwaitBarrier = draft.state.lanes.size() < MAX_LANES ? draft.state.prefetch.maxAwaitingBarrier() : 0;
     int coming =
         draft.room()
             - items.count(Step.WAITING)
             - items.count(Step.ENDED)
             - items.count(Step.COMMITTING)
-            - Math.max(0, items.count(Step.SETTLED) - behind)
+            - Math.max(0, items.count(Step.SETTLED) - mayAwaitBarrier)
             - items.count(Step.RELEASING);
     return taking ? Math.max(0, coming) : 0;
   }
@@ -86,17 +86,17 @@ final class LaneCredit {
   /**
    * Chooses the lane to cancel: the newest one whose unused credit is at most {@code surplus}, or else the newest one with any unused credit.
    */
-  private static Map.Entry<Integer, Integer> leastMissed(Map<Integer, Integer> left, int surplus) {
+  private static Map.Entry<Integer, Integer> laneToCancel(Map<Integer, Integer> unused, int surplus) {
     Comparator<Map.Entry<Integer, Integer>> spare =
         Comparator.comparing(lane -> lane.getValue() <= surplus);
-    return left.entrySet().stream()
+    return unused.entrySet().stream()
         .filter(lane -> lane.getValue() > 0)
         .max(spare.thenComparing(Map.Entry::getKey))
         .orElseThrow();
   }
 
-  private static void cancel(WorkerDraft draft, Map<Integer, Integer> left, int lane) {
-    left.merge(lane, -draft.state.lanes.getOrDefault(lane, 0), Integer::sum);
+  private static void cancel(WorkerDraft draft, Map<Integer, Integer> unused, int lane) {
+    unused.merge(lane, -draft.state.lanes.getOrDefault(lane, 0), Integer::sum);
     draft.state.lanes = draft.state.lanes.plus(lane, 0);
     draft.effect(new WorkerEffect.CancelLane(lane));
   }

@@ -30,7 +30,7 @@ final class Leases {
    * Stops the handlers whose lease is about to expire. This runs at the start of every step, because the worker may have been frozen, and again at the end, for leases that the step has added.
    */
   static void enforce(WorkerDraft draft) {
-    for (InFlightItem item : draft.items.at(Step.RUNNING)) {
+    for (InFlightItem item : draft.items.inStep(Step.RUNNING)) {
       long killAt = item.leaseUntil - marginMillis(draft.leaseMillis());
       if (draft.due(killAt)) {
         stop(draft, item, Stop.LEASE, true);
@@ -44,15 +44,15 @@ final class Leases {
    * Asks a handler to stop, or kills it if {@code hard} is true. Does nothing if the handler has already received the same or a stronger signal.
    */
   static void stop(WorkerDraft draft, InFlightItem item, Stop why, boolean hard) {
-    boolean told = item.stop != Stop.NO;
-    if (told && (item.killed || !hard)) {
+    boolean alreadyAsked = item.stop != Stop.NO;
+    if (alreadyAsked && (item.killed || !hard)) {
       return;
     }
     draft.items.put(
-        item.but(
+        item.copyWith(
             each -> {
-              each.stop = told ? each.stop : why;
-              each.terminatedAt = told ? each.terminatedAt : draft.now;
+              each.stop = alreadyAsked ? each.stop : why;
+              each.terminatedAt = alreadyAsked ? each.terminatedAt : draft.now;
               each.killed = hard;
             }));
     draft.effect(new WorkerEffect.StopHandler(Objects.requireNonNull(item.grant), hard));
@@ -86,25 +86,25 @@ final class Leases {
     boolean complete =
         !draft.awaits(LedgerRequest.Exchange.class)
             && draft.items.count(Step.RELEASING) == 0
-            && draft.state.again.isEmpty();
+            && draft.state.toResend.isEmpty();
     return new LedgerRequest.Renew(draft.info(), held, complete, draft.state.epoch);
   }
 
   static void renewed(
       WorkerDraft draft, LedgerRequest.Renew request, LedgerReply.Renewed reply, long sentAt) {
-    boolean passed = false;
+    boolean listedReturnedGrant = false;
     for (int i = 0; i < request.held().size(); i++) {
       LedgerRequest.Held held = request.held().get(i);
       InFlightItem item = draft.items.get(held.grant().index());
       if (item == null || !item.held() || !held.grant().equals(item.grant)) {
-        passed = true;
+        listedReturnedGrant = true;
       } else if (reply.held().get(i)) {
-        draft.items.put(item.until(Math.max(item.leaseUntil, sentAt + draft.leaseMillis())));
+        draft.items.put(item.withLeaseUntil(Math.max(item.leaseUntil, sentAt + draft.leaseMillis())));
       } else if (item.step == Step.RUNNING) {
         stop(draft, item, Stop.LEASE, true);
       }
     }
-    if (passed && draft.ended()) {
+    if (listedReturnedGrant && draft.ended()) {
       // The heartbeat listed a grant that the previous request had returned, so the ledger has recorded it again. No worker can exit until another heartbeat corrects that, so send one now.
       draft.state.renewDue = draft.now;
     }

@@ -7,10 +7,10 @@ import io.gleaner.item.Chunk;
  * @param meanNanos the moving average of a handler's run time, or -1 if no handler has finished yet
  * @param meanBytes the moving average of the size of an item plus its output
  * @param ahead the number of messages (items or chunks) to prefetch
- * @param movedAt the time at which a handler last finished, or was started while none was running
+ * @param lastProgressAt the time at which a handler last finished, or was started while none was running
  * @param barrierMillis the moving average of the time that a durability barrier takes
  */
-record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long barrierMillis) {
+record Prefetch(long meanNanos, long meanBytes, int ahead, long lastProgressAt, long barrierMillis) {
   static final Prefetch UNKNOWN = new Prefetch(-1, 0, 0, 0, 0);
 
   /**
@@ -21,25 +21,25 @@ record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long ba
   /**
    * Limits the total size of prefetched items and their outputs. The worker's heap holds each of them twice.
    */
-  static final long MOST_BYTES = 16L << 20;
+  static final long MAX_BYTES = 16L << 20;
 
   /**
    * Limits the number of prefetched chunks. If the worker is lost, all their items must be granted again one at a time.
    */
-  private static final int MOST_CHUNKS = 8;
+  private static final int MAX_CHUNKS = 8;
 
-  private static final long SINGLES_A_SLOT = 32;
-  private static final int MOST_BEHIND = 8_192;
+  private static final long SINGLE_ITEMS_PER_SLOT = 32;
+  private static final int MAX_AWAITING_BARRIER = 8_192;
   private static final int BARRIERS_AVERAGED = 4;
   private static final int FIRST_STEP = 8;
-  private static final int STEP = 2;
-  private static final int FEWEST_AVERAGED = 16;
-  private static final long LONGEST_LINGER_MILLIS = 20;
+  private static final int GROWTH_FACTOR = 2;
+  private static final int MIN_ITEMS_AVERAGED = 16;
+  private static final long MAX_LINGER_MILLIS = 20;
 
   /**
    * Events are collected for at most 1/8 of the time that the prefetched work takes, because each item is delayed by that four times: on delivery, claim, commit and barrier.
    */
-  private static final int LINGERS_AHEAD = 8;
+  private static final int LINGER_DIVISOR = 8;
 
   private static final long NANOS_PER_MICRO = 1_000;
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -50,7 +50,7 @@ record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long ba
   Prefetch ended(int items, long micros, long bytes, long now) {
     long nanos = micros * NANOS_PER_MICRO / items;
     long size = bytes / items;
-    long averaged = Math.max(1, Math.max(FEWEST_AVERAGED, ahead) / items);
+    long averaged = Math.max(1, Math.max(MIN_ITEMS_AVERAGED, ahead) / items);
     boolean first = meanNanos < 0;
     long meanTime = first ? nanos : meanNanos + (nanos - meanNanos) / averaged;
     long meanSize = first ? size : meanBytes + (size - meanBytes) / averaged;
@@ -68,31 +68,31 @@ record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long ba
     }
     boolean chunks = items > 1;
     long room = settings.batchMillis() * NANOS_PER_MILLI * settings.slots();
-    long fitting = Math.min(room / Math.max(1, meanNanos), MOST_BYTES / Math.max(1, meanBytes));
-    int used = Math.max(FIRST_STEP, inHand > ahead / 2 ? STEP * ahead : ahead);
-    int singles = Math.min(used, mostSingles(settings.slots()));
-    int most = Math.min(chunks ? MOST_CHUNKS : singles, settings.maxAhead());
-    int next = chunks ? ahead(fitting / items, 1, most) : ahead(fitting, FIRST_STEP, most);
-    return new Prefetch(meanNanos, meanBytes, next, movedAt, barrierMillis);
+    long fitting = Math.min(room / Math.max(1, meanNanos), MAX_BYTES / Math.max(1, meanBytes));
+    int used = Math.max(FIRST_STEP, inHand > ahead / 2 ? GROWTH_FACTOR * ahead : ahead);
+    int singles = Math.min(used, maxSingleItems(settings.slots()));
+    int max = Math.min(chunks ? MAX_CHUNKS : singles, settings.maxAhead());
+    int next = chunks ? ahead(fitting / items, 1, max) : ahead(fitting, FIRST_STEP, max);
+    return new Prefetch(meanNanos, meanBytes, next, lastProgressAt, barrierMillis);
   }
 
   /**
    * Returns the maximum number of single items to prefetch. It is enough to keep each slot busy while the servers sync to disk, but limited by memory, because the same credit may deliver that many chunks.
    */
-  private int mostSingles(int slots) {
-    long chunksFitting = 2 * MOST_BYTES / Chunk.SIZE / Math.max(1, meanBytes);
-    return (int) Math.max(2 * SINGLES_A_SLOT, Math.min(SINGLES_A_SLOT * slots, chunksFitting));
+  private int maxSingleItems(int slots) {
+    long chunksFitting = 2 * MAX_BYTES / Chunk.SIZE / Math.max(1, meanBytes);
+    return (int) Math.max(2 * SINGLE_ITEMS_PER_SLOT, Math.min(SINGLE_ITEMS_PER_SLOT * slots, chunksFitting));
   }
 
   /**
    * Returns the new prefetch count: the largest step that does not exceed {@code fitting}. The count is lowered only when it is far too high, so that it does not change with every item.
    */
-  private int ahead(long fitting, int firstStep, int most) {
+  private int ahead(long fitting, int firstStep, int max) {
     int step = 0;
-    for (long next = firstStep; next <= fitting && step < most; next *= STEP) {
-      step = (int) Math.min(next, most);
+    for (long next = firstStep; next <= fitting && step < max; next *= GROWTH_FACTOR) {
+      step = (int) Math.min(next, max);
     }
-    return step < ahead && ahead <= most && fitting >= ahead / 2 ? ahead : step;
+    return step < ahead && ahead <= max && fitting >= ahead / 2 ? ahead : step;
   }
 
   Prefetch moved(long now) {
@@ -109,11 +109,11 @@ record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long ba
 
   Prefetch barrier(long millis) {
     long mean = barrierMillis + (millis - barrierMillis) / BARRIERS_AVERAGED;
-    return new Prefetch(meanNanos, meanBytes, ahead, movedAt, mean);
+    return new Prefetch(meanNanos, meanBytes, ahead, lastProgressAt, mean);
   }
 
   Prefetch slow() {
-    return new Prefetch(meanNanos, meanBytes, ahead, movedAt, SLOW_BARRIER_MILLIS);
+    return new Prefetch(meanNanos, meanBytes, ahead, lastProgressAt, SLOW_BARRIER_MILLIS);
   }
 
   /**
@@ -126,8 +126,8 @@ record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long ba
   /**
    * Returns how many finished items may wait for a slow barrier without blocking new deliveries, or 0 if barriers are fast.
    */
-  int behind() {
-    return slowBarrier() ? (int) Math.min(MOST_BEHIND, MOST_BYTES / Math.max(1, meanBytes)) : 0;
+  int maxAwaitingBarrier() {
+    return slowBarrier() ? (int) Math.min(MAX_AWAITING_BARRIER, MAX_BYTES / Math.max(1, meanBytes)) : 0;
   }
 
   /**
@@ -135,13 +135,13 @@ record Prefetch(long meanNanos, long meanBytes, int ahead, long movedAt, long ba
    */
   long lingerMillis(int granted, WorkerSettings settings) {
     long work = granted * meanNanos / settings.slots() / NANOS_PER_MILLI;
-    return Math.max(0, Math.min(work / LINGERS_AHEAD, LONGEST_LINGER_MILLIS));
+    return Math.max(0, Math.min(work / LINGER_DIVISOR, MAX_LINGER_MILLIS));
   }
 
   /**
    * Returns the time at which prefetched items count as stalled if no handler has finished by then. The limit is longer when the worker holds chunks.
    */
-  long patientUntil(boolean chunks, WorkerSettings settings) {
-    return movedAt + (chunks ? settings.longestChunkMillis() : 2 * settings.batchMillis());
+  long stallDeadline(boolean chunks, WorkerSettings settings) {
+    return lastProgressAt + (chunks ? settings.longestChunkMillis() : 2 * settings.batchMillis());
   }
 }

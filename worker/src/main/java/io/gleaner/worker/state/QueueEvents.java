@@ -14,7 +14,7 @@ import org.pcollections.TreePSet;
  * Applies queue events to the worker's state: new deliveries, and the loss of a lane or of the connection.
  */
 final class QueueEvents {
-  static void heard(WorkerDraft draft, QueueEvent event) {
+  static void apply(WorkerDraft draft, QueueEvent event) {
     if (event instanceof QueueEvent.Delivered delivered) {
       delivered(draft, delivered.delivery());
     } else if (event instanceof QueueEvent.Up) {
@@ -46,7 +46,7 @@ final class QueueEvents {
       draft.effect(new WorkerEffect.SetAside(delivery.id(), "it belongs to another Job"));
     } else if (known != null) {
       // This is a duplicate, or a redelivery after the channel was lost while the item runs here.
-      draft.items.put(known.joinedBy(delivery.id()));
+      draft.items.put(known.withAnotherDelivery(delivery.id()));
     } else {
       draft.items.put(new InFlightItem(delivery.item(), TreePSet.singleton(delivery.id())));
       if (Chunk.is(index)) {
@@ -74,7 +74,7 @@ final class QueueEvents {
       if (gone.isEmpty()) {
         continue;
       }
-      InFlightItem now = item.with(item.deliveries.minusAll(gone));
+      InFlightItem now = item.withDeliveries(item.deliveries.minusAll(gone));
       if (item.step == Step.WAITING
           || item.step == Step.SETTLED
           || (item.step == Step.PARKED && !item.awaitsSeal())) {

@@ -19,7 +19,7 @@ final class Shutdown {
   /**
    * Stops handlers and returns items if the worker is shutting down, and otherwise does nothing. Called in every step.
    */
-  static void letGo(WorkerDraft draft) {
+  static void windDown(WorkerDraft draft) {
     if (draft.working() || !draft.registered()) {
       return;
     }
@@ -28,7 +28,7 @@ final class Shutdown {
     }
     for (InFlightItem item : draft.items.values()) {
       switch (item.step) {
-        case WAITING, PARKED -> letGoIdle(draft, item);
+        case WAITING, PARKED -> returnIdleItem(draft, item);
         case RUNNING -> {
           if (Chunk.is(item.index())) {
             Unpacking.split(draft, item);
@@ -56,7 +56,7 @@ final class Shutdown {
     return Math.min(draft.state.stopBy, terminatedAt) + draft.settings.graceMillis();
   }
 
-  private static void letGoIdle(WorkerDraft draft, InFlightItem item) {
+  private static void returnIdleItem(WorkerDraft draft, InFlightItem item) {
     if (item.awaitsSeal()) {
       release(draft, item, true);
       return;
@@ -78,14 +78,14 @@ final class Shutdown {
     if (draft.ended() || stopped) {
       release(draft, item, true);
     } else {
-      draft.items.put(item.ended(judged(draft, outcome)));
+      draft.items.put(item.ended(applyExitCodeRules(draft, outcome)));
     }
   }
 
   /**
    * Applies the Job's exit code rules (--on-exit) to a failed attempt. Successes and permanent failures are returned unchanged.
    */
-  static AttemptOutcome judged(WorkerDraft draft, AttemptOutcome outcome) {
+  static AttemptOutcome applyExitCodeRules(WorkerDraft draft, AttemptOutcome outcome) {
     return outcome.kind() == AttemptOutcome.Kind.FAILED
         ? outcome.as(AttemptOutcome.Kind.of(draft.spec().retry().failures().of(outcome.exitCode())))
         : outcome;
@@ -95,14 +95,14 @@ final class Shutdown {
    * Schedules an item's grant to be returned to the ledger. The delivery is kept until the ledger has replied.
    */
   static void release(WorkerDraft draft, InFlightItem item, boolean started) {
-    draft.items.put(item.at(Step.RELEASING, 0));
+    draft.items.put(item.moveTo(Step.RELEASING, 0));
     (started ? draft.unfinished : draft.unstarted).add(Objects.requireNonNull(item.grant));
   }
 
   /**
    * Sends the releases that were scheduled in this step: one request for started items and one for unstarted items.
    */
-  static void giveBack(WorkerDraft draft) {
+  static void sendReleases(WorkerDraft draft) {
     String worker = draft.settings.id();
     if (!draft.unfinished.isEmpty()) {
       draft.send(new LedgerRequest.Release(worker, List.copyOf(draft.unfinished), true));
@@ -116,7 +116,7 @@ final class Shutdown {
     for (Grant grant : request.grants()) {
       InFlightItem item = draft.items.get(grant, Step.RELEASING);
       if (item != null) {
-        draft.putOrDrop(item.in(Step.WAITING, 0));
+        draft.putOrDrop(item.resetTo(Step.WAITING, 0));
       }
     }
   }
@@ -124,8 +124,8 @@ final class Shutdown {
   /**
    * Moves a worker that is shutting down towards its exit, once it holds no more items. Called at the end of every step.
    */
-  static void depart(WorkerDraft draft) {
-    if (draft.state.gone) {
+  static void exitWhenDone(WorkerDraft draft) {
+    if (draft.state.exited) {
       return;
     }
     if (draft.state.failure != null) {
@@ -134,7 +134,7 @@ final class Shutdown {
       }
       return;
     }
-    boolean asking = !draft.canSend(LedgerRequest.Exchange.class);
+    boolean awaitsReply = !draft.canSend(LedgerRequest.Exchange.class);
     if (!draft.registered()) {
       if (draft.stopping()) {
         stopped(draft, "Stopped before the Job was opened.");
@@ -143,11 +143,11 @@ final class Shutdown {
       // One barrier covers both the last items and the Job's end.
       boolean settled = draft.items.count(Step.SETTLED) == draft.items.size();
       boolean over = draft.state.view != null && draft.state.view.isOver();
-      if (settled && !asking && over && draft.state.endBarrier == 0) {
+      if (settled && !awaitsReply && over && draft.state.endBarrier == 0) {
         draft.state.endBarrier = draft.state.barriers + 1;
       }
     } else if (draft.stopping()) {
-      if (draft.items.isEmpty() && !asking) {
+      if (draft.items.isEmpty() && !awaitsReply) {
         leave(draft);
       } else if (draft.due(
           draft.state.stopBy + draft.settings.graceMillis() + draft.leaseMillis())) {
@@ -164,15 +164,15 @@ final class Shutdown {
    * Handles the ledger's confirmation that the worker is deregistered. The Job view in that reply determines the exit code.
    */
   static void left(WorkerDraft draft, JobView view) {
-    boolean sure = draft.state.endBarrier != 0;
-    if (view.phase() == Phase.COMPLETE && sure) {
+    boolean endIsDurable = draft.state.endBarrier != 0;
+    if (view.phase() == Phase.COMPLETE && endIsDurable) {
       exit(draft, ExitCode.COMPLETE, "The Job is complete.");
-    } else if (view.phase() == Phase.FAILED && sure) {
+    } else if (view.phase() == Phase.FAILED && endIsDurable) {
       exit(draft, ExitCode.JOB_FAILED, "The Job has failed: " + view.reason() + ".");
     } else if (draft.stopping()) {
       stopped(
           draft,
-          draft.left() <= 0
+          draft.remainingItems() <= 0
               ? "Ran as many items as it was to run; the rest is for others."
               : view.suspended()
                   ? "The Job is suspended; all that was held is given back."
@@ -193,7 +193,7 @@ final class Shutdown {
   }
 
   private static void exit(WorkerDraft draft, ExitCode code, String sentence) {
-    draft.state.gone = true;
+    draft.state.exited = true;
     draft.effect(new WorkerEffect.Exit(code, sentence));
   }
 }

@@ -13,7 +13,7 @@ final class Stragglers {
   /**
    * Converts this worker's mean item time in nanoseconds to the straggler threshold in milliseconds, which is 1.5 times the mean.
    */
-  private static final double LONG = 1.5e-6;
+  private static final double THRESHOLD_MILLIS_PER_NANO = 1.5e-6;
 
   static boolean wanted(WorkerDraft draft) {
     return draft.state.spec != null && draft.state.spec.speculate();
@@ -29,12 +29,12 @@ final class Stragglers {
     if (!idle(draft)) {
       draft.state.seekDue = WorkerState.NEVER;
     } else if (draft.state.seekDue == WorkerState.NEVER) {
-      draft.state.seekDue = draft.now + shortest(draft);
+      draft.state.seekDue = draft.now + minWaitMillis(draft);
     }
     if (draft.canSend(LedgerRequest.SeekStraggler.class) && draft.due(draft.state.seekDue)) {
-      long usual = (long) (LONG * draft.state.prefetch.meanNanos());
-      long least = Math.max(pause(draft), usual);
-      draft.send(new LedgerRequest.SeekStraggler(draft.settings.id(), least));
+      long threshold = (long) (THRESHOLD_MILLIS_PER_NANO * draft.state.prefetch.meanNanos());
+      long minAgeMillis = Math.max(retryMillis(draft), threshold);
+      draft.send(new LedgerRequest.SeekStraggler(draft.settings.id(), minAgeMillis));
     }
   }
 
@@ -51,14 +51,14 @@ final class Stragglers {
         && draft.state.prefetch.meanNanos() >= 0;
   }
 
-  private static long pause(WorkerDraft draft) {
+  private static long retryMillis(WorkerDraft draft) {
     return draft.leaseMillis() / 15;
   }
 
   /**
    * Returns the minimum wait before asking for a straggler, which gives the queue time to deliver any remaining items. It is 250 ms with the default lease.
    */
-  private static long shortest(WorkerDraft draft) {
+  private static long minWaitMillis(WorkerDraft draft) {
     return draft.leaseMillis() / 60;
   }
 
@@ -66,29 +66,29 @@ final class Stragglers {
    * Schedules the next search for a straggler. This is needed even if one was found: its holder may have missed the notification, or the delivery may go to another worker.
    */
   static void sought(WorkerDraft draft, LedgerReply.Sought reply) {
-    long longest = draft.leaseMillis() / 3;
+    long maxWait = draft.leaseMillis() / 3;
     long wait =
-        reply.found() ? pause(draft) : reply.waitMillis() == 0 ? longest : reply.waitMillis();
-    draft.state.seekDue = draft.now + Math.min(longest, Math.max(shortest(draft), wait));
+        reply.found() ? retryMillis(draft) : reply.waitMillis() == 0 ? maxWait : reply.waitMillis();
+    draft.state.seekDue = draft.now + Math.min(maxWait, Math.max(minWaitMillis(draft), wait));
   }
 
   /**
    * Handles the notification that an idle worker wants to start a backup attempt of an item. If the item runs here, one of its deliveries is requeued. If it is parked here, it is claimed again.
    */
-  static void handOn(WorkerDraft draft, long index) {
+  static void offerForBackup(WorkerDraft draft, long index) {
     InFlightItem item = draft.items.get(index);
     if (item == null || !draft.working()) {
       return;
     }
     if (item.step == Step.PARKED) {
-      draft.items.put(item.in(Step.WAITING, 0));
+      draft.items.put(item.resetTo(Step.WAITING, 0));
     } else if (item.step == Step.RUNNING
         && item.stop == Stop.NO
         && !item.batch
         && !item.deliveries.isEmpty()) {
       DeliveryId one = item.deliveries.first();
       draft.effect(new WorkerEffect.GiveBack(one));
-      draft.items.put(item.with(item.deliveries.minus(one)));
+      draft.items.put(item.withDeliveries(item.deliveries.minus(one)));
     }
   }
 }

@@ -26,7 +26,7 @@ final class Unpacking {
   static void split(WorkerDraft draft, InFlightItem chunk) {
     if (chunk.due != WorkerState.NEVER) {
       draft.effect(new WorkerEffect.SplitChunk(Objects.requireNonNull(chunk.grant)));
-      draft.items.put(chunk.but(each -> each.due = WorkerState.NEVER));
+      draft.items.put(chunk.copyWith(each -> each.due = WorkerState.NEVER));
     }
   }
 
@@ -34,7 +34,7 @@ final class Unpacking {
    * Splits the chunks that have run for too long, so that one slow item does not delay the rest of its chunk.
    */
   static void splitSlow(WorkerDraft draft) {
-    for (InFlightItem item : draft.items.at(Step.RUNNING)) {
+    for (InFlightItem item : draft.items.inStep(Step.RUNNING)) {
       if (Chunk.is(item.index()) && draft.due(item.due)) {
         split(draft, item);
       }
@@ -54,7 +54,7 @@ final class Unpacking {
     for (int i = 0; i < items.size(); i++) {
       WorkItem item = items.get(i);
       Grant own = new Grant(item.index(), grant.token());
-      AttemptOutcome outcome = i < outcomes.size() ? Shutdown.judged(draft, outcomes.get(i)) : null;
+      AttemptOutcome outcome = i < outcomes.size() ? Shutdown.applyExitCodeRules(draft, outcomes.get(i)) : null;
       boolean finder = outcome != null && !outcome.found().isEmpty();
       if (outcome != null && outcome.kind() == AttemptOutcome.Kind.DONE && !finder) {
         done.add(new Commit(own, 1, item.body(), outcome, 0));
@@ -71,7 +71,7 @@ final class Unpacking {
         draft.items.put(outcome == null ? single : single.ended(outcome));
       }
     }
-    draft.items.put(chunk.at(Step.COMMITTING, 0).leaving(left));
+    draft.items.put(chunk.moveTo(Step.COMMITTING, 0).withItemsToPublish(left));
     draft.send(new LedgerRequest.CommitChunk(draft.settings.id(), grant, items.size(), done, kept));
   }
 
@@ -84,7 +84,7 @@ final class Unpacking {
       if (taken) {
         Acknowledgements.settle(draft, chunk);
       } else {
-        draft.putOrDrop(chunk.in(Step.WAITING, 0));
+        draft.putOrDrop(chunk.resetTo(Step.WAITING, 0));
       }
     }
   }

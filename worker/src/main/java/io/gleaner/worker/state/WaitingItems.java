@@ -7,7 +7,7 @@ import io.gleaner.worker.state.InFlightItem.Step;
  */
 final class WaitingItems {
   static void wakeParked(WorkerDraft draft) {
-    for (InFlightItem item : draft.items.at(Step.PARKED)) {
+    for (InFlightItem item : draft.items.inStep(Step.PARKED)) {
       if (draft.due(item.due)) {
         draft.items.put(item.unparked());
       }
@@ -18,7 +18,7 @@ final class WaitingItems {
    * Retries the commits that are waiting for the Job to be sealed. Called whenever the Job has changed.
    */
   static void wakeFinders(WorkerDraft draft) {
-    draft.items.at(Step.PARKED).stream()
+    draft.items.inStep(Step.PARKED).stream()
         .filter(InFlightItem::awaitsSeal)
         .forEach(item -> draft.items.put(item.unparked()));
   }
@@ -42,7 +42,7 @@ final class WaitingItems {
     }
     int room = draft.room();
     InFlightItem next = Isolation.next(draft);
-    for (InFlightItem item : draft.items.at(Step.WAITING)) {
+    for (InFlightItem item : draft.items.inStep(Step.WAITING)) {
       if (room-- <= 0 && !item.equals(next)) {
         draft.giveBack(item);
       }
@@ -56,7 +56,7 @@ final class WaitingItems {
     Prefetch prefetch = draft.state.prefetch;
     if (draft.working()
         && draft.items.count(Step.RUNNING) > draft.settings.slots()
-        && draft.due(prefetch.patientUntil(draft.items.haveChunk(), draft.settings))) {
+        && draft.due(prefetch.stallDeadline(draft.items.hasChunk(), draft.settings))) {
       draft.state.prefetch = prefetch.stalled(draft.settings, draft.now);
       draft.effect(new WorkerEffect.WithdrawHandlers());
     }

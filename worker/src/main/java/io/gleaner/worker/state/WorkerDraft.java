@@ -20,7 +20,7 @@ final class WorkerDraft {
   /**
    * The number of characters of a running item that status reports show. This is usually enough to identify the item.
    */
-  private static final int NAMED = 80;
+  private static final int ITEM_PREVIEW_LENGTH = 80;
 
   final WorkerSettings settings;
   final long now;
@@ -114,7 +114,7 @@ final class WorkerDraft {
    */
   void ran(int count, long micros, long bytes) {
     state.prefetch = state.prefetch.ended(count, micros, bytes, now);
-    fitPrefetch(items.haveChunk());
+    fitPrefetch(items.hasChunk());
   }
 
   /**
@@ -140,19 +140,19 @@ final class WorkerDraft {
     return room(settings.slots() + state.prefetch.ahead());
   }
 
-  private int room(int most) {
-    if (items.haveExclusive()) {
+  private int room(int capacity) {
+    if (items.hasExclusive()) {
       return 0;
     }
     int taken = items.count(Step.RUNNING) + items.count(Step.CLAIMING);
-    long share = left() - taken - items.count(Step.ENDED) - items.count(Step.COMMITTING);
-    return (int) Math.max(0, Math.min(most - taken, share));
+    long share = remainingItems() - taken - items.count(Step.ENDED) - items.count(Step.COMMITTING);
+    return (int) Math.max(0, Math.min(capacity - taken, share));
   }
 
   /**
    * Returns how many more items the worker may finish before it reaches --max-items.
    */
-  long left() {
+  long remainingItems() {
     return settings.maxItems() - state.done - state.dead;
   }
 
@@ -187,26 +187,26 @@ final class WorkerDraft {
   }
 
   WorkerInfo info() {
-    String word =
+    String status =
         stopping()
             ? "stopping"
             : ended()
                 ? "ending"
                 : items.isEmpty() && state.aside.isEmpty() ? WorkerInfo.IDLE : "working";
-    SortedMap<Long, String> named = new TreeMap<>();
-    for (InFlightItem item : items.at(Step.RUNNING)) {
+    SortedMap<Long, String> previews = new TreeMap<>();
+    for (InFlightItem item : items.inStep(Step.RUNNING)) {
       if (!item.batch && !Chunk.is(item.index())) {
-        named.put(item.index(), OneLine.of(item.work.body().text(), NAMED));
+        previews.put(item.index(), OneLine.of(item.work.body().text(), ITEM_PREVIEW_LENGTH));
       }
     }
     return new WorkerInfo(
         settings.id(),
         settings.host(),
         settings.pid(),
-        word,
+        status,
         state.done,
         Math.min(items.count(Step.RUNNING), settings.slots()),
         settings.slots(),
-        named);
+        previews);
   }
 }

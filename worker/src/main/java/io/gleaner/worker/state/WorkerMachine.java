@@ -20,20 +20,20 @@ public record WorkerMachine(WorkerSettings settings) {
    */
   public Next next(WorkerState state, List<WorkerEvent> events, long now) {
     WorkerDraft draft = new WorkerDraft(state, settings, now);
-    if (!draft.state.gone) {
+    if (!draft.state.exited) {
       Leases.enforce(draft);
       for (WorkerEvent event : events) {
         // Ignore events after the exit, because a heartbeat would register the worker again.
-        if (!draft.state.gone) {
+        if (!draft.state.exited) {
           handle(draft, event);
         }
       }
       draft.wakeAt = WorkerState.NEVER;
-      if (!draft.state.gone) {
+      if (!draft.state.exited) {
         settle(draft);
       }
     }
-    long wakeAt = draft.state.gone ? WorkerState.NEVER : draft.wakeAt;
+    long wakeAt = draft.state.exited ? WorkerState.NEVER : draft.wakeAt;
     return new Next(draft.state, draft.effects, wakeAt);
   }
 
@@ -47,19 +47,19 @@ public record WorkerMachine(WorkerSettings settings) {
   private static void settle(WorkerDraft draft) {
     register(draft);
     WaitingItems.wakeParked(draft);
-    Acknowledgements.watch(draft);
-    Shutdown.letGo(draft);
+    Acknowledgements.detectSlowBarrier(draft);
+    Shutdown.windDown(draft);
     WaitingItems.withdrawStalled(draft);
     Unpacking.splitSlow(draft);
-    Shutdown.giveBack(draft);
+    Shutdown.sendReleases(draft);
     Exchanges.exchange(draft);
     WaitingItems.giveBackSurplus(draft);
     Stragglers.seek(draft);
     LaneCredit.adjust(draft);
     Leases.renew(draft);
     Leases.enforce(draft);
-    Shutdown.depart(draft);
-    Acknowledgements.ask(draft);
+    Shutdown.exitWhenDone(draft);
+    Acknowledgements.requestBarrier(draft);
   }
 
   private static void register(WorkerDraft draft) {
@@ -76,8 +76,8 @@ public record WorkerMachine(WorkerSettings settings) {
   private static void handle(WorkerDraft draft, WorkerEvent event) {
     if (event instanceof WorkerEvent.Answered answered) {
       answered(draft, answered.request(), answered.reply(), answered.sentAt());
-    } else if (event instanceof WorkerEvent.OfQueue said) {
-      QueueEvents.heard(draft, said.event());
+    } else if (event instanceof WorkerEvent.OfQueue queueEvent) {
+      QueueEvents.apply(draft, queueEvent.event());
     } else if (event instanceof WorkerEvent.HandlerEnded ended) {
       InFlightItem item = draft.items.get(ended.grant(), Step.RUNNING);
       if (item != null) {
@@ -110,7 +110,7 @@ public record WorkerMachine(WorkerSettings settings) {
     } else if (event instanceof WorkerEvent.Freed freed) {
       WaitingItems.freed(draft, freed.index());
     } else if (event instanceof WorkerEvent.Straggler straggler) {
-      Stragglers.handOn(draft, straggler.index());
+      Stragglers.offerForBackup(draft, straggler.index());
     } else if (event instanceof WorkerEvent.Unanswered) {
       draft.answered(LedgerRequest.Renew.class);
       draft.state.renewDue = draft.now;
@@ -134,31 +134,31 @@ public record WorkerMachine(WorkerSettings settings) {
       draft.state.uid = registered.uid();
       draft.state.spec = registered.spec();
       draft.state.renewDue = draft.now + registered.spec().leaseMillis() / 3;
-      see(draft, registered.view());
+      updateView(draft, registered.view());
     } else if (reply instanceof LedgerReply.Exchanged exchanged
         && request instanceof LedgerRequest.Exchange exchange) {
-      see(draft, exchanged.view());
+      updateView(draft, exchanged.view());
       Exchanges.exchanged(draft, exchange, exchanged, sentAt);
     } else if (reply instanceof LedgerReply.Exchanged exchanged
         && request instanceof LedgerRequest.CommitChunk commit) {
-      see(draft, exchanged.view());
+      updateView(draft, exchanged.view());
       Unpacking.committed(draft, commit, exchanged);
     } else if (reply instanceof LedgerReply.Renewed renewed
         && request instanceof LedgerRequest.Renew renew) {
-      see(draft, renewed.view());
+      updateView(draft, renewed.view());
       Leases.renewed(draft, renew, renewed, sentAt);
     } else if (reply instanceof LedgerReply.Released released
         && request instanceof LedgerRequest.Release release) {
-      see(draft, released.view());
+      updateView(draft, released.view());
       Shutdown.released(draft, release);
     } else if (reply instanceof LedgerReply.Sought sought) {
-      see(draft, sought.view());
+      updateView(draft, sought.view());
       Stragglers.sought(draft, sought);
     } else if (reply instanceof LedgerReply.Left left) {
-      see(draft, left.view());
+      updateView(draft, left.view());
       Shutdown.left(draft, left.view());
     } else if (reply instanceof LedgerReply.NotQuiescent not) {
-      see(draft, not.view());
+      updateView(draft, not.view());
       draft.state.endBarrier = 0;
     } else if (reply instanceof LedgerReply.Recovered recovered) {
       draft.state.epoch = recovered.epoch();
@@ -168,7 +168,7 @@ public record WorkerMachine(WorkerSettings settings) {
     }
   }
 
-  private static void see(WorkerDraft draft, JobView view) {
+  private static void updateView(WorkerDraft draft, JobView view) {
     draft.state.view = view;
     if (view.epoch() != draft.state.epoch) {
       // The Job was reopened, so an earlier barrier does not make its current end durable.
@@ -193,7 +193,7 @@ public record WorkerMachine(WorkerSettings settings) {
     if (request instanceof LedgerRequest.Exchange
         || request instanceof LedgerRequest.CommitChunk
         || request instanceof LedgerRequest.Release) {
-      draft.state.again = draft.state.again.plus(request);
+      draft.state.toResend = draft.state.toResend.plus(request);
     } else {
       draft.answered(request.getClass());
       draft.state.endBarrier = 0;
@@ -213,15 +213,15 @@ public record WorkerMachine(WorkerSettings settings) {
     } else {
       draft.state.renewDue = draft.now;
     }
-    draft.state.again.forEach(draft::send);
-    draft.state.again = TreePVector.empty();
+    draft.state.toResend.forEach(draft::send);
+    draft.state.toResend = TreePVector.empty();
   }
 
   private static void absent(WorkerDraft draft, @Nullable JobView verdict) {
     draft.answered(LedgerRequest.Register.class);
     draft.answered(LedgerRequest.Recover.class);
-    boolean knew = draft.registered() || !draft.settings.uid().isEmpty();
-    if (knew && draft.state.failure == null) {
+    boolean jobExisted = draft.registered() || !draft.settings.uid().isEmpty();
+    if (jobExisted && draft.state.failure == null) {
       draft.state.failure = afterDeletion(verdict);
     }
   }

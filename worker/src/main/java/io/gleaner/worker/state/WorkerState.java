@@ -61,7 +61,7 @@ public final class WorkerState implements Cloneable {
   /**
    * The requests to send again once the ledger has recovered from a Redis restart.
    */
-  PVector<LedgerRequest> again = TreePVector.empty();
+  PVector<LedgerRequest> toResend = TreePVector.empty();
 
   /**
    * The number of durability barriers requested so far, which is also the number of the latest one.
@@ -101,12 +101,12 @@ public final class WorkerState implements Cloneable {
   /**
    * True once the worker has decided to exit. It ignores all later events.
    */
-  boolean gone;
+  boolean exited;
 
   /**
    * The highest fencing token under which the worker has started a handler, or 0 if it has started none.
    */
-  long newestStart;
+  long lastStartedToken;
 
   Prefetch prefetch = Prefetch.UNKNOWN;
 
@@ -148,8 +148,8 @@ public final class WorkerState implements Cloneable {
    */
   public long lingerMillis(WorkerSettings settings) {
     int waiting = items.count(InFlightItem.Step.RUNNING) - settings.slots();
-    if (spec != null && items.haveChunk()) {
-      List<InFlightItem> granted = items.at(InFlightItem.Step.RUNNING);
+    if (spec != null && items.hasChunk()) {
+      List<InFlightItem> granted = items.inStep(InFlightItem.Step.RUNNING);
       granted.removeIf(item -> !Chunk.is(item.index()));
       waiting = Math.max(waiting, (granted.size() - settings.slots()) * spec.chunk());
     }
@@ -160,7 +160,7 @@ public final class WorkerState implements Cloneable {
    * Returns the earliest time at which the lease of a running handler expires, or {@link #NEVER} if no handler is running.
    */
   public long leaseUntil() {
-    return items.at(InFlightItem.Step.RUNNING).stream()
+    return items.inStep(InFlightItem.Step.RUNNING).stream()
         .mapToLong(item -> item.leaseUntil)
         .min()
         .orElse(NEVER);

@@ -109,12 +109,12 @@ class WorkerMainTest {
   @Test
   void whatItSaysLastIsAlsoInTheTerminationLog() throws IOException {
     run("--job", "j", "--concurrency", "0", "--", "true");
-    assertThat(lastWord()).hasContent("--concurrency must be between 1 and 1000, not 0.");
+    assertThat(terminationLog()).hasContent("--concurrency must be between 1 and 1000, not 0.");
     run("--job", "j", "--bogus", "--", "true");
-    assertThat(lastWord()).content().contains("--bogus").doesNotContain("--concurrency");
+    assertThat(terminationLog()).content().contains("--bogus").doesNotContain("--concurrency");
   }
 
-  private Path lastWord() {
+  private Path terminationLog() {
     return home.resolve("termination-log");
   }
 
@@ -126,7 +126,7 @@ class WorkerMainTest {
             "HOME",
             home.toString(),
             "GLEANER_TERMINATION_LOG",
-            lastWord().toString());
+            terminationLog().toString());
     return WorkerMain.commandLine(env, new PrintWriter(err, true)).execute(args);
   }
 }

@@ -50,7 +50,7 @@ class InFlightItemsTest {
     assertThat(items.isEmpty()).isEqualTo(map.isEmpty());
     assertThat(items.size()).isEqualTo(map.size());
     for (Step each : STEPS) {
-      assertThat(items.at(each)).isEqualTo(at(map, each));
+      assertThat(items.inStep(each)).isEqualTo(at(map, each));
       assertThat(items.count(each)).isEqualTo(at(map, each).size());
     }
     for (long index = -1; index <= INDEXES; index++) {
@@ -67,9 +67,9 @@ class InFlightItemsTest {
     items.put(item(1, Step.WAITING));
     items.put(item(2, Step.WAITING));
     List<Long> seen = new ArrayList<>();
-    for (InFlightItem each : items.at(Step.WAITING)) {
+    for (InFlightItem each : items.inStep(Step.WAITING)) {
       seen.add(each.index());
-      items.put(each.in(Step.PARKED, 0));
+      items.put(each.resetTo(Step.PARKED, 0));
       items.put(item(3, Step.WAITING));
     }
     assertThat(seen).containsExactly(1L, 2L);
@@ -93,13 +93,13 @@ class InFlightItemsTest {
     InFlightItem item = item(index, step);
     for (int more = random.nextInt(3); more > 0; more--) {
       DeliveryId id = new DeliveryId(1 + random.nextInt(LANES), random.nextInt(INDEXES));
-      item = item.with(item.deliveries.plus(id));
+      item = item.withDeliveries(item.deliveries.plus(id));
     }
     return item;
   }
 
   private static InFlightItem item(long index, Step step) {
     WorkItem work = new WorkItem(index, Bytes.EMPTY);
-    return new InFlightItem(work, TreePSet.singleton(new DeliveryId(1, index))).in(step, 0);
+    return new InFlightItem(work, TreePSet.singleton(new DeliveryId(1, index))).resetTo(step, 0);
   }
 }

@@ -95,7 +95,7 @@ class PrefetchTest {
       prefetch = Prefetch.UNKNOWN;
       bytes = each;
       run(2_000, i -> 20);
-      assertThat(prefetch.ahead() * each).isLessThanOrEqualTo(Prefetch.MOST_BYTES);
+      assertThat(prefetch.ahead() * each).isLessThanOrEqualTo(Prefetch.MAX_BYTES);
       assertThat(prefetch.ahead()).isLessThanOrEqualTo(MOST);
     }
   }

@@ -88,7 +88,7 @@ class SlowBarrierTest {
   @Test
   void whatWaitsForTheDiskFitsASmallHeap() {
     Prefetch large = new Prefetch(0, 4 << 20, 0, 0, 1_000);
-    assertThat(large.behind() * large.meanBytes()).isEqualTo(Prefetch.MOST_BYTES);
+    assertThat(large.maxAwaitingBarrier() * large.meanBytes()).isEqualTo(Prefetch.MAX_BYTES);
   }
 
   /** A worker of one slot, with one item. */

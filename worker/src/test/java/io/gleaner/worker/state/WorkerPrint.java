@@ -92,20 +92,20 @@ final class WorkerPrint extends Print {
     time(state.turnAt);
     add(state.awaited.contains(LedgerRequest.SeekStraggler.class));
     add(state.awaited.contains(LedgerRequest.Recover.class));
-    add(state.again.size());
-    state.again.forEach(this::request);
+    add(state.toResend.size());
+    state.toResend.forEach(this::request);
     add(state.barrierSince == WorkerState.NEVER);
     add(state.prefetch.slowBarrier());
     add(state.endBarrier == 0 ? 99 : state.endBarrier - state.barriers);
     add(state.awaited.contains(LedgerRequest.Leave.class));
     time(state.stopBy);
     add(names.sharing() ? state.done + state.dead : 0);
-    token(state.newestStart);
+    token(state.lastStartedToken);
     add(state.failure == null);
     add(state.prefetch.ahead());
     add(state.prefetch.meanNanos());
     boolean behind = state.items.count(InFlightItem.Step.RUNNING) > 1;
-    time(behind ? state.prefetch.movedAt() : 0);
+    time(behind ? state.prefetch.lastProgressAt() : 0);
   }
 
   /** What it is about to publish of a chunk. */
@@ -164,8 +164,8 @@ final class WorkerPrint extends Print {
     item(item.index());
     add(item.step.ordinal());
     add(item.bodyWanted);
-    add(item.joined);
-    add(item.alone);
+    add(item.deliveredAgain);
+    add(item.suspect);
     add(item.isolated);
     add(item.batch);
     grant(item.grant);
@@ -179,7 +179,7 @@ final class WorkerPrint extends Print {
     } else {
       time(item.due);
     }
-    item.left.forEach(each -> item(each.index()));
+    item.toPublish.forEach(each -> item(each.index()));
     add(item.deliveries.size());
     item.deliveries.forEach(this::delivery);
   }

@@ -71,21 +71,21 @@ final class WorkerWithout {
             && said.event() instanceof QueueEvent.Delivered delivered) {
           InFlightItem known = items.get(delivered.delivery().item().index());
           if (known != null && state.stopBy == WorkerState.NEVER && state.view != null) {
-            items.put(known.with(known.deliveries.plus(delivered.delivery().id())));
+            items.put(known.withDeliveries(known.deliveries.plus(delivered.delivery().id())));
             return new WorkerEvent.Tick();
           }
         }
       }
       case LEASES_ARE_NOT_OUTLIVED -> {
-        items.at(Step.RUNNING).forEach(item -> items.put(item.until(now + LONG)));
+        items.inStep(Step.RUNNING).forEach(item -> items.put(item.withLeaseUntil(now + LONG)));
         if (event instanceof WorkerEvent.Answered answered) {
           return new WorkerEvent.Answered(answered.request(), answered.reply(), now);
         }
       }
       case A_TOKEN_IS_FOR_ONE_START -> {
-        state.newestStart = 0;
-        for (InFlightItem item : items.at(Step.CLAIMING)) {
-          InFlightItem forgotten = item.in(Step.CLAIMING, 0);
+        state.lastStartedToken = 0;
+        for (InFlightItem item : items.inStep(Step.CLAIMING)) {
+          InFlightItem forgotten = item.resetTo(Step.CLAIMING, 0);
           forgotten.batch = item.batch;
           items.put(forgotten);
         }

@@ -34,7 +34,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   private final MoreFiles more;
   private final Shortage shortage = new Shortage();
   private final ThreadLocal<Pipes> pipes = ThreadLocal.withInitial(PipedProgram::newPipes);
-  private final AtomicBoolean missed = new AtomicBoolean();
+  private final AtomicBoolean reportedMissingProgram = new AtomicBoolean();
 
   /**
    * Creates the handler without starting any process. If {@code files} is null, commands are not required to write an output file.
@@ -93,7 +93,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       // This happens only if the program's name depends on the item. Print the first such error immediately.
       String hint = "; to have a shell read it, add --shell";
       String sentence = e.getMessage() + (words.get(0).text().strip().contains(" ") ? hint : "");
-      if (!missed.getAndSet(true)) {
+      if (!reportedMissingProgram.getAndSet(true)) {
         stderr.line(assignment.workItem(), sentence);
       }
       return watch.failed(Kind.FAILED, SpawnException.NOT_FOUND, "command not found", sentence);
@@ -105,12 +105,12 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     List<Bytes> variables = settings.variables(assignment, found, output);
     boolean stdin = command.itemOnStdin();
     try (PipedProgram program =
-        shortage.outlast(
+        shortage.retry(
             attempt,
             text -> stderr.line(assignment.workItem(), text),
             () -> PipedProgram.start(spawner, guard, pipes.get(), file, words, variables, stdin))) {
-      program.letGoInput();
-      AttemptOutcome outcome = new Run(program, assignment).toEnd(attempt, watch);
+      program.closeChildInputEnd();
+      AttemptOutcome outcome = new Run(program, assignment).awaitOutcome(attempt, watch);
       if (outcome != null) {
         List<Bytes> items = MoreFiles.take(found, outcome.kind() == Kind.DONE);
         return items.isEmpty() ? outcome : outcome.finding(items);
@@ -151,7 +151,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     /**
      * Waits until the command and all its processes have ended, and returns the outcome. Returns null if a signal killed the process before it could execute the command.
      */
-    @Nullable AttemptOutcome toEnd(ProcessAttempt attempt, Stopwatch watch) {
+    @Nullable AttemptOutcome awaitOutcome(ProcessAttempt attempt, Stopwatch watch) {
       ExitStatus status;
       try {
         attempt.attach(program.process);
@@ -163,7 +163,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       } finally {
         status = program.finish();
       }
-      if (program.process.diedUnborn(status)) {
+      if (program.process.killedBeforeExec(status)) {
         return null;
       }
       program.pipes.close(PipedProgram.STDIN);
@@ -205,7 +205,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       // If the attempt was stopped, files written by background processes may be incomplete, so the item must run again.
       cutShort = attempt.stopRequested();
       if (!finished && !cutShort && !tooLarge) {
-        errors.tell(PipedProgram.killedSurvivors(timeoutFirst ? "--item-timeout" : "--linger"));
+        errors.warn(PipedProgram.killedSurvivors(timeoutFirst ? "--item-timeout" : "--linger"));
       }
     }
 

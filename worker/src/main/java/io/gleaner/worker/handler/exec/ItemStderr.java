@@ -13,7 +13,7 @@ import java.util.Arrays;
  * Splits an item's standard error into lines for a {@link Sink}, and keeps the last few kilobytes for the failure report. Not thread-safe.
  */
 public final class ItemStderr {
-  static final int LONGEST_LINE = 8 * 1024;
+  static final int MAX_LINE_BYTES = 8 * 1024;
   static final int TAIL = 4 * 1024;
 
   private final Sink sink;
@@ -37,7 +37,7 @@ public final class ItemStderr {
     keepTail(bytes, count);
     for (int i = 0; i < count; i++) {
       if (bytes[i] == '\n') {
-        pass(length);
+        emitLine(length);
       } else {
         append(bytes[i]);
       }
@@ -47,7 +47,7 @@ public final class ItemStderr {
   /**
    * Sends a message from Gleaner about this item to the sink. The message is not added to the {@link #tail}.
    */
-  void tell(String sentence) {
+  void warn(String sentence) {
     sink.line(item, sentence);
   }
 
@@ -56,7 +56,7 @@ public final class ItemStderr {
    */
   void end() {
     if (length > 0) {
-      pass(length);
+      emitLine(length);
     }
   }
 
@@ -70,16 +70,16 @@ public final class ItemStderr {
   }
 
   private void append(byte next) {
-    if (length == LONGEST_LINE) {
-      pass(endOfWholeCharacters());
+    if (length == MAX_LINE_BYTES) {
+      emitLine(endOfWholeCharacters());
     }
     if (length == line.length) {
-      line = Arrays.copyOf(line, Math.min(2 * length, LONGEST_LINE));
+      line = Arrays.copyOf(line, Math.min(2 * length, MAX_LINE_BYTES));
     }
     line[length++] = next;
   }
 
-  private void pass(int end) {
+  private void emitLine(int end) {
     sink.line(item, new String(line, 0, end, StandardCharsets.UTF_8));
     System.arraycopy(line, end, line, 0, length - end);
     length -= end;

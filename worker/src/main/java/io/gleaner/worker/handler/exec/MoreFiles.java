@@ -20,8 +20,8 @@ record MoreFiles(File folder) implements AutoCloseable {
   /**
    * Reading stops after this many bytes, which is enough to detect that the limits on found items are exceeded.
    */
-  private static final int MOST_READ =
-      ThreadedHandler.MOST_FOUND_BYTES + ThreadedHandler.MOST_FOUND + 1;
+  private static final int MAX_READ_BYTES =
+      ThreadedHandler.MAX_FOUND_BYTES + ThreadedHandler.MAX_FOUND_ITEMS + 1;
 
   /**
    * Returns the path of an attempt's file, without creating the file. The directory is created if it is missing, for example after a cleanup of /tmp, because a command may ignore a failed redirection and lose its items.
@@ -48,7 +48,7 @@ record MoreFiles(File folder) implements AutoCloseable {
       return List.of();
     }
     try (InputStream in = new FileInputStream(file)) {
-      return wanted ? items(in.readNBytes(MOST_READ)) : List.of();
+      return wanted ? items(in.readNBytes(MAX_READ_BYTES)) : List.of();
     } finally {
       Files.deleteIfExists(file.toPath());
     }
@@ -59,7 +59,7 @@ record MoreFiles(File folder) implements AutoCloseable {
    */
   static List<Bytes> items(byte[] content) {
     String text = Bytes.wrap(content).latin1();
-    String[] parts = text.split(text.indexOf(0) >= 0 ? "\0" : "\n", ThreadedHandler.MOST_FOUND + 2);
+    String[] parts = text.split(text.indexOf(0) >= 0 ? "\0" : "\n", ThreadedHandler.MAX_FOUND_ITEMS + 2);
     // A final separator does not start another item.
     int count = parts.length - (parts[parts.length - 1].isEmpty() ? 1 : 0);
     return Stream.of(parts).limit(count).map(Bytes::latin1).toList();

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public record OutputFiles(OutputSettings settings, int maxResult) {
   static final String MISSING = "exited with 0, but has not written {output}";
 
-  private static final int NAMED = 3;
+  private static final int MAX_FILES_LISTED = 3;
   private static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
 
   /**
@@ -46,20 +46,20 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
     try {
       name = settings.file(values);
       source = settings.source(values);
-      String wrong = wrong(name);
-      if (wrong != null) {
+      String problem = findProblem(name);
+      if (problem != null) {
         throw GleanerException.configuration(
-            "its --output, '%s', %s".formatted(name.text(), wrong));
+            "its --output, '%s', %s".formatted(name.text(), problem));
       }
     } catch (GleanerException e) {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, String.valueOf(e.getMessage()), "");
     }
     Path target = RawPath.of(name);
     if (source != null && isUpToDate(target, source)) {
-      OutputFile there = OutputFile.at(RawPath.name(target));
-      return watch.outcome(Kind.DONE, 0, Bytes.EMPTY, "", "").with(there);
+      OutputFile existing = OutputFile.at(RawPath.name(target));
+      return watch.outcome(Kind.DONE, 0, Bytes.EMPTY, "", "").with(existing);
     }
-    PrivateFile place =
+    PrivateFile privateFile =
         PrivateFile.of(
             settings.sent() ? TEMPORARY.resolve(target.getFileName()) : target,
             assignment.job(),
@@ -67,14 +67,14 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
             assignment.token());
     AttemptOutcome outcome;
     try {
-      place.makeFolders();
-      outcome = finished(command.apply(RawPath.name(place.path())), place.path(), name, watch);
+      privateFile.makeFolders();
+      outcome = finished(command.apply(RawPath.name(privateFile.path())), privateFile.path(), name, watch);
     } catch (IOException e) {
       String error = "its --output, '%s', cannot be written: %s";
       outcome = watch.failed(error.formatted(name.text(), DiskSpace.reason(e)));
     }
     if (settings.sent() || outcome.kind() != Kind.DONE) {
-      place.remove();
+      privateFile.remove();
     }
     return outcome;
   }
@@ -82,7 +82,7 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
   /**
    * Returns why this name cannot be used for an output file, or null if it can.
    */
-  private @Nullable String wrong(Bytes name) {
+  private @Nullable String findProblem(Bytes name) {
     String text = name.latin1();
     if (text.isEmpty() || text.endsWith("/") || text.indexOf('\0') >= 0) {
       return "is no file's name";
@@ -142,9 +142,9 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
    */
   private static String missing(Path written) throws IOException {
     try (Stream<Path> others = Files.list(written.getParent())) {
-      Stream<String> names = others.limit(NAMED).map(each -> String.valueOf(each.getFileName()));
-      String there = names.sorted().collect(Collectors.joining(", "));
-      return MISSING + (there.isEmpty() ? "" : "; instead there is " + there);
+      Stream<String> names = others.limit(MAX_FILES_LISTED).map(each -> String.valueOf(each.getFileName()));
+      String existing = names.sorted().collect(Collectors.joining(", "));
+      return MISSING + (existing.isEmpty() ? "" : "; instead there is " + existing);
     }
   }
 }

@@ -25,17 +25,17 @@ final class PipedProgram implements AutoCloseable {
   /**
    * Limits the bytes read after the program has exited. The two output pipes cannot hold more, and a process that left the group could otherwise keep the worker reading forever.
    */
-  private static final int MOST_LEFT = 2 << 20;
+  private static final int MAX_BYTES_AFTER_EXIT = 2 << 20;
 
   /**
    * The longest interval between polls for the process's exit, on systems that have no pidfd.
    */
-  private static final int LONGEST_PAUSE_MILLIS = 20;
+  private static final int MAX_POLL_MILLIS = 20;
 
   /**
    * The longest interval between polls for the background processes of a program that has exited. Each poll reads /proc.
    */
-  private static final int LONGEST_SURVIVOR_PAUSE_MILLIS = 100;
+  private static final int MAX_SURVIVOR_POLL_MILLIS = 100;
 
   final Pipes pipes;
 
@@ -45,13 +45,13 @@ final class PipedProgram implements AutoCloseable {
   final Child process;
 
   private final ProcessGuard guard;
-  private final int[] theirs;
+  private final int[] childEnds;
   private int pause = 1;
 
-  private PipedProgram(ProcessGuard guard, Pipes pipes, int[] theirs, Child process) {
+  private PipedProgram(ProcessGuard guard, Pipes pipes, int[] childEnds, Child process) {
     this.guard = guard;
     this.pipes = pipes;
-    this.theirs = theirs;
+    this.childEnds = childEnds;
     this.process = process;
   }
 
@@ -74,24 +74,24 @@ final class PipedProgram implements AutoCloseable {
       List<Bytes> variables,
       boolean withInput)
       throws SpawnException {
-    int[] theirs = {Spawner.DEV_NULL, Pipes.NONE, Pipes.NONE};
+    int[] childEnds = {Spawner.DEV_NULL, Pipes.NONE, Pipes.NONE};
     try {
       if (withInput) {
-        theirs[STDIN] = pipes.openToWrite(STDIN);
+        childEnds[STDIN] = pipes.openToWrite(STDIN);
       }
-      theirs[STDOUT] = pipes.openToRead(STDOUT);
-      theirs[STDERR] = pipes.openToRead(STDERR);
+      childEnds[STDOUT] = pipes.openToRead(STDOUT);
+      childEnds[STDERR] = pipes.openToRead(STDERR);
       Child process =
-          spawner.spawn(file, words, variables, theirs[STDIN], theirs[STDOUT], theirs[STDERR]);
+          spawner.spawn(file, words, variables, childEnds[STDIN], childEnds[STDOUT], childEnds[STDERR]);
       guard.add(process.pid());
       pipes.toRead(END, process.descriptor());
-      PipedProgram program = new PipedProgram(guard, pipes, theirs, process);
+      PipedProgram program = new PipedProgram(guard, pipes, childEnds, process);
       if (process.descriptor() == Pipes.NONE) {
-        program.letGoOutputs();
+        program.closeChildOutputEnds();
       }
       return program;
     } catch (SpawnException | RuntimeException e) {
-      close(pipes, theirs);
+      close(pipes, childEnds);
       throw e;
     }
   }
@@ -99,25 +99,25 @@ final class PipedProgram implements AutoCloseable {
   /**
    * Closes the worker's copies of the child's ends of the output pipes, so that the worker sees end of file when the child closes them.
    */
-  void letGoOutputs() {
-    letGo(STDOUT);
-    letGo(STDERR);
+  void closeChildOutputEnds() {
+    closeChildEnd(STDOUT);
+    closeChildEnd(STDERR);
   }
 
   /**
    * Closes the worker's copy of the child's end of the input pipe, so that writing fails once the child has closed it.
    */
-  void letGoInput() {
-    letGo(STDIN);
+  void closeChildInputEnd() {
+    closeChildEnd(STDIN);
   }
 
   /**
-   * Returns how many bytes the program left unread in its standard input. Call it after {@link #finish}. Returns 0 if {@link #letGoInput} was called.
+   * Returns how many bytes the program left unread in its standard input. Call it after {@link #finish}. Returns 0 if {@link #closeChildInputEnd} was called.
    */
   int unread() {
     pipes.close(STDIN);
-    pipes.toRead(STDIN, theirs[STDIN]);
-    theirs[STDIN] = Pipes.NONE;
+    pipes.toRead(STDIN, childEnds[STDIN]);
+    childEnds[STDIN] = Pipes.NONE;
     int all = 0;
     for (int count = 1; count > 0; all += count) {
       pipes.await(0);
@@ -133,7 +133,7 @@ final class PipedProgram implements AutoCloseable {
     int wait = millis;
     if (process.descriptor() == Pipes.NONE && millis != 0) {
       wait = millis < 0 ? pause : Math.min(millis, pause);
-      pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
+      pause = Math.min(2 * pause, MAX_POLL_MILLIS);
     }
     pipes.await(wait);
   }
@@ -153,7 +153,7 @@ final class PipedProgram implements AutoCloseable {
    * Reads the output that is still in the pipes after the program has exited.
    */
   void readRest(ObjIntConsumer<byte[]> output, ItemStderr errors) {
-    int left = MOST_LEFT;
+    int left = MAX_BYTES_AFTER_EXIT;
     int count;
     do {
       pipes.await(0);
@@ -199,7 +199,7 @@ final class PipedProgram implements AutoCloseable {
         process.signalGroup(due);
       }
       readFor(millis, output, errors);
-      millis = Math.min(2 * millis, LONGEST_SURVIVOR_PAUSE_MILLIS);
+      millis = Math.min(2 * millis, MAX_SURVIVOR_POLL_MILLIS);
     } while (process.hasSurvivors());
     return !signalled;
   }
@@ -232,19 +232,19 @@ final class PipedProgram implements AutoCloseable {
 
   @Override
   public void close() {
-    close(pipes, theirs);
+    close(pipes, childEnds);
   }
 
-  private void letGo(int stream) {
-    Pipes.closeDescriptor(theirs[stream]);
-    theirs[stream] = Pipes.NONE;
+  private void closeChildEnd(int stream) {
+    Pipes.closeDescriptor(childEnds[stream]);
+    childEnds[stream] = Pipes.NONE;
   }
 
-  private static void close(Pipes pipes, int[] theirs) {
+  private static void close(Pipes pipes, int[] childEnds) {
     for (int stream = STDIN; stream <= STDERR; stream++) {
       pipes.close(stream);
-      Pipes.closeDescriptor(theirs[stream]);
-      theirs[stream] = Pipes.NONE;
+      Pipes.closeDescriptor(childEnds[stream]);
+      childEnds[stream] = Pipes.NONE;
     }
   }
 }

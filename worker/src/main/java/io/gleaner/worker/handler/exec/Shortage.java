@@ -23,7 +23,7 @@ final class Shortage {
   /**
    * Retries {@code start} until it succeeds, fails for a reason other than a resource shortage, or the attempt is stopped.
    */
-  <T> T outlast(ProcessAttempt attempt, Consumer<String> warning, Start<T> start)
+  <T> T retry(ProcessAttempt attempt, Consumer<String> warning, Start<T> start)
       throws SpawnException {
     while (true) {
       try {

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamChild {
   // In a JSON string, one byte can take up to six characters when it is escaped.
-  private static final long LONGEST_ESCAPE = 6;
-  private static final long ROOM_FOR_THE_REST = 64 * 1024;
+  private static final long MAX_ESCAPE_LENGTH = 6;
+  private static final long OTHER_FIELDS_BYTES = 64 * 1024;
 
-  private static final Duration FIRST_ANSWER = Duration.ofSeconds(15);
+  private static final Duration FLUSH_HINT_DELAY = Duration.ofSeconds(15);
 
   // While many replies are outstanding, pause briefly so that several arrive together. Waking up for each reply would cost more than the item itself.
-  private static final int GATHERED = 8;
-  private static final long GATHER_NANOS = 100_000;
+  private static final int BATCHING_THRESHOLD = 8;
+  private static final long BATCHING_PAUSE_NANOS = 100_000;
 
   final PipedProgram program;
   private final LineBuffer lines;
@@ -52,7 +52,7 @@ final class StreamChild {
   private byte[] request = {};
   private int written;
   private int unanswered;
-  private boolean heard;
+  private boolean hasReplied;
   private @Nullable ItemStderr lastErrors;
 
   StreamChild(PipedProgram program, ExecSettings settings) {
@@ -60,9 +60,9 @@ final class StreamChild {
     this.worker = settings.worker();
     this.grace = settings.grace();
     // Allow a line long enough for the largest result, even if every byte is escaped.
-    long longest = LONGEST_ESCAPE * settings.maxResult() + ROOM_FOR_THE_REST;
-    this.lines = new LineBuffer((int) Math.min(longest, 1 << 30));
-    program.letGoOutputs();
+    long maxLength = MAX_ESCAPE_LENGTH * settings.maxResult() + OTHER_FIELDS_BYTES;
+    this.lines = new LineBuffer((int) Math.min(maxLength, 1 << 30));
+    program.closeChildOutputEnds();
   }
 
   /**
@@ -75,16 +75,16 @@ final class StreamChild {
   /**
    * Returns true if the program can take another item: it is running, its pipes are open, and it has written nothing since its last reply.
    */
-  boolean isFit() {
+  boolean isReusable() {
     program.pipes.await(0);
     lines.add(program.pipes.bytes(), program.pipes.read(STDOUT));
-    return !isCutOff() && lines.isEmpty() && !program.ended();
+    return !hasClosedPipe() && lines.isEmpty() && !program.ended();
   }
 
   /**
    * Returns true if the program wrote to standard output while it had no item.
    */
-  boolean spokeUnasked() {
+  boolean wroteWhileIdle() {
     return !lines.isEmpty();
   }
 
@@ -109,24 +109,24 @@ final class StreamChild {
    */
   private byte @Nullable [] answer() {
     boolean early = written < request.length && !isAhead();
-    return timedOut || early || saidTooMuch() ? null : lines.next();
+    return timedOut || early || lineTooLong() ? null : lines.next();
   }
 
   private byte @Nullable [] awaitAnswer(ItemStderr errors, ItemTimeout alarm) {
-    boolean cutOff = false;
+    boolean pipeClosed = false;
     // Limits how long the program may keep running after it has closed its standard input or output.
-    ItemTimeout farewell = new ItemTimeout(null, grace);
-    ItemTimeout silence = new ItemTimeout(heard ? null : FIRST_ANSWER, grace);
-    while (!saidTooMuch()) {
+    ItemTimeout exitTimeout = new ItemTimeout(null, grace);
+    ItemTimeout silence = new ItemTimeout(hasReplied ? null : FLUSH_HINT_DELAY, grace);
+    while (!lineTooLong()) {
       if (silence.dueSignal() == Child.TERM) {
-        errors.tell("no answer yet: does the program flush its output after each line?");
+        errors.warn("no answer yet: does the program flush its output after each line?");
       }
-      if (unanswered > GATHERED && written == request.length) {
-        LockSupport.parkNanos(GATHER_NANOS);
+      if (unanswered > BATCHING_THRESHOLD && written == request.length) {
+        LockSupport.parkNanos(BATCHING_PAUSE_NANOS);
       }
       program.pipes.watch(STDIN, written < request.length);
       program.await(
-          earlier(silence.millisLeft(), earlier(alarm.millisLeft(), farewell.millisLeft())));
+          earlier(silence.millisLeft(), earlier(alarm.millisLeft(), exitTimeout.millisLeft())));
       written = program.pipes.write(STDIN, request, written);
       boolean ended = program.ended();
       program.read(timedOut ? (bytes, count) -> {} : lines::add, errors);
@@ -135,8 +135,8 @@ final class StreamChild {
       }
       byte[] line = answer();
       if (line != null) {
-        heard = true;
-        program.letGoInput();
+        hasReplied = true;
+        program.closeChildInputEnd();
         // Collect what the program wrote to standard error before it replied.
         program.pipes.await(0);
         errors.accept(program.pipes.bytes(), program.pipes.read(STDERR));
@@ -145,13 +145,13 @@ final class StreamChild {
       if (ended) {
         return null;
       }
-      if (!cutOff && isCutOff()) {
-        cutOff = true;
-        farewell = new ItemTimeout(grace, grace);
+      if (!pipeClosed && hasClosedPipe()) {
+        pipeClosed = true;
+        exitTimeout = new ItemTimeout(grace, grace);
       }
       int due = alarm.dueSignal();
       timedOut |= due != 0;
-      due = Math.max(due, farewell.dueSignal());
+      due = Math.max(due, exitTimeout.dueSignal());
       if (due != 0) {
         program.process.signalGroup(due);
       }
@@ -162,7 +162,7 @@ final class StreamChild {
   /**
    * Returns true if the program's current output line exceeds the maximum length.
    */
-  boolean saidTooMuch() {
+  boolean lineTooLong() {
     return lines.tooLong();
   }
 
@@ -191,7 +191,7 @@ final class StreamChild {
         && program.process.hasSurvivors()
         && !program.awaitSurvivors(
             rest, Duration.ZERO, (bytes, count) -> {}, errors, () -> false)) {
-      errors.tell(PipedProgram.killedSurvivors("--grace"));
+      errors.warn(PipedProgram.killedSurvivors("--grace"));
     }
     program.readRest(lines::add, errors);
     errors.end();
@@ -203,12 +203,12 @@ final class StreamChild {
   ExitStatus end() {
     try (program) {
       ExitStatus status = program.finish();
-      readNothing = !heard && program.unread() == written;
+      readNothing = !hasReplied && program.unread() == written;
       return status;
     }
   }
 
-  private boolean isCutOff() {
+  private boolean hasClosedPipe() {
     return program.pipes.descriptor(STDIN) == Pipes.NONE
         || program.pipes.descriptor(STDOUT) == Pipes.NONE;
   }
@@ -221,17 +221,17 @@ final class StreamChild {
    * Collects bytes and splits them into lines. Not thread-safe.
    */
   private static final class LineBuffer {
-    private final int longest;
+    private final int maxLength;
     private byte[] bytes = new byte[8 * 1024];
     private int start;
     private int length;
     private int searched;
 
     /**
-     * Creates a buffer for lines of at most {@code longest} bytes, not counting the newline.
+     * Creates a buffer for lines of at most {@code maxLength} bytes, not counting the newline.
      */
-    LineBuffer(int longest) {
-      this.longest = longest;
+    LineBuffer(int maxLength) {
+      this.maxLength = maxLength;
     }
 
     /**
@@ -269,7 +269,7 @@ final class StreamChild {
      * Returns true if the next line exceeds the maximum length, even if it is not complete yet.
      */
     boolean tooLong() {
-      return firstEnd() - start > longest;
+      return firstEnd() - start > maxLength;
     }
 
     boolean isEmpty() {

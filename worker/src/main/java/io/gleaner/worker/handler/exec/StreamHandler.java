@@ -27,12 +27,12 @@ import org.slf4j.LoggerFactory;
 public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private static final Logger LOG = LoggerFactory.getLogger(StreamHandler.class);
 
-  private static final int LONGEST_QUOTE = 300;
+  private static final int MAX_QUOTE_LENGTH = 300;
 
   /**
    * How often a program that exits without reading is started before it counts as broken. A single start may fail by chance.
    */
-  private static final int STARTS = 3;
+  private static final int MAX_STARTS = 3;
 
   private final Bytes file;
   private final List<Bytes> words;
@@ -47,7 +47,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
    */
   private final Map<Integer, StreamChild> idle = new ConcurrentHashMap<>();
 
-  private volatile boolean worked;
+  private volatile boolean everReplied;
   private volatile @Nullable String defect;
 
   /**
@@ -124,7 +124,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     StreamChild child;
     try {
       child =
-          shortage.outlast(
+          shortage.retry(
               run, text -> stderr.line(assignment.workItem(), text), () -> program(assignment));
     } catch (SpawnException e) {
       String error = "the program " + name() + " could not be started: " + e.getMessage();
@@ -141,7 +141,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       if (line != null) {
         answer = StreamLines.answer(line, assignment);
         child.wantsAhead = answer.ahead();
-        worked = true;
+        everReplied = true;
       }
     } finally {
       run.detach();
@@ -155,25 +155,25 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     if (line != null || status == null) {
       return answered(answer, errors.tail(), watch);
     }
-    if (child.program.process.diedUnborn(status)) {
+    if (child.program.process.killedBeforeExec(status)) {
       return run(run, assignment, watch, start);
     }
-    if (child.saidTooMuch()) {
+    if (child.lineTooLong()) {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, settings.tooLarge(), errors.tail());
     }
-    boolean byItself = status.signal() == 0 && !child.timedOut && !run.stopRequested();
+    boolean exitedNormally = status.signal() == 0 && !child.timedOut && !run.stopRequested();
     // The program counts as broken only if it has never replied. Otherwise this is an ordinary failed attempt.
-    if (child.readNothing && byItself && !worked) {
-      if (start < STARTS) {
+    if (child.readNothing && exitedNormally && !everReplied) {
+      if (start < MAX_STARTS) {
         return run(run, assignment, watch, start + 1);
       }
       String command = String.join(" ", words.stream().map(Bytes::text).toList());
-      String said = OneLine.last(errors.tail(), LONGEST_QUOTE);
+      String lastStderrLine = OneLine.last(errors.tail(), MAX_QUOTE_LENGTH);
       defect =
           "The stream handler (%s) ended before it had read an item: %s. Mend it, and start again."
               .formatted(
-                  OneLine.of(command, LONGEST_QUOTE),
-                  status.text() + (said.isEmpty() ? "" : ", and said: " + said));
+                  OneLine.of(command, MAX_QUOTE_LENGTH),
+                  status.text() + (lastStderrLine.isEmpty() ? "" : ", and said: " + lastStderrLine));
     }
     String error =
         child.timedOut
@@ -187,16 +187,16 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
    * Takes the slot's idle program if it is still usable, and otherwise starts a new one. The caller must end the program or return it to {@link #idle}.
    */
   private StreamChild program(Assignment assignment) throws SpawnException {
-    StreamChild there = idle.remove(assignment.slot());
-    if (there != null && (there.isAhead() || there.isFit())) {
-      return there;
+    StreamChild existing = idle.remove(assignment.slot());
+    if (existing != null && (existing.isAhead() || existing.isReusable())) {
+      return existing;
     }
-    if (there != null) {
-      if (there.spokeUnasked()) {
+    if (existing != null) {
+      if (existing.wroteWhileIdle()) {
         LOG.warn(
             "{} wrote to its standard output without having an item, and is started again", name());
       }
-      ExitStatus unused = there.end();
+      ExitStatus unused = existing.end();
     }
     List<Bytes> variables = settings.variables(assignment.job());
     Pipes pipes = PipedProgram.newPipes();

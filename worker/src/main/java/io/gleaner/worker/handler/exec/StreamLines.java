@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Writes the requests and parses the replies of the stream protocol, which has one JSON object per line (see docs/stream-handlers.md). Unknown fields in a reply are ignored.
  */
 final class StreamLines {
-  private static final int LONGEST_ERROR = 4096;
-  private static final int LONGEST_EXCERPT = 120;
-  private static final int GREATEST_EXIT_CODE = 255;
+  private static final int MAX_ERROR_LENGTH = 4096;
+  private static final int MAX_EXCERPT_LENGTH = 120;
+  private static final int MAX_EXIT_CODE = 255;
 
   // Jackson's limit on string length is lifted because StreamChild already limits the length of a line.
   private static final JsonFactory JSON =
@@ -94,7 +94,7 @@ final class StreamLines {
         answer.field(name, json.nextToken(), json);
       }
       require(json.nextToken() == null, "goes on after its JSON object");
-      return answer.judged(assignment);
+      return answer.validate(assignment);
     } catch (IllegalArgumentException e) {
       return Answer.broken(String.valueOf(e.getMessage()));
     } catch (JsonProcessingException e) {
@@ -106,8 +106,8 @@ final class StreamLines {
 
   private void field(String name, JsonToken value, JsonParser json) throws IOException {
     switch (name) {
-      case "index" -> index = whole(name, value, json);
-      case "attempt" -> attempt = whole(name, value, json);
+      case "index" -> index = integer(name, value, json);
+      case "attempt" -> attempt = integer(name, value, json);
       case "ok" -> ok = flag(name, value);
       case "result" -> result = result(value, json);
       case "resultBase64" -> {
@@ -124,8 +124,8 @@ final class StreamLines {
           more.add(text(json.currentToken(), json));
         }
       }
-      case "error" -> error = shortened(text(value, json).text(), LONGEST_ERROR);
-      case "exitCode" -> exitCode = whole(name, value, json);
+      case "error" -> error = shortened(text(value, json).text(), MAX_ERROR_LENGTH);
+      case "exitCode" -> exitCode = integer(name, value, json);
       case "ahead" -> ahead = flag(name, value);
       default -> {
         hasOutput |= name.equals("output");
@@ -134,9 +134,9 @@ final class StreamLines {
     }
   }
 
-  private static void require(boolean right, String wrong) {
-    if (!right) {
-      throw new IllegalArgumentException(wrong);
+  private static void require(boolean condition, String problem) {
+    if (!condition) {
+      throw new IllegalArgumentException(problem);
     }
   }
 
@@ -145,7 +145,7 @@ final class StreamLines {
     return value == JsonToken.VALUE_TRUE;
   }
 
-  private static long whole(String name, JsonToken value, JsonParser json) throws IOException {
+  private static long integer(String name, JsonToken value, JsonParser json) throws IOException {
     require(value == JsonToken.VALUE_NUMBER_INT, "has an " + name + " that is not a whole number");
     return json.getLongValue();
   }
@@ -175,7 +175,7 @@ final class StreamLines {
     return Bytes.wrap(out.toByteArray());
   }
 
-  private Answer judged(Assignment assignment) {
+  private Answer validate(Assignment assignment) {
     if (index == null || ok == null) {
       return Answer.broken(
           "has no %s; a whole one is {\"index\":%s,\"ok\":true,\"result\":\"text\"}"
@@ -191,17 +191,17 @@ final class StreamLines {
       require(result != null || !hasOutput, "has an output and no result: name it result");
       return new Answer(false, 0, result == null ? Bytes.EMPTY : result, more, "", ahead);
     }
-    return exitCode < 1 || exitCode > GREATEST_EXIT_CODE
+    return exitCode < 1 || exitCode > MAX_EXIT_CODE
         ? Answer.broken("has an exitCode that is not between 1 and 255: " + exitCode)
         : new Answer(false, (int) exitCode, Bytes.EMPTY, List.of(), error, ahead);
   }
 
   private static String excerpt(byte[] line) {
-    return shortened(new String(line, StandardCharsets.UTF_8), LONGEST_EXCERPT);
+    return shortened(new String(line, StandardCharsets.UTF_8), MAX_EXCERPT_LENGTH);
   }
 
-  private static String shortened(String text, int longest) {
-    return text.length() <= longest ? text : text.substring(0, longest) + "…";
+  private static String shortened(String text, int maxLength) {
+    return text.length() <= maxLength ? text : text.substring(0, maxLength) + "…";
   }
 
   /**

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   private static final Logger LOG = LoggerFactory.getLogger(JavaHandler.class);
-  private static final int TRACE = 4 * 1024;
+  private static final int MAX_TRACE_LENGTH = 4 * 1024;
 
   private final ExecSettings settings;
   private final Consumer<String> unstoppable;
@@ -161,7 +161,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     StringWriter text = new StringWriter();
     thrown.printStackTrace(new PrintWriter(text));
     String all = text.toString();
-    return all.substring(0, Math.min(all.length(), TRACE));
+    return all.substring(0, Math.min(all.length(), MAX_TRACE_LENGTH));
   }
 
   String worker() {

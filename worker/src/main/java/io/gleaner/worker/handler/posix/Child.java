@@ -23,14 +23,14 @@ public final class Child {
   private static final int WEXITED = 4;
   private static final int SIGINFO_SIZE = 256;
   private static final int PIDFD_OPEN = 434;
-  private static final int LONGEST_PAUSE_MILLIS = 16;
+  private static final int MAX_POLL_MILLIS = 16;
   private static final int SI_CODE = 8;
   private static final int CLD_EXITED = 1;
 
   /**
    * The signals that terminals and supervisors send to a whole process group: HUP, INT, QUIT and TERM.
    */
-  private static final Set<Integer> TO_GROUPS = Set.of(1, 2, 3, TERM);
+  private static final Set<Integer> GROUP_SIGNALS = Set.of(1, 2, 3, TERM);
 
   private final int pid;
   private final int pidfd;
@@ -114,8 +114,8 @@ public final class Child {
   /**
    * Returns true if the child was killed before it executed its program. A new child is briefly in the worker's process group, where a signal to that group, such as Ctrl-C, can reach it.
    */
-  public boolean diedUnborn(ExitStatus exit) {
-    return unexecuted && TO_GROUPS.contains(exit.signal());
+  public boolean killedBeforeExec(ExitStatus exit) {
+    return unexecuted && GROUP_SIGNALS.contains(exit.signal());
   }
 
   private synchronized ExitStatus reap() {
@@ -167,7 +167,7 @@ public final class Child {
         return;
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
-      pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
+      pause = Math.min(2 * pause, MAX_POLL_MILLIS);
     }
   }
 

@@ -4,7 +4,7 @@ import com.sun.jna.Memory;
 import com.sun.jna.Native;
 
 /**
- * A fixed-size table of pipes to other processes, addressed by index ({@code place}). It waits with poll(2) until a pipe is ready, and then reads or writes without blocking. An instance owns native buffers and is worth reusing. Only one thread at a time may use it.
+ * A fixed-size table of pipes to other processes, addressed by index. It waits with poll(2) until a pipe is ready, and then reads or writes without blocking. An instance owns native buffers and is worth reusing. Only one thread at a time may use it.
  */
 public final class Pipes {
   /**
@@ -30,44 +30,44 @@ public final class Pipes {
   /**
    * Creates a table with this many empty entries.
    */
-  public Pipes(int places) {
-    fds = new int[places];
-    entries = new Memory((long) places * ENTRY);
-    for (int place = 0; place < places; place++) {
-      toRead(place, NONE);
+  public Pipes(int size) {
+    fds = new int[size];
+    entries = new Memory((long) size * ENTRY);
+    for (int index = 0; index < size; index++) {
+      toRead(index, NONE);
     }
   }
 
   /**
-   * Creates a pipe and stores its read end at {@code place}. Returns the write end, which the caller must close.
+   * Creates a pipe and stores its read end at {@code index}. Returns the write end, which the caller must close.
    */
-  public int openToRead(int place) throws SpawnException {
+  public int openToRead(int index) throws SpawnException {
     int[] ends = newPipe();
-    toRead(place, ends[0]);
+    toRead(index, ends[0]);
     return ends[1];
   }
 
   /**
-   * Creates a pipe and stores its write end at {@code place}. Returns the read end, which the caller must close.
+   * Creates a pipe and stores its write end at {@code index}. Returns the read end, which the caller must close.
    */
-  public int openToWrite(int place) throws SpawnException {
+  public int openToWrite(int index) throws SpawnException {
     int[] ends = newPipe();
-    set(place, ends[1], POLLOUT);
+    set(index, ends[1], POLLOUT);
     return ends[0];
   }
 
   /**
-   * Stores an existing descriptor at {@code place}, to be polled for input or end of file. The previous descriptor is not closed.
+   * Stores an existing descriptor at {@code index}, to be polled for input or end of file. The previous descriptor is not closed.
    */
-  public void toRead(int place, int fd) {
-    set(place, fd, POLLIN);
+  public void toRead(int index, int fd) {
+    set(index, fd, POLLIN);
   }
 
   /**
-   * Enables or disables polling of the descriptor at {@code place}. Polling is enabled initially.
+   * Enables or disables polling of the descriptor at {@code index}. Polling is enabled initially.
    */
-  public void watch(int place, boolean now) {
-    entries.setInt((long) place * ENTRY, now ? fds[place] : NONE);
+  public void watch(int index, boolean enabled) {
+    entries.setInt((long) index * ENTRY, enabled ? fds[index] : NONE);
   }
 
   /**
@@ -76,32 +76,32 @@ public final class Pipes {
   public void await(int timeoutMillis) {
     if (Libc.poll(entries, fds.length, timeoutMillis) < 0) {
       // A signal interrupted poll, which then sets no results. Mark every entry as not ready.
-      for (int place = 0; place < fds.length; place++) {
-        entries.setShort((long) place * ENTRY + RESULTS, (short) 0);
+      for (int index = 0; index < fds.length; index++) {
+        entries.setShort((long) index * ENTRY + RESULTS, (short) 0);
       }
     }
   }
 
   /**
-   * Returns true if the last {@link #await} found the descriptor at {@code place} ready, closed by its peer, or in error.
+   * Returns true if the last {@link #await} found the descriptor at {@code index} ready, closed by its peer, or in error.
    */
-  public boolean ready(int place) {
-    return entries.getShort((long) place * ENTRY + RESULTS) != 0;
+  public boolean ready(int index) {
+    return entries.getShort((long) index * ENTRY + RESULTS) != 0;
   }
 
   /**
    * Reads once into {@link #bytes} if the descriptor is ready, and returns the number of bytes read. Closes the descriptor at end of file or on an error.
    */
-  public int read(int place) {
-    if (!ready(place)) {
+  public int read(int index) {
+    if (!ready(index)) {
       return 0;
     }
     int count;
     do {
-      count = (int) Libc.read(fds[place], buffer, BUFFER);
+      count = (int) Libc.read(fds[index], buffer, BUFFER);
     } while (count < 0 && Native.getLastError() == Libc.EINTR);
     if (count <= 0) {
-      close(place);
+      close(index);
       return 0;
     }
     buffer.read(0, bytes, 0, count);
@@ -118,33 +118,33 @@ public final class Pipes {
   /**
    * Writes as much of {@code source}, starting at {@code from}, as is possible without blocking, and returns the offset of the first unwritten byte. Closes the descriptor if the pipe has no reader.
    */
-  public int write(int place, byte[] source, int from) {
-    if (from == source.length || !ready(place)) {
+  public int write(int index, byte[] source, int from) {
+    if (from == source.length || !ready(index)) {
       return from;
     }
     int length = Math.min(source.length - from, Libc.PIPE_BUF);
     buffer.write(0, source, from, length);
-    int count = (int) Libc.write(fds[place], buffer, length);
+    int count = (int) Libc.write(fds[index], buffer, length);
     if (count < 0 && Native.getLastError() != Libc.EINTR) {
-      close(place);
+      close(index);
     }
     return from + Math.max(count, 0);
   }
 
   /**
-   * Returns the descriptor at {@code place}, or {@link #NONE} if there is none.
+   * Returns the descriptor at {@code index}, or {@link #NONE} if there is none.
    */
-  public int descriptor(int place) {
-    return fds[place];
+  public int descriptor(int index) {
+    return fds[index];
   }
 
   /**
-   * Closes the descriptor at {@code place}, if there is one.
+   * Closes the descriptor at {@code index}, if there is one.
    */
-  public void close(int place) {
-    if (fds[place] != NONE) {
-      closeDescriptor(fds[place]);
-      toRead(place, NONE);
+  public void close(int index) {
+    if (fds[index] != NONE) {
+      closeDescriptor(fds[index]);
+      toRead(index, NONE);
     }
   }
 
@@ -176,9 +176,9 @@ public final class Pipes {
     }
   }
 
-  private void set(int place, int fd, int events) {
-    long at = (long) place * ENTRY;
-    fds[place] = fd;
+  private void set(int index, int fd, int events) {
+    long at = (long) index * ENTRY;
+    fds[index] = fd;
     entries.setInt(at, fd);
     entries.setShort(at + EVENTS, (short) events);
     entries.setShort(at + RESULTS, (short) 0);

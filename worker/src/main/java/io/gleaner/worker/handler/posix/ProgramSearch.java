@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProgramSearch {
   private static final String DEFAULT_PATH = "/bin:/usr/bin";
   private static final Pattern SHEBANG = Pattern.compile("#![ \t]*([^ \t\n]+)[^\n]*\n");
-  private static final int LONGEST_SHEBANG = 256;
+  private static final int MAX_SHEBANG_BYTES = 256;
   private static final int EXISTS = 0;
   private static final int EXECUTABLE = 1;
 
@@ -31,9 +31,9 @@ public final class ProgramSearch {
     GleanerException.refuseIf(command.size() == 0, "the command is empty");
     String name = command.latin1();
     if (name.indexOf('/') >= 0) {
-      String wrong = whatIsWrong(name);
-      if (wrong != null) {
-        throw GleanerException.configuration("the command " + command.text() + " " + wrong);
+      String problem = findProblem(name);
+      if (problem != null) {
+        throw GleanerException.configuration("the command " + command.text() + " " + problem);
       }
       return command;
     }
@@ -42,12 +42,12 @@ public final class ProgramSearch {
     for (String folder : path.split(":", -1)) {
       // An empty PATH entry means the current directory.
       String file = (folder.isEmpty() ? "." : folder) + "/" + name;
-      String wrong = whatIsWrong(file);
-      if (wrong == null) {
+      String problem = findProblem(file);
+      if (problem == null) {
         return Bytes.latin1(file);
       }
       if (seen == null && access(file, EXISTS)) {
-        seen = "the command " + Bytes.latin1(file).text() + " " + wrong;
+        seen = "the command " + Bytes.latin1(file).text() + " " + problem;
       }
     }
     throw GleanerException.configuration(
@@ -57,7 +57,7 @@ public final class ProgramSearch {
                 .formatted(command.text(), Bytes.latin1(path).text()));
   }
 
-  private static @Nullable String whatIsWrong(String file) {
+  private static @Nullable String findProblem(String file) {
     if (!access(file, EXISTS)) {
       return "does not exist";
     }
@@ -65,17 +65,17 @@ public final class ProgramSearch {
       return "is a directory";
     }
     return access(file, EXECUTABLE)
-        ? whatIsWrongWithFirstLine(file)
+        ? findShebangProblem(file)
         : "is not executable (no permission to execute it)";
   }
 
   /**
    * Returns what is wrong with a script's #! line, or null if nothing is. If the interpreter is missing, the system would misleadingly report that the script does not exist.
    */
-  private static @Nullable String whatIsWrongWithFirstLine(String file) {
+  private static @Nullable String findShebangProblem(String file) {
     Matcher line;
     try (InputStream in = Files.newInputStream(RawPath.of(Bytes.latin1(file)))) {
-      line = SHEBANG.matcher(Bytes.wrap(in.readNBytes(LONGEST_SHEBANG)).latin1());
+      line = SHEBANG.matcher(Bytes.wrap(in.readNBytes(MAX_SHEBANG_BYTES)).latin1());
     } catch (IOException unreadable) {
       return null;
     }

@@ -50,7 +50,7 @@ public final class SpawnException extends Exception {
   /**
    * Returns true if the file has execute permission but the system does not recognize its format.
    */
-  boolean isOfUnknownFormat() {
+  boolean isUnknownFormat() {
     return errno == ENOEXEC;
   }
 }

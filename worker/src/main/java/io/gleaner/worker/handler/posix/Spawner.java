@@ -24,7 +24,7 @@ public final class Spawner {
   private static final int O_WRONLY = 1;
   private static final int FIRST_AFTER_STANDARD = 3;
   // The bytes to allocate for file actions, attributes or a signal set. This is several times what any C library needs.
-  private static final int ROOM = 1024;
+  private static final int STRUCT_BYTES = 1024;
   private static final int SET_PROCESS_GROUP = 0x02;
   private static final int SET_SIGNAL_DEFAULTS = 0x04;
   private static final int SET_SIGNAL_MASK = 0x08;
@@ -75,7 +75,7 @@ public final class Spawner {
   public Child spawn(
       Bytes path, List<Bytes> arguments, List<Bytes> variables, int stdin, int stdout, int stderr)
       throws SpawnException {
-    try (Memory actions = new Memory(ROOM)) {
+    try (Memory actions = new Memory(STRUCT_BYTES)) {
       check(Libc.posix_spawn_file_actions_init(actions));
       try {
         connect(actions, 0, stdin);
@@ -90,7 +90,7 @@ public final class Spawner {
         launched.addAll(arguments);
         return start(launcher.get(0), launched, variables, actions);
       } catch (SpawnException e) {
-        if (!e.isOfUnknownFormat() || path.equals(SHELL)) {
+        if (!e.isUnknownFormat() || path.equals(SHELL)) {
           throw e;
         }
         List<Bytes> script = new ArrayList<>(arguments);
@@ -183,7 +183,7 @@ public final class Spawner {
    * Builds the spawn attributes shared by all children. They reset the signals that the JVM blocks or ignores, and start a new session, which a terminal's Ctrl-C does not reach. glibc before 2.26 cannot start a session, so there the child only gets its own process group.
    */
   private static Memory attributes(boolean onlyOldCalls) {
-    Memory attributes = new Memory(ROOM);
+    Memory attributes = new Memory(STRUCT_BYTES);
     attributes.clear();
     Libc.posix_spawnattr_init(attributes);
     if ((onlyOldCalls || !setFlags(attributes, Libc.SPAWN_SETSID))
@@ -192,7 +192,7 @@ public final class Spawner {
       throw GleanerException.configuration(
           "This system's C library cannot start a command in a process group of its own.");
     }
-    try (Memory set = new Memory(ROOM)) {
+    try (Memory set = new Memory(STRUCT_BYTES)) {
       set.clear();
       Libc.posix_spawnattr_setsigmask(attributes, set);
       Libc.sigfillset(set);

@@ -27,11 +27,11 @@ class ItemStderrTest {
 
   @Test
   void anOverlongLineComesInPiecesThatCutNoCharacter() {
-    accept("x" + "ä".repeat(ItemStderr.LONGEST_LINE) + "\n");
+    accept("x" + "ä".repeat(ItemStderr.MAX_LINE_BYTES) + "\n");
     assertThat(lines).hasSize(3).noneMatch(line -> line.contains("\ufffd"));
-    assertThat(String.join("", lines)).isEqualTo("x" + "ä".repeat(ItemStderr.LONGEST_LINE));
+    assertThat(String.join("", lines)).isEqualTo("x" + "ä".repeat(ItemStderr.MAX_LINE_BYTES));
     assertThat(lines)
-        .allMatch(line -> line.getBytes(StandardCharsets.UTF_8).length <= ItemStderr.LONGEST_LINE);
+        .allMatch(line -> line.getBytes(StandardCharsets.UTF_8).length <= ItemStderr.MAX_LINE_BYTES);
   }
 
   @Test
@@ -42,7 +42,7 @@ class ItemStderrTest {
 
   @Test
   void bytesThatOnlyContinueCharactersAreSplitToo() {
-    byte[] odd = new byte[ItemStderr.LONGEST_LINE + 10];
+    byte[] odd = new byte[ItemStderr.MAX_LINE_BYTES + 10];
     Arrays.fill(odd, (byte) 0x80);
     stderr.accept(odd, odd.length);
     stderr.end();
