@@ -25,16 +25,14 @@ final class ShareOptions {
       names = "--max-items",
       paramLabel = "N",
       description =
-          "Leave after N items (exit code 75), so that a new process runs the next ones. With"
-              + " --completions: exit code 0.")
+          "Exit after finishing N items, so that a new process can run the next ones. The exit code is 75, or 0 with --completions. Default: no limit.")
   private @Nullable Long maxItems;
 
   @Option(
       names = "--completions",
       paramLabel = "K",
       description =
-          "This worker is one of K that each run N items (the completions of the Job that starts"
-              + " them); K times N must be at least the number of items.")
+          "For a Kubernetes Job with a fixed completion count: the number of workers that each run --max-items items and then exit with 0. K times --max-items must be at least the total number of items.")
   private @Nullable Long completions;
 
   long maxItems() {
@@ -49,8 +47,7 @@ final class ShareOptions {
     atLeastOne("--completions", completions);
     refuseIf(
         completions != null && maxItems == null,
-        "--completions says how many workers share the items: give --max-items too, how many"
-            + " items each of them runs.");
+        "--completions needs the number of items that each worker runs: give --max-items too.");
   }
 
   private static void atLeastOne(String option, @Nullable Long number) {
@@ -77,7 +74,7 @@ final class ShareOptions {
     long wanted = -Math.floorDiv(-job.total(), maxItems());
     refuseIf(
         completions != null && completions < wanted,
-        "The Job has %s items, and %s completions of %s leave some of them undone: set completions"
+        "The Job has %s items, but %s completions of %s items each do not cover them all. Set completions"
                 .formatted(job.total(), completions, maxItems())
             + " and --completions to %s.".formatted(wanted));
     return true;
@@ -92,8 +89,7 @@ final class ShareOptions {
     }
     if (ledger.summary().filter(this::sharesCoverAllItems).isEmpty()) {
       LOG.warn(
-          "Did its share, but the Job is not sealed: whether {} completions are all of it is not"
-              + " known yet.",
+          "This worker has finished its share, but the Job's input has not ended, so it is not known whether {} completions cover all items. Exiting with 75.",
           completions);
       return code;
     }
@@ -102,9 +98,9 @@ final class ShareOptions {
       ledger.barrier().toCompletableFuture().join();
     } catch (CompletionException e) {
       throw GleanerException.unreachable(
-          "Did its share, but the ledger does not say that the total is on disk.", e);
+          "This worker has finished its share, but Redis did not confirm that the Job's item count is saved to disk.", e);
     }
-    LOG.info("One of {} completions: {} items are done.", completions, done);
+    LOG.info("This worker is one of {} completions and has finished its {} items.", completions, done);
     return ExitCode.COMPLETE;
   }
 }

@@ -71,7 +71,7 @@ record StopSignals(
     try {
       return ended.get(time.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
-      terminationLog.write("Asked to stop, and not done with that in " + time.toSeconds() + " s.");
+      terminationLog.write("The worker was asked to stop but did not finish stopping within " + time.toSeconds() + " s.");
       return ExitCode.TERMINATED;
     }
   }

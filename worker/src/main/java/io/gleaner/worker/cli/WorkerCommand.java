@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     abbreviateSynopsis = true,
-    description = "Works on a Job: runs a command, or a Java handler, for each of its items.",
+    description = "Take items from a Job's queue and run a command or a Java handler for each.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  gleaner worker --job thumbs -- convert {} -resize 200 {.}.png",
@@ -51,9 +51,8 @@ import picocli.CommandLine.Option;
       "  gleaner worker --job index --handler-classpath app.jar",
       "  gleaner worker --job thumbs --max-items 1 --completions 19 -- ./process",
       "",
-      "Exit codes: 0 the Job is complete (with --completions: or this worker's share is), 1 an"
-          + " error of its own, 2 usage or configuration,",
-      "  3 the Job failed, 75 stopped gracefully before the end, 143 ended by a signal."
+      "Exit codes: 0 the Job (or, with --completions, this worker's share) is complete, 1 worker error, 2 usage or configuration error,",
+      "  3 the Job failed, 75 stopped gracefully before the Job ended, 143 ended by a signal."
     })
 final class WorkerCommand implements Callable<Integer> {
   private final Map<String, String> env;
@@ -63,7 +62,7 @@ final class WorkerCommand implements Callable<Integer> {
       names = "--job",
       required = true,
       paramLabel = "NAME",
-      description = "The Job to work on.")
+      description = "Name of the Job to work on.")
   private String job = "";
 
   @Mixin private final ServerOptions servers = new ServerOptions();
@@ -72,10 +71,10 @@ final class WorkerCommand implements Callable<Integer> {
       names = "--drain",
       paramLabel = "D",
       converter = Converters.OfDuration.class,
-      description = "How long running items may take to finish when asked to stop. Default: 20s.")
+      description = "Time that running items get to finish after the worker is asked to stop. Default: 20s.")
   private Duration drain = HandlerSettings.DRAIN;
 
-  @Option(names = "--uid", hidden = true, description = "The Job's uid, when the caller knows it.")
+  @Option(names = "--uid", hidden = true, description = "Work only on the Job with this uid.")
   private String uid = "";
 
   @Option(names = "--id", hidden = true, description = "The worker's id.")
@@ -86,13 +85,13 @@ final class WorkerCommand implements Callable<Integer> {
       hidden = true,
       paramLabel = "D",
       converter = Converters.OfDuration.class,
-      description = "How much work of short items is taken ahead at most; 0ms for none.")
+      description = "Prefetch at most this much work when items are short; 0ms disables prefetching.")
   private @Nullable Duration batchTime;
 
   @Option(
       names = "--launched",
       hidden = true,
-      description = "End of file on standard input means that the launcher is gone.")
+      description = "Stop when standard input ends, which means that the launcher has exited.")
   private boolean launched;
 
   @Option(
@@ -111,18 +110,17 @@ final class WorkerCommand implements Callable<Integer> {
   @Option(
       names = "--send-output",
       description =
-          "Send the --output with the result, up to --max-result, where who collects results does not"
-              + " see this machine's files. It lands below the folder in which they are collected.")
+          "Send each item's --output file along with its result. Use this when results are collected on a machine that cannot see this worker's files. The file counts towards --max-result, and is saved under the directory in which results are collected.")
   private boolean sendOutput;
 
   @Option(
       names = "--command-file",
       hidden = true,
       paramLabel = "FILE",
-      description = "The command, each word ended by a NUL.")
+      description = "Read the command from this file, in which each word ends with a NUL byte.")
   private @Nullable Path commandFile;
 
-  @Option(names = "--verbose", description = "Log more, and show where an error came from.")
+  @Option(names = "--verbose", description = "Log debug messages, and print stack traces for errors.")
   boolean verbose;
 
   WorkerCommand(Map<String, String> env, TerminationLog terminationLog) {
@@ -147,7 +145,7 @@ final class WorkerCommand implements Callable<Integer> {
     HandlerSettings given = handlerOptions.settings(drain);
     GleanerException.refuseIf(
         sendOutput && given.output() == null,
-        "--send-output sends the file that --output names: give that too.");
+        "--send-output needs --output, which names the file to send.");
     HandlerSettings handling = sendOutput ? given.sendingOutput() : given;
     HandlerChoice choice = HandlerChoice.of(handling, command);
     long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();

@@ -119,7 +119,7 @@ public record WorkerRun(
   public static String sentence(Exception error) {
     return error instanceof GleanerException
         ? String.valueOf(error.getMessage())
-        : "an error of its own: " + error + " (--verbose shows where)";
+        : "internal error: " + error + " (run with --verbose for the stack trace)";
   }
 
   private WorkerSettings settings(int slots) {

@@ -175,8 +175,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
         return outcome;
       }
       String error =
-          "it has found more than %,d items, or more than %,d bytes of them: one item cannot add as"
-              + " many at once";
+          "it added more than %,d items or more than %,d bytes of items, which is the limit for one attempt";
       error = String.format(Locale.ROOT, error, MAX_FOUND_ITEMS, MAX_FOUND_BYTES);
       return watch.rejected(outcome, Kind.FAILED_FOR_GOOD, error);
     } catch (RuntimeException | Error e) {

@@ -48,7 +48,7 @@ final class LedgerSender {
         .whenComplete(
             (nothing, error) -> {
               if (error != null) {
-                LOG.debug("barrier {} is void", number, error);
+                LOG.debug("barrier {} failed", number, error);
               }
               mailbox.post(
                   error == null
@@ -94,10 +94,10 @@ final class LedgerSender {
       throw known != null
           ? known
           : new GleanerException(
-              ErrorKind.INVARIANT_BROKEN, "The ledger failed in an unknown way.", error);
+              ErrorKind.INVARIANT_BROKEN, "A request to the ledger failed with an unexpected error.", error);
     }
     waiting = true;
-    LOG.debug("the ledger does not answer, again in {} ms", pauseMillis, known);
+    LOG.debug("the ledger does not answer; retrying in {} ms", pauseMillis, known);
     CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS, mailbox::run)
         .execute(this::resendAll);
     pauseMillis = Math.min(pauseMillis * 2, MAX_PAUSE_MILLIS);

@@ -192,8 +192,7 @@ public final class Worker {
     } else if (Mailbox.now() >= warnAt) {
       warnAt = Long.MAX_VALUE;
       LOG.warn(
-          "Taking no more items: results of {} bytes wait to be collected, which is the job's"
-              + " limit. gleaner results collects them.",
+          "Taking no more items: results of {} bytes wait to be collected, which is the Job's limit. Run 'gleaner results' to collect them.",
           waitingBytes);
     }
   }

@@ -12,14 +12,14 @@ record WorkerMetrics(WorkerInfo info, long failed) {
   private static final List<MetricFamily<WorkerMetrics>> FAMILIES =
       List.of(
           new MetricFamily<>(
-              "gleaner_worker_items_running", "Items that it runs now.", of -> of.info.running()),
+              "gleaner_worker_items_running", "Number of items that the worker is running.", of -> of.info.running()),
           new MetricFamily<>(
-              "gleaner_worker_slots", "Items that it can run at once.", of -> of.info.slots()),
+              "gleaner_worker_slots", "Number of items that the worker can run at once.", of -> of.info.slots()),
           new MetricFamily<>(
-              "gleaner_worker_items_done_total", "Items that it has done.", of -> of.info.done()),
+              "gleaner_worker_items_done_total", "Number of items that the worker has completed.", of -> of.info.done()),
           new MetricFamily<>(
               "gleaner_worker_items_failed_total",
-              "Items that failed for good with it.",
+              "Number of items that failed permanently on this worker.",
               WorkerMetrics::failed));
 
   String text() {

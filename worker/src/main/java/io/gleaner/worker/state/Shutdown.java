@@ -151,7 +151,7 @@ final class Shutdown {
         leave(draft);
       } else if (draft.due(
           draft.state.stopBy + draft.settings.graceMillis() + draft.leaseMillis())) {
-        exit(draft, ExitCode.TERMINATED, "Stopped without the ledger, which does not answer.");
+        exit(draft, ExitCode.TERMINATED, "Stopped without releasing items, because the ledger does not answer. Their leases will expire.");
       }
     }
   }
@@ -173,10 +173,10 @@ final class Shutdown {
       stopped(
           draft,
           draft.remainingItems() <= 0
-              ? "Ran as many items as it was to run; the rest is for others."
+              ? "Reached the --max-items limit. Any remaining items are left for other workers."
               : view.suspended()
-                  ? "The Job is suspended; all that was held is given back."
-                  : "Stopped as asked; all that was held is given back.");
+                  ? "The Job is suspended. Unfinished items were returned to the queue."
+                  : "Stopped on request. Unfinished items were returned to the queue.");
     } else {
       // The Job's end was rolled back. Keep working; the next heartbeat registers this worker again.
       draft.state.endBarrier = 0;

@@ -164,7 +164,7 @@ public record WorkerMachine(WorkerSettings settings) {
       draft.state.epoch = recovered.epoch();
       recovered(draft);
     } else {
-      throw new IllegalStateException("no such answer to " + request + ": " + reply);
+      throw new IllegalStateException("unexpected reply to " + request + ": " + reply);
     }
   }
 
@@ -230,14 +230,12 @@ public record WorkerMachine(WorkerSettings settings) {
     if (verdict == null || !verdict.phase().terminal()) {
       return new WorkerEffect.Exit(
           ExitCode.ERROR,
-          "The Job's ledger is gone from Redis, or belongs to another Job of this name: what is done"
-              + " is not known any more. Nothing was acknowledged since; look whether Redis was"
-              + " flushed or replaced.");
+          "The Job's ledger is gone from Redis, or now belongs to another Job with the same name, so the worker cannot tell which items are done. It has acknowledged no items since. Check whether Redis was flushed or replaced.");
     }
     return verdict.phase() == Phase.COMPLETE
-        ? new WorkerEffect.Exit(ExitCode.COMPLETE, "The Job was complete; it is deleted.")
+        ? new WorkerEffect.Exit(ExitCode.COMPLETE, "The Job completed and has been deleted.")
         : new WorkerEffect.Exit(
-            ExitCode.JOB_FAILED, "The Job had failed and is deleted: " + verdict.reason() + ".");
+            ExitCode.JOB_FAILED, "The Job failed and has been deleted: " + verdict.reason() + ".");
   }
 
   /**

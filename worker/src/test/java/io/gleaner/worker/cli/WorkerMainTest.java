@@ -29,7 +29,7 @@ class WorkerMainTest {
         "--job j --concurrency many -- true|--concurrency",
         "--job j --concurrency 0 -- true|--concurrency must be between 1 and 1000, not 0.",
         "--job j --concurrency 1001 -- true|--concurrency must be between 1 and 1000, not 1001.",
-        "--job j --send-output -- true|--send-output sends the file that --output names",
+        "--job j --send-output -- true|--send-output needs --output",
         "--job j --send-output --output /a/{} -- true|--output must not begin with a slash",
         "--job j --send-output --output {}.b --when-newer {} -- true|there the files of earlier runs",
         "--job j --drain soon -- true|'soon' is not a duration",

@@ -81,7 +81,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       words = command.words(assignment, output);
       if (words.stream().anyMatch(word -> word.latin1().indexOf('\0') >= 0)) {
         throw GleanerException.configuration(
-            "the item has a NUL byte, which no argument can hold; -0 ends items there, --stdin takes such items");
+            "the item contains a NUL byte, which cannot be passed as an argument; use -0 if NUL separates the items, or --stdin to pass them on standard input");
       }
     } catch (GleanerException e) {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, String.valueOf(e.getMessage()), "");
@@ -91,7 +91,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       file = command.program(words.get(0));
     } catch (GleanerException e) {
       // This happens only if the program's name depends on the item. Print the first such error immediately.
-      String hint = "; to have a shell read it, add --shell";
+      String hint = "; to run it as a shell command, add --shell";
       String sentence = e.getMessage() + (words.get(0).text().strip().contains(" ") ? hint : "");
       if (!reportedMissingProgram.getAndSet(true)) {
         stderr.line(assignment.workItem(), sentence);
@@ -116,13 +116,12 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
         return items.isEmpty() ? outcome : outcome.finding(items);
       }
     } catch (IOException e) {
-      return watch.failed("what it has found cannot be read: " + e.getMessage());
+      return watch.failed("its GLEANER_MORE file cannot be read: " + e.getMessage());
     } catch (SpawnException e) {
       Kind kind = e.isTooLong() ? Kind.FAILED_FOR_GOOD : Kind.FAILED;
       String error =
           e.isTooLong()
-              ? "the item is too long for the system to pass as an argument; --stdin takes such"
-                  + " items"
+              ? "the item is too long for the system to pass as an argument; use --stdin to pass it on standard input"
               : "the command " + words.get(0).text() + " could not be started: " + e.getMessage();
       return watch.failed(kind, e.exitCode(), error, "");
     }

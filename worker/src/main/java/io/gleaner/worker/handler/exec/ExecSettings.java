@@ -45,7 +45,7 @@ public record ExecSettings(
   public ExecSettings {
     secrets = Set.copyOf(secrets);
     if (maxResult < 0 || grace.isNegative() || (timeout != null && timeout.isNegative())) {
-      throw new IllegalArgumentException("a limit below zero");
+      throw new IllegalArgumentException("maxResult, grace and timeout must not be negative");
     }
   }
 

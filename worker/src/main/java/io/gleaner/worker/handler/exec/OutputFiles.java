@@ -85,13 +85,13 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
   private @Nullable String findProblem(Bytes name) {
     String text = name.latin1();
     if (text.isEmpty() || text.endsWith("/") || text.indexOf('\0') >= 0) {
-      return "is no file's name";
+      return "is not a valid file name";
     }
     if (!settings.sent()) {
       return Files.isDirectory(RawPath.of(name)) ? "is a folder" : null;
     }
     return text.startsWith("/") || ("/" + text + "/").contains("/../")
-        ? "is not below the folder in which results are collected, where it would come home to"
+        ? "is not below the folder in which results are collected; use a relative path without .."
         : null;
   }
 
@@ -128,7 +128,7 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
       }
       long size = file.size() + outcome.output().size();
       if (size > maxResult) {
-        String error = "its output and its file have %,d bytes, more than --max-result, %,d";
+        String error = "its output and its --output file total %,d bytes, which exceeds --max-result (%,d bytes)";
         error = String.format(Locale.ROOT, error, size, maxResult);
         return watch.rejected(outcome, Kind.FAILED_FOR_GOOD, error);
       }

@@ -208,8 +208,7 @@ final class PipedProgram implements AutoCloseable {
    * Returns the warning that background processes were killed because the time limit set by {@code option} expired.
    */
   static String killedSurvivors(String option) {
-    return ("the command left processes running in the background, and they were killed when the"
-            + " time of %1$s was up. Files that they were writing may be incomplete. Make the"
+    return ("the command left processes running in the background, and they were killed when the %1$s time limit expired. Files that they were writing may be incomplete. Make the"
             + " command wait for them, or change %1$s.")
         .formatted(option);
   }

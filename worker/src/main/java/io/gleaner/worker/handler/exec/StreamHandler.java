@@ -170,10 +170,10 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       String command = String.join(" ", words.stream().map(Bytes::text).toList());
       String lastStderrLine = OneLine.last(errors.tail(), MAX_QUOTE_LENGTH);
       defect =
-          "The stream handler (%s) ended before it had read an item: %s. Mend it, and start again."
+          "The stream handler (%s) ended before it had read an item: %s. Fix the program and run it again."
               .formatted(
                   OneLine.of(command, MAX_QUOTE_LENGTH),
-                  status.text() + (lastStderrLine.isEmpty() ? "" : ", and said: " + lastStderrLine));
+                  status.text() + (lastStderrLine.isEmpty() ? "" : "; its last error line was: " + lastStderrLine));
     }
     String error =
         child.timedOut
@@ -194,7 +194,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     if (existing != null) {
       if (existing.wroteWhileIdle()) {
         LOG.warn(
-            "{} wrote to its standard output without having an item, and is started again", name());
+            "{} wrote to standard output between items and is being restarted. Write log messages to standard error instead.", name());
       }
       ExitStatus unused = existing.end();
     }

@@ -39,7 +39,7 @@ final class StreamLines {
   private @Nullable Bytes result;
   private boolean hasOutput;
   private final List<Bytes> more = new ArrayList<>();
-  private String error = "its program says that it failed, and not why";
+  private String error = "its program reported a failure without an error message";
   private long exitCode = 1;
   private boolean ahead;
 
@@ -93,7 +93,7 @@ final class StreamLines {
         String name = json.currentName();
         answer.field(name, json.nextToken(), json);
       }
-      require(json.nextToken() == null, "goes on after its JSON object");
+      require(json.nextToken() == null, "has extra text after its JSON object");
       return answer.validate(assignment);
     } catch (IllegalArgumentException e) {
       return Answer.broken(String.valueOf(e.getMessage()));
@@ -119,7 +119,7 @@ final class StreamLines {
         }
       }
       case "more" -> {
-        require(value == JsonToken.START_ARRAY, "has a more that is not an array");
+        require(value == JsonToken.START_ARRAY, "has a more field that is not an array");
         while (json.nextToken() != JsonToken.END_ARRAY) {
           more.add(text(json.currentToken(), json));
         }
@@ -178,17 +178,17 @@ final class StreamLines {
   private Answer validate(Assignment assignment) {
     if (index == null || ok == null) {
       return Answer.broken(
-          "has no %s; a whole one is {\"index\":%s,\"ok\":true,\"result\":\"text\"}"
+          "has no %s; a complete answer looks like {\"index\":%s,\"ok\":true,\"result\":\"text\"}"
               .formatted(index == null ? "index" : "ok", assignment.index()));
     }
     if (index != assignment.index() || (attempt != null && attempt != assignment.attempt())) {
       return Answer.broken(
-          "is about index %s%s, which it was not given now"
+          "is about index %s%s, which is not the current item"
               .formatted(index, attempt == null ? "" : ", attempt " + attempt));
     }
     if (ok) {
       // Result files call this field "output", so the mistake is likely. Ignoring it would silently lose all results.
-      require(result != null || !hasOutput, "has an output and no result: name it result");
+      require(result != null || !hasOutput, "has an output field but no result: rename output to result");
       return new Answer(false, 0, result == null ? Bytes.EMPTY : result, more, "", ahead);
     }
     return exitCode < 1 || exitCode > MAX_EXIT_CODE

@@ -31,11 +31,11 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
       Path entry = entries.get(i);
       refuseIf(
           !Files.isReadable(entry),
-          "the handler class path has " + entry + ", which does not exist or cannot be read");
+          "--handler-classpath contains " + entry + ", which does not exist or cannot be read");
       try {
         urls[i] = entry.toUri().toURL();
       } catch (MalformedURLException e) {
-        throw GleanerException.configuration("not a place for classes: " + entry, e);
+        throw GleanerException.configuration("invalid --handler-classpath entry: " + entry, e);
       }
     }
     ClassLoader parent = WorkHandler.class.getClassLoader();
@@ -53,7 +53,7 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
     List<WorkHandler> all = loadAll();
     refuseIf(
         all.isEmpty(),
-        "no handler was found in %s; a jar or folder with one names its class in META-INF/services/%s"
+        "no handler was found in %s; list the handler's class in the file META-INF/services/%s"
             .formatted(text, WorkHandler.class.getName()));
     List<WorkHandler> named =
         all.stream().filter(one -> name == null || one.name().equals(name)).toList();
@@ -61,10 +61,10 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
       return named.get(0);
     }
     String names = all.stream().map(WorkHandler::name).sorted().collect(Collectors.joining(", "));
-    refuseIf(name == null, "there are several handlers in " + text + "; name one of " + names);
+    refuseIf(name == null, "there are several handlers in " + text + "; use --handler to choose one of " + names);
     String found = named.isEmpty() ? "no handler" : "more than one handler";
     throw GleanerException.configuration(
-        found + " of the name " + name + " in " + text + "; there are " + names);
+        found + " named " + name + " in " + text + "; the handlers are " + names);
   }
 
   @Override

@@ -52,7 +52,7 @@ final class GuardProcess {
       pipes.close(TIMERS);
       pipes.close(GROUPS);
       throw GleanerException.unreachable(
-          "the guard, which ends handlers when their worker dies, could not be started by /bin/sh: "
+          "cannot start /bin/sh for the guard process, which kills handlers if their worker dies: "
               + e.getMessage(),
           e);
     } finally {

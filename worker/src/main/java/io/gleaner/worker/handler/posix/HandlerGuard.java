@@ -41,7 +41,7 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
    */
   public static HandlerGuard start(String workerId) {
     if (!ID.matcher(workerId).matches()) {
-      throw new IllegalArgumentException("not an id of a worker: " + workerId);
+      throw new IllegalArgumentException("invalid worker id: " + workerId);
     }
     HandlerGuard guard = new HandlerGuard(workerId, GuardProcess.start(workerId));
     guard.watching =
@@ -131,7 +131,7 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
       if (deadlineNanos != null) {
         sendDeadline(deadlineNanos);
       }
-      LOG.warn("the guard of the handlers had died and was started again");
+      LOG.warn("the guard process, which kills handlers if their worker dies, exited and was restarted");
       return true;
     } catch (GleanerException e) {
       LOG.error("{}; trying again", e.getMessage());

@@ -84,7 +84,7 @@ public final class ProgramSearch {
     }
     String interpreter = line.group(1);
     if (interpreter.endsWith("\r") || line.group().matches(".*/env +[^ ]+\r\n")) {
-      return "has the line ends of Windows: convert it, as with dos2unix";
+      return "has Windows line endings: convert it, for example with dos2unix";
     }
     return access(interpreter, EXISTS)
         ? null

@@ -83,8 +83,8 @@ class CommandLineTest {
 
   @ParameterizedTest
   @CsvSource({
-    "#!/bin/sh\\r, has the line ends of Windows",
-    "#!/usr/bin/env python3\\r, has the line ends of Windows",
+    "#!/bin/sh\\r, has Windows line endings",
+    "#!/usr/bin/env python3\\r, has Windows line endings",
     "#! /bin/shh -e, 'names /bin/shh in its first line, which does not exist'"
   })
   void aScriptWithoutItsInterpreterIsRefused(String line, String why, @TempDir Path folder)

@@ -55,7 +55,7 @@ class MoreFilesTest {
       assertThat(commands.run("65536").found()).hasSize(65_536);
       AttemptOutcome outcome = commands.run("65537");
       assertThat(outcome.kind()).isEqualTo(Kind.FAILED_FOR_GOOD);
-      assertThat(outcome.error()).contains("found more than 65,536 items");
+      assertThat(outcome.error()).contains("added more than 65,536 items");
     }
   }
 

@@ -90,7 +90,7 @@ class OutputFilesTest {
     AttemptOutcome large =
         run(sent, "a.txt", "sh", "-c", "echo 12345 | tee \"$1\"", "", "{output}");
     assertThat(large.kind()).isEqualTo(Kind.FAILED_FOR_GOOD);
-    assertThat(large.error()).contains("have 12 bytes, more than --max-result, 10");
+    assertThat(large.error()).contains("total 12 bytes, which exceeds --max-result (10 bytes)");
     for (String outside : List.of("../a", "x/../../a", "..")) {
       assertThat(run(sent, outside, "true").error()).contains("is not below the folder");
     }

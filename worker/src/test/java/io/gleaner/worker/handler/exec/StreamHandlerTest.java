@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Isolated("kills all processes of the tests' worker")
 class StreamHandlerTest {
   private static final String WHOLE =
-      "; a whole one is {\"index\":1,\"ok\":true,\"result\":\"text\"}";
+      "; a complete answer looks like {\"index\":1,\"ok\":true,\"result\":\"text\"}";
   private static final String PID = "answer $$";
 
   @TempDir Path folder;
@@ -236,15 +236,14 @@ class StreamHandlerTest {
         "[1]                                  | is not a JSON object",
         "{\"index\":1}                        | has no ok" + WHOLE,
         "{\"ok\":true}                        | has no index" + WHOLE,
-        "{\"index\":1,\"ok\":true,\"output\":1} | has an output and no result: name it result",
+        "{\"index\":1,\"ok\":true,\"output\":1} | has an output field but no result: rename output to result",
         "{\"index\":\"1\",\"ok\":true}        | has an index that is not a whole number",
         "{\"index\":1,\"ok\":1}               | has an ok that is neither true nor false",
-        "{\"index\":4,\"ok\":true}            | is about index 4, which it was not given now",
-        "{\"index\":1,\"attempt\":1,\"ok\":true} | is about index 1, attempt 1, which it was not"
-            + " given now",
+        "{\"index\":4,\"ok\":true}            | is about index 4, which is not the current item",
+        "{\"index\":1,\"attempt\":1,\"ok\":true} | is about index 1, attempt 1, which is not the current item",
         "{\"index\":1,\"ok\":false,\"exitCode\":0} | has an exitCode that is not between 1 and 255:"
             + " 0",
-        "{\"index\":1,\"ok\":true} {}         | goes on after its JSON object",
+        "{\"index\":1,\"ok\":true} {}         | has extra text after its JSON object",
         "{\"index\":1,\"ok\":true,\"resultBase64\":\"-\"} | has a resultBase64 that is not Base64",
         "{\"index\":1,\"ok\":true             | is not JSON: {\"index\":1,\"ok\":true",
       })

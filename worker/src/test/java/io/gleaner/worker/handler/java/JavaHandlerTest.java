@@ -218,7 +218,7 @@ class JavaHandlerTest {
         .hasMessageContaining("several handlers")
         .hasMessageContaining("Handler0, Handler1");
     assertConfiguration(() -> load(classes, "Other", null, 1000))
-        .hasMessageContaining("no handler of the name Other")
+        .hasMessageContaining("no handler named Other")
         .hasMessageContaining("Handler0, Handler1");
   }
 
