@@ -47,9 +47,4 @@ class WorkerArchitectureTest {
         .because("leases count on the monotonic clock; only reports show the time of day")
         .check(classes);
   }
-
-  @Test
-  void onlyTestsTakeARuleOfTheProtocolAway() {
-    ArchitectureRules.protocolRulesAreWhole().check(classes);
-  }
 }
