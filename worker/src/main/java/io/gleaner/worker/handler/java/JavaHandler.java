@@ -10,8 +10,6 @@ import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
 import io.gleaner.worker.handler.WorkHandler;
 import io.gleaner.worker.handler.exec.ExecSettings;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   private static final Logger LOG = LoggerFactory.getLogger(JavaHandler.class);
-  private static final int MAX_TRACE_LENGTH = 4 * 1024;
 
   private final ExecSettings settings;
   private final Consumer<String> unstoppable;
@@ -152,16 +149,10 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     return watch.outcome(Kind.DONE, 0, result, "", "").finding(run.more());
   }
 
-  private static AttemptOutcome failed(
+  private AttemptOutcome failed(
       Stopwatch watch, Kind kind, String sentence, @Nullable Throwable thrown) {
-    return watch.failed(kind, 1, sentence, thrown == null ? "" : trace(thrown));
-  }
-
-  private static String trace(Throwable thrown) {
-    StringWriter text = new StringWriter();
-    thrown.printStackTrace(new PrintWriter(text));
-    String all = text.toString();
-    return all.substring(0, Math.min(all.length(), MAX_TRACE_LENGTH));
+    String trace = thrown == null ? "" : HandlerTrace.format(thrown, handler.getClass());
+    return watch.failed(kind, 1, sentence, trace);
   }
 
   String worker() {

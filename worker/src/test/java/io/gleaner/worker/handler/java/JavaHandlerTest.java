@@ -94,6 +94,17 @@ class JavaHandlerTest {
     }
   }
 
+  /** Reports quote the last line of the standard error as the reason for a failure. */
+  @Test
+  void theLastLineOfTheTraceNamesTheUsersCodeRatherThanTheJdk() throws Exception {
+    Path classes = HandlerJar.folder(folder, "\nInteger.parseInt(item.text());\nreturn item;");
+    try (JavaHandler handler = load(classes, null, null, 1000)) {
+      assertThat(run(handler, "x").errorTail())
+          .contains("java.lang.Integer.parseInt(")
+          .endsWith("\nthrown at Handler0.handle(Handler0.java:2)");
+    }
+  }
+
   @Test
   void evenAnErrorFailsTheAttemptOnly() throws Exception {
     Path classes = HandlerJar.folder(folder, "return handle(context, item);");
@@ -102,6 +113,7 @@ class JavaHandlerTest {
       assertThat(ending.kind()).isEqualTo(Kind.FAILED);
       assertThat(ending.error()).contains("StackOverflowError");
       assertThat(ending.errorTail().length()).isLessThanOrEqualTo(4096);
+      assertThat(ending.errorTail()).endsWith("\nthrown at Handler0.handle(Handler0.java:1)");
     }
   }
 
@@ -112,6 +124,7 @@ class JavaHandlerTest {
       AttemptOutcome ending = run(handler, "x");
       assertThat(ending.kind()).isEqualTo(Kind.FAILED_FOR_GOOD);
       assertThat(ending.error()).isEqualTo("no such customer");
+      assertThat(ending.errorTail()).endsWith("\nthrown at Handler0.handle(Handler0.java:1)");
     }
   }
 

@@ -1,0 +1,64 @@
+package io.gleaner.worker.handler.java;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Formats a Java handler's exception as the standard error of its attempt.
+ *
+ * <p>Reports of a failed item quote the last line of its standard error. The last line of a plain
+ * stack trace is a frame of the thread pool, so a line that names the user's code is appended.
+ */
+final class HandlerTrace {
+  private static final int MAX_LENGTH = 4 * 1024;
+
+  private HandlerTrace() {}
+
+  /**
+   * Returns the stack trace, truncated if it is long, followed by a line such as {@code thrown at
+   * Shout.handle(Shout.java:8)}. That line is omitted if the exception has no frame of user code.
+   */
+  static String format(Throwable thrown, Class<?> handlerClass) {
+    StringWriter text = new StringWriter();
+    thrown.printStackTrace(new PrintWriter(text));
+    String trace = text.toString().stripTrailing();
+    String lastLine =
+        userFrame(thrown, handlerClass).map(frame -> "\nthrown at " + describe(frame)).orElse("");
+    int room = Math.max(0, MAX_LENGTH - lastLine.length());
+    return trace.substring(0, Math.min(trace.length(), room)) + lastLine;
+  }
+
+  /**
+   * Returns the innermost frame in the handler's package or a subpackage, which skips the JDK and
+   * libraries. If there is none, as with an inherited {@code handle} method, returns the frame that
+   * the worker called.
+   */
+  private static Optional<StackTraceElement> userFrame(Throwable thrown, Class<?> handlerClass) {
+    StackTraceElement[] all = thrown.getStackTrace();
+    List<StackTraceElement> called =
+        Arrays.stream(all)
+            .takeWhile(frame -> !frame.getClassName().equals(JavaHandler.class.getName()))
+            .toList();
+    boolean calledByWorker = !called.isEmpty() && called.size() < all.length;
+    return called.stream()
+        .filter(frame -> isInPackage(frame.getClassName(), handlerClass.getPackageName()))
+        .findFirst()
+        .or(() -> calledByWorker ? Optional.of(called.get(called.size() - 1)) : Optional.empty());
+  }
+
+  private static boolean isInPackage(String className, String packageName) {
+    return packageName.isEmpty()
+        ? !className.contains(".")
+        : className.startsWith(packageName + ".");
+  }
+
+  /** Formats a frame without the names of its class loader and module. */
+  private static String describe(StackTraceElement frame) {
+    return new StackTraceElement(
+            frame.getClassName(), frame.getMethodName(), frame.getFileName(), frame.getLineNumber())
+        .toString();
+  }
+}
