@@ -27,6 +27,7 @@ class ProcessLimitTest {
     Files.writeString(mount.resolve("user/job/pids.max"), "max\n");
 
     assertThat(ProcessLimit.remainingInControlGroup("0::/user/job\n", mount)).isEqualTo(80);
-    assertThat(ProcessLimit.remainingInControlGroup("0::/other\n", mount)).isEqualTo(Long.MAX_VALUE);
+    assertThat(ProcessLimit.remainingInControlGroup("0::/other\n", mount))
+        .isEqualTo(Long.MAX_VALUE);
   }
 }

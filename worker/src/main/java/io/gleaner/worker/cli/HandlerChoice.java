@@ -23,17 +23,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * A handler that has been selected from the user's options but has not been opened yet.
- */
+/** A handler that has been selected from the user's options but has not been opened yet. */
 public interface HandlerChoice {
   /**
-   * Opens the handler for the worker with this id. The standard error of commands is printed to {@code err}.
+   * Opens the handler for the worker with this id. The standard error of commands is printed to
+   * {@code err}.
    */
   Handler open(String worker, HandlerGuard guard, PrintStream err);
 
   /**
-   * Selects a command handler, a stream handler or a Java handler according to the settings. Throws a configuration error if the command's program cannot be found.
+   * Selects a command handler, a stream handler or a Java handler according to the settings. Throws
+   * a configuration error if the command's program cannot be found.
    */
   static HandlerChoice of(HandlerSettings settings, List<Bytes> command) {
     String classpath = settings.classpath();
@@ -72,7 +72,8 @@ public interface HandlerChoice {
   }
 
   /**
-   * Halts the process because a Java handler ignores interrupts. A thread cannot be killed, and a handler must not outlive its lease.
+   * Halts the process because a Java handler ignores interrupts. A thread cannot be killed, and a
+   * handler must not outlive its lease.
    */
   private static void halt(String sentence) {
     System.err.println("gleaner worker: " + sentence);

@@ -15,8 +15,12 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /**
- * The options that limit a worker to a share of the Job's items, and the exit code that follows from them.
- * <p>With --max-items alone, the worker stops before the Job's end and exits with 75. With --completions K, it exits with 0 after completing its share, provided that K shares cover all items. Each item is committed as done by only one worker, so K such exits leave no item undone.
+ * The options that limit a worker to a share of the Job's items, and the exit code that follows
+ * from them.
+ *
+ * <p>With --max-items alone, the worker stops before the Job's end and exits with 75. With
+ * --completions K, it exits with 0 after completing its share, provided that K shares cover all
+ * items. Each item is committed as done by only one worker, so K such exits leave no item undone.
  */
 final class ShareOptions {
   private static final Logger LOG = LoggerFactory.getLogger(ShareOptions.class);
@@ -39,9 +43,7 @@ final class ShareOptions {
     return maxItems == null ? WorkerSettings.UNLIMITED : maxItems;
   }
 
-  /**
-   * Rejects values below 1, and --completions without --max-items.
-   */
+  /** Rejects values below 1, and --completions without --max-items. */
   void check() {
     atLeastOne("--max-items", maxItems);
     atLeastOne("--completions", completions);
@@ -55,7 +57,8 @@ final class ShareOptions {
   }
 
   /**
-   * Fails before any item runs if the shares cannot cover all items. Does nothing while the total number of items is unknown.
+   * Fails before any item runs if the shares cannot cover all items. Does nothing while the total
+   * number of items is unknown.
    */
   void check(LedgerReading ledger) {
     if (completions != null) {
@@ -64,7 +67,8 @@ final class ShareOptions {
   }
 
   /**
-   * Returns true if the shares together cover all items, and false while the total number of items is unknown. Throws a configuration error if they do not cover them.
+   * Returns true if the shares together cover all items, and false while the total number of items
+   * is unknown. Throws a configuration error if they do not cover them.
    */
   private boolean sharesCoverAllItems(JobSummary job) {
     if (job.total() < 0) {
@@ -81,7 +85,8 @@ final class ShareOptions {
   }
 
   /**
-   * Returns the process's exit code, given the code with which the worker ended and the number of items that it completed.
+   * Returns the process's exit code, given the code with which the worker ended and the number of
+   * items that it completed.
    */
   <L extends Ledger & LedgerReading> ExitCode exitCode(ExitCode code, long done, L ledger) {
     if (completions == null || code != ExitCode.STOPPED || done < maxItems()) {
@@ -98,9 +103,11 @@ final class ShareOptions {
       ledger.barrier().toCompletableFuture().join();
     } catch (CompletionException e) {
       throw GleanerException.unreachable(
-          "This worker has finished its share, but Redis did not confirm that the Job's item count is saved to disk.", e);
+          "This worker has finished its share, but Redis did not confirm that the Job's item count is saved to disk.",
+          e);
     }
-    LOG.info("This worker is one of {} completions and has finished its {} items.", completions, done);
+    LOG.info(
+        "This worker is one of {} completions and has finished its {} items.", completions, done);
     return ExitCode.COMPLETE;
   }
 }

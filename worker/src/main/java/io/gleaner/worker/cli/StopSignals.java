@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Stops a worker on SIGTERM, or when the process that launched it exits. After SIGTERM, a shutdown hook waits for {@code ended} and halts the process with the worker's own exit code.
+ * Stops a worker on SIGTERM, or when the process that launched it exits. After SIGTERM, a shutdown
+ * hook waits for {@code ended} and halts the process with the worker's own exit code.
  */
 record StopSignals(
     Worker worker,
@@ -23,17 +24,20 @@ record StopSignals(
     TerminationLog terminationLog,
     CompletableFuture<ExitCode> ended) {
   /**
-   * The time allowed for releasing items after the last handler has ended. If that takes longer, their leases expire instead.
+   * The time allowed for releasing items after the last handler has ended. If that takes longer,
+   * their leases expire instead.
    */
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
 
   /**
-   * How long to wait for a clean stop after the launcher has exited. It is short because the launcher's embedded servers may be gone too.
+   * How long to wait for a clean stop after the launcher has exited. It is short because the
+   * launcher's embedded servers may be gone too.
    */
   private static final Duration TIMEOUT_AFTER_LAUNCHER_EXIT = Duration.ofSeconds(4);
 
   /**
-   * Starts listening for SIGTERM. If {@code launched} is true, the end of standard input also stops the worker, because it means that the launcher has exited.
+   * Starts listening for SIGTERM. If {@code launched} is true, the end of standard input also stops
+   * the worker, because it means that the launcher has exited.
    */
   void listen(boolean launched) {
     Runtime.getRuntime().addShutdownHook(new Thread(this::terminated, "stop-on-signal"));
@@ -50,7 +54,8 @@ record StopSignals(
   }
 
   /**
-   * Waits for the launcher to exit and then stops the worker. However the launcher dies, the system closes its end of this process's standard input.
+   * Waits for the launcher to exit and then stops the worker. However the launcher dies, the system
+   * closes its end of this process's standard input.
    */
   private void awaitLauncher() {
     try {
@@ -71,7 +76,10 @@ record StopSignals(
     try {
       return ended.get(time.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
-      terminationLog.write("The worker was asked to stop but did not finish stopping within " + time.toSeconds() + " s.");
+      terminationLog.write(
+          "The worker was asked to stop but did not finish stopping within "
+              + time.toSeconds()
+              + " s.");
       return ExitCode.TERMINATED;
     }
   }

@@ -10,21 +10,19 @@ import java.util.Arrays;
 import java.util.Map;
 
 /**
- * Writes the reason for a worker's exit to a file, where a supervisor such as Kubernetes can read it.
+ * Writes the reason for a worker's exit to a file, where a supervisor such as Kubernetes can read
+ * it.
  */
 record TerminationLog(Map<String, String> env, PrintWriter err) {
-  /**
-   * The environment variable that names the file. If it is unset or empty, nothing is written.
-   */
+  /** The environment variable that names the file. If it is unset or empty, nothing is written. */
   static final String VARIABLE = "GLEANER_TERMINATION_LOG";
 
-  /**
-   * The kubelet truncates a container's termination message to this many bytes.
-   */
+  /** The kubelet truncates a container's termination message to this many bytes. */
   private static final int MAX_BYTES = 4096;
 
   /**
-   * Replaces the file's content with the message. A failure to write is printed but does not affect the exit code.
+   * Replaces the file's content with the message. A failure to write is printed but does not affect
+   * the exit code.
    */
   void write(String sentence) {
     String file = env.getOrDefault(VARIABLE, "");

@@ -36,7 +36,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code gleaner worker} command, which takes items from a Job's queue and runs a handler for each until the Job ends.
+ * The {@code gleaner worker} command, which takes items from a Job's queue and runs a handler for
+ * each until the Job ends.
  */
 @Command(
     name = "gleaner worker",
@@ -71,7 +72,8 @@ final class WorkerCommand implements Callable<Integer> {
       names = "--drain",
       paramLabel = "D",
       converter = Converters.OfDuration.class,
-      description = "Time that running items get to finish after the worker is asked to stop. Default: 20s.")
+      description =
+          "Time that running items get to finish after the worker is asked to stop. Default: 20s.")
   private Duration drain = HandlerSettings.DRAIN;
 
   @Option(names = "--uid", hidden = true, description = "Work only on the Job with this uid.")
@@ -85,7 +87,8 @@ final class WorkerCommand implements Callable<Integer> {
       hidden = true,
       paramLabel = "D",
       converter = Converters.OfDuration.class,
-      description = "Prefetch at most this much work when items are short; 0ms disables prefetching.")
+      description =
+          "Prefetch at most this much work when items are short; 0ms disables prefetching.")
   private @Nullable Duration batchTime;
 
   @Option(
@@ -120,7 +123,9 @@ final class WorkerCommand implements Callable<Integer> {
       description = "Read the command from this file, in which each word ends with a NUL byte.")
   private @Nullable Path commandFile;
 
-  @Option(names = "--verbose", description = "Log debug messages, and print stack traces for errors.")
+  @Option(
+      names = "--verbose",
+      description = "Log debug messages, and print stack traces for errors.")
   boolean verbose;
 
   WorkerCommand(Map<String, String> env, TerminationLog terminationLog) {
@@ -194,7 +199,8 @@ final class WorkerCommand implements Callable<Integer> {
       share.check(ledger);
       WorkerEffect.Exit end = running.run();
       code = share.exitCode(end.code(), running.itemsDone(), ledger);
-      // Write the message before completing "ended", because the shutdown hook then halts the process.
+      // Write the message before completing "ended", because the shutdown hook then halts the
+      // process.
       terminationLog.write(end.sentence());
       return code;
     } catch (GleanerException e) {

@@ -13,9 +13,7 @@ import java.util.Arrays;
 import java.util.Map;
 import picocli.CommandLine;
 
-/**
- * The entry point of {@code gleaner worker}.
- */
+/** The entry point of {@code gleaner worker}. */
 public final class WorkerMain {
   /** If this system property is true, logging is left as the class path configures it. */
   public static final String KEEP_LOGGING_PROPERTY = "gleaner.keepLogging";
@@ -38,9 +36,7 @@ public final class WorkerMain {
     System.exit(commandLine(System.getenv(), err).execute(own));
   }
 
-  /**
-   * Returns the configured picocli command line, for running the worker or printing its help.
-   */
+  /** Returns the configured picocli command line, for running the worker or printing its help. */
   public static CommandLine commandLine(Map<String, String> env, PrintWriter err) {
     TerminationLog terminationLog = new TerminationLog(env, err);
     WorkerCommand command = new WorkerCommand(env, terminationLog);

@@ -27,9 +27,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Sets up and runs one worker, from connecting to the servers to closing everything. The worker may have its own process or run on a thread of another program.
+ * Sets up and runs one worker, from connecting to the servers to closing everything. The worker may
+ * have its own process or run on a thread of another program.
+ *
  * @param firstSlot the slot number that handlers see for this worker's first slot
- * @param launched true if a coordinator started this worker, and reports lost servers once for all its workers
+ * @param launched true if a coordinator started this worker, and reports lost servers once for all
+ *     its workers
  * @see WorkerSettings the other parameters
  */
 public record WorkerRun(
@@ -44,20 +47,14 @@ public record WorkerRun(
     int firstSlot,
     boolean launched) {
 
-  /**
-   * The caller's code that runs a worker once it has been set up.
-   */
+  /** The caller's code that runs a worker once it has been set up. */
   @FunctionalInterface
   public interface Work {
-    /**
-     * Runs the worker until it ends, and returns the exit code.
-     */
+    /** Runs the worker until it ends, and returns the exit code. */
     ExitCode with(Worker worker, Handler handler, RedisLedger ledger) throws InterruptedException;
   }
 
-  /**
-   * Returns a worker run with the default limits, for a Job that the caller coordinates.
-   */
+  /** Returns a worker run with the default limits, for a Job that the caller coordinates. */
   public static WorkerRun launched(
       JobName job,
       String uid,
@@ -72,7 +69,8 @@ public record WorkerRun(
   }
 
   /**
-   * Connects to the servers, passes the worker to {@code work}, and closes everything afterwards. Throws if the worker cannot start or cannot continue.
+   * Connects to the servers, passes the worker to {@code work}, and closes everything afterwards.
+   * Throws if the worker cannot start or cannot continue.
    */
   public ExitCode run(ServerWait wait, PrintStream err, Work work) throws InterruptedException {
     if (launched) {
@@ -105,7 +103,8 @@ public record WorkerRun(
       try {
         return work.with(worker, opened, ledger);
       } catch (GleanerException e) {
-        // If items have succeeded before, the handler's problem is local or temporary. Exit with 1 then, because exit code 2 would end the whole Job.
+        // If items have succeeded before, the handler's problem is local or temporary. Exit with 1
+        // then, because exit code 2 would end the whole Job.
         boolean localProblem =
             opened.defect() != null && ledger.summary().filter(it -> it.done() > 0).isPresent();
         throw localProblem ? GleanerException.permanent(String.valueOf(e.getMessage()), e) : e;
@@ -113,9 +112,7 @@ public record WorkerRun(
     }
   }
 
-  /**
-   * Returns the message to show the user for the error that ended a worker.
-   */
+  /** Returns the message to show the user for the error that ended a worker. */
   public static String sentence(Exception error) {
     return error instanceof GleanerException
         ? String.valueOf(error.getMessage())

@@ -7,7 +7,10 @@ import java.util.function.Supplier;
 
 /**
  * The input for one attempt at one item. Attempts and slots are numbered from 1.
- * @param ahead supplies further items of the same slot for pipelining, possibly none. The handler may begin them early. While {@link Handler#isAhead} is true, the worker still calls {@link Handler#start} for each in turn, or else cancels them with {@link Handler#takeBack}.
+ *
+ * @param ahead supplies further items of the same slot for pipelining, possibly none. The handler
+ *     may begin them early. While {@link Handler#isAhead} is true, the worker still calls {@link
+ *     Handler#start} for each in turn, or else cancels them with {@link Handler#takeBack}.
  */
 public record Assignment(
     String job,
@@ -17,9 +20,7 @@ public record Assignment(
     int slot,
     Bytes item,
     Supplier<List<Assignment>> ahead) {
-  /**
-   * Rejects a negative index, and an attempt or slot number below 1.
-   */
+  /** Rejects a negative index, and an attempt or slot number below 1. */
   public Assignment {
     if (index < 0 || attempt < 1 || slot < 1) {
       throw new IllegalArgumentException(
@@ -27,9 +28,7 @@ public record Assignment(
     }
   }
 
-  /**
-   * Returns the item together with its index.
-   */
+  /** Returns the item together with its index. */
   public WorkItem workItem() {
     return new WorkItem(index, item);
   }

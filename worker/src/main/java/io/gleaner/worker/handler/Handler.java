@@ -5,37 +5,42 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The interface through which a worker runs items, whether by a command, a stream handler or Java code. Implementations must be thread-safe.
+ * The interface through which a worker runs items, whether by a command, a stream handler or Java
+ * code. Implementations must be thread-safe.
  */
 public interface Handler extends AutoCloseable {
   /**
    * Starts one attempt and returns immediately.
-   * @param whenEnded called exactly once, even after {@link RunningAttempt#terminate} or {@link RunningAttempt#kill}. It is called on one of the handler's threads, after all work on the item has stopped. It must not throw or block for long.
+   *
+   * @param whenEnded called exactly once, even after {@link RunningAttempt#terminate} or {@link
+   *     RunningAttempt#kill}. It is called on one of the handler's threads, after all work on the
+   *     item has stopped. It must not throw or block for long.
    */
   RunningAttempt start(Assignment assignment, Consumer<AttemptOutcome> whenEnded);
 
   /**
-   * Returns true if the slot may still be working on items that it took from {@link Assignment#ahead}. Call only between attempts.
+   * Returns true if the slot may still be working on items that it took from {@link
+   * Assignment#ahead}. Call only between attempts.
    */
   default boolean isAhead(int slot) {
     return false;
   }
 
   /**
-   * Stops the slot's work on items that it took from {@link Assignment#ahead}, and waits until it has stopped. Call only between attempts.
+   * Stops the slot's work on items that it took from {@link Assignment#ahead}, and waits until it
+   * has stopped. Call only between attempts.
    */
   default void takeBack(int slot) {}
 
   /**
-   * Returns a problem that the user must fix before any item can run, or null if none has been detected. Once there is such a problem, a failed attempt is not the item's fault.
+   * Returns a problem that the user must fix before any item can run, or null if none has been
+   * detected. Once there is such a problem, a failed attempt is not the item's fault.
    */
   default @Nullable String defect() {
     return null;
   }
 
-  /**
-   * Kills the running attempts, waits for them to end, and stops the handler's threads.
-   */
+  /** Kills the running attempts, waits for them to end, and stops the handler's threads. */
   @Override
   void close();
 }

@@ -5,12 +5,14 @@ package io.gleaner.worker.handler;
  */
 public interface RunningAttempt {
   /**
-   * Asks the attempt to stop, by sending SIGTERM to a command's process group or by interrupting Java code.
+   * Asks the attempt to stop, by sending SIGTERM to a command's process group or by interrupting
+   * Java code.
    */
   void terminate();
 
   /**
-   * Forces the attempt to stop, by sending SIGKILL to a command's process group. Java code is interrupted, and the worker halts if it does not return within the grace period.
+   * Forces the attempt to stop, by sending SIGKILL to a command's process group. Java code is
+   * interrupted, and the worker halts if it does not return within the grace period.
    */
   void kill();
 }

@@ -9,20 +9,17 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Records when an attempt started, and creates outcomes that include its start time and duration.
+ *
  * @param startedAt the wall-clock start time, in milliseconds since the epoch
  * @param startedNanos the start time according to {@link System#nanoTime}
  */
 public record Stopwatch(long startedAt, long startedNanos) {
-  /**
-   * Returns a stopwatch that starts now.
-   */
+  /** Returns a stopwatch that starts now. */
   public static Stopwatch start() {
     return new Stopwatch(System.currentTimeMillis(), System.nanoTime());
   }
 
-  /**
-   * Returns the outcome of an attempt that ends now.
-   */
+  /** Returns the outcome of an attempt that ends now. */
   public AttemptOutcome outcome(
       Kind kind, int exitCode, Bytes output, String error, String errorTail) {
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
@@ -30,22 +27,22 @@ public record Stopwatch(long startedAt, long startedNanos) {
         kind, exitCode, output, error, errorTail, startedAt, millis, List.of(), OutputFile.NONE);
   }
 
-  /**
-   * Returns the outcome of an attempt that fails now, without a result.
-   */
+  /** Returns the outcome of an attempt that fails now, without a result. */
   public AttemptOutcome failed(Kind kind, int exitCode, String error, String errorTail) {
     return outcome(kind, exitCode, Bytes.EMPTY, error, errorTail);
   }
 
   /**
-   * Returns a retryable failure with exit code 1 and no output, for errors outside the item's command.
+   * Returns a retryable failure with exit code 1 and no output, for errors outside the item's
+   * command.
    */
   public AttemptOutcome failed(String error) {
     return failed(Kind.FAILED, 1, error, "");
   }
 
   /**
-   * Turns the outcome of a finished attempt into a failure because what it produced is unacceptable. Its standard output and standard error are kept.
+   * Turns the outcome of a finished attempt into a failure because what it produced is
+   * unacceptable. Its standard output and standard error are kept.
    */
   public AttemptOutcome rejected(AttemptOutcome ran, Kind kind, String error) {
     return outcome(kind, 1, ran.output(), error, ran.errorTail());

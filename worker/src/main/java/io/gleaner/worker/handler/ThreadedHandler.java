@@ -20,17 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A base class for handlers that use one thread per running attempt. An attempt that is started from the previous attempt's completion callback reuses that thread, because switching threads costs more than running a short item.
+ * A base class for handlers that use one thread per running attempt. An attempt that is started
+ * from the previous attempt's completion callback reuses that thread, because switching threads
+ * costs more than running a short item.
  */
 public abstract class ThreadedHandler<R extends RunningAttempt> implements Handler {
   /**
-   * The maximum number of new items that one attempt may find. They travel to and from the ledger in a single message.
+   * The maximum number of new items that one attempt may find. They travel to and from the ledger
+   * in a single message.
    */
   public static final int MAX_FOUND_ITEMS = 1 << 16;
 
-  /**
-   * The maximum total size of the items that one attempt may find, in bytes.
-   */
+  /** The maximum total size of the items that one attempt may find, in bytes. */
   public static final int MAX_FOUND_BYTES = 8 << 20;
 
   private static final long PAUSE_NANOS = 1_000_000;
@@ -41,7 +42,8 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   private final ExecutorService executor;
 
   /**
-   * The tasks for which the system could not create a thread. This is also the lock for {@link #busyThreads}.
+   * The tasks for which the system could not create a thread. This is also the lock for {@link
+   * #busyThreads}.
    */
   private final Queue<Runnable> withoutThread = new ArrayDeque<>();
 
@@ -49,6 +51,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
 
   /**
    * Creates the handler without starting any thread.
+   *
    * @param name the prefix of the threads' names
    * @param configureThread configures each new thread before it starts
    */
@@ -62,14 +65,10 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
             });
   }
 
-  /**
-   * Creates the handle for an attempt that is about to start.
-   */
+  /** Creates the handle for an attempt that is about to start. */
   protected abstract R attempt(Assignment assignment);
 
-  /**
-   * Runs an attempt on the current thread and returns its outcome.
-   */
+  /** Runs an attempt on the current thread and returns its outcome. */
   protected abstract AttemptOutcome run(R attempt, Assignment assignment, Stopwatch watch);
 
   @Override
@@ -77,7 +76,9 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     R run = attempt(assignment);
     running.add(run);
     Runnable task = new Start<>(this, run, assignment, whenEnded);
-    if (Thread.currentThread() instanceof HandlerThread current && current.inCallback && current.next == null) {
+    if (Thread.currentThread() instanceof HandlerThread current
+        && current.inCallback
+        && current.next == null) {
       current.next = task;
     } else {
       submit(task);
@@ -86,7 +87,8 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   }
 
   /**
-   * Runs a task on a pool thread. If the system cannot create another thread, the task waits for the next free one.
+   * Runs a task on a pool thread. If the system cannot create another thread, the task waits for
+   * the next free one.
    */
   private void submit(Runnable task) {
     synchronized (withoutThread) {
@@ -115,7 +117,8 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   }
 
   /**
-   * Kills all running attempts, and returns true if they ended within the timeout. An interrupt does not shorten the wait.
+   * Kills all running attempts, and returns true if they ended within the timeout. An interrupt
+   * does not shorten the wait.
    */
   protected final boolean end(Duration timeout) {
     executor.shutdown();
@@ -132,16 +135,15 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     return executor.isTerminated();
   }
 
-  /**
-   * Kills all running attempts and waits until they have ended.
-   */
+  /** Kills all running attempts and waits until they have ended. */
   @Override
   public void close() {
     end(Duration.ofNanos(Long.MAX_VALUE));
   }
 
   /**
-   * Runs a task on the current thread, followed by any tasks that are started from its completion callback or are waiting for a thread.
+   * Runs a task on the current thread, followed by any tasks that are started from its completion
+   * callback or are waiting for a thread.
    */
   private void runAll(Runnable first) {
     HandlerThread current = (HandlerThread) Thread.currentThread();
@@ -185,7 +187,8 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   }
 
   /**
-   * The task that runs one attempt. It is a record because one is created per item, and code from the C1 compiler creates lambdas slowly.
+   * The task that runs one attempt. It is a record because one is created per item, and code from
+   * the C1 compiler creates lambdas slowly.
    */
   private record Start<R extends RunningAttempt>(
       ThreadedHandler<R> handler,

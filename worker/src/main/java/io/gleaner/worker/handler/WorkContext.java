@@ -3,41 +3,38 @@ package io.gleaner.worker.handler;
 import io.gleaner.item.Bytes;
 
 /**
- * Gives a {@link WorkHandler} information about the current attempt, and lets it add items to the Job.
+ * Gives a {@link WorkHandler} information about the current attempt, and lets it add items to the
+ * Job.
  */
 public interface WorkContext {
-  /**
-   * Returns the Job's name.
-   */
+  /** Returns the Job's name. */
   String job();
 
-  /**
-   * Returns the item's index in the Job, starting at 0.
-   */
+  /** Returns the item's index in the Job, starting at 0. */
   long index();
 
-  /**
-   * Returns the number of this attempt at the item, starting at 1.
-   */
+  /** Returns the number of this attempt at the item, starting at 1. */
   int attempt();
 
   /**
-   * Returns the fencing token of this attempt's lease, which is greater than the token of every earlier attempt at the item. To block writes from a superseded attempt, make your data store reject a token that is lower than one it has already seen for the item.
+   * Returns the fencing token of this attempt's lease, which is greater than the token of every
+   * earlier attempt at the item. To block writes from a superseded attempt, make your data store
+   * reject a token that is lower than one it has already seen for the item.
    */
   long fencingToken();
 
-  /**
-   * Returns the id of the worker that runs this attempt.
-   */
+  /** Returns the id of the worker that runs this attempt. */
   String worker();
 
   /**
-   * Adds a new item to the Job. The item is added only if this attempt succeeds and its result is committed.
+   * Adds a new item to the Job. The item is added only if this attempt succeeds and its result is
+   * committed.
    */
   void more(Bytes item);
 
   /**
-   * Returns true once the handler must stop working on the item. Its thread is interrupted at the same time.
+   * Returns true once the handler must stop working on the item. Its thread is interrupted at the
+   * same time.
    */
   boolean cancelled();
 }

@@ -15,8 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a worker's requests to the ledger in order, and retries each until it is answered. All requests are safe to repeat except heartbeats, which list the grants held at one moment and are therefore dropped on failure.
- * <p>Only the worker's thread may use this class. An error that retrying cannot fix is thrown on that thread.
+ * Sends a worker's requests to the ledger in order, and retries each until it is answered. All
+ * requests are safe to repeat except heartbeats, which list the grants held at one moment and are
+ * therefore dropped on failure.
+ *
+ * <p>Only the worker's thread may use this class. An error that retrying cannot fix is thrown on
+ * that thread.
  */
 final class LedgerSender {
   private static final Logger LOG = LoggerFactory.getLogger(LedgerSender.class);
@@ -85,7 +89,8 @@ final class LedgerSender {
   }
 
   /**
-   * Handles a failed request. After a pause, it is sent again together with all later requests, in the original order; replies to their earlier copies are ignored.
+   * Handles a failed request. After a pause, it is sent again together with all later requests, in
+   * the original order; replies to their earlier copies are ignored.
    */
   private void failed(@Nullable Throwable error) {
     round++;
@@ -94,7 +99,9 @@ final class LedgerSender {
       throw known != null
           ? known
           : new GleanerException(
-              ErrorKind.INVARIANT_BROKEN, "A request to the ledger failed with an unexpected error.", error);
+              ErrorKind.INVARIANT_BROKEN,
+              "A request to the ledger failed with an unexpected error.",
+              error);
     }
     waiting = true;
     LOG.debug("the ledger does not answer; retrying in {} ms", pauseMillis, known);

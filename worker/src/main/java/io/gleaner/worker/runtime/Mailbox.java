@@ -11,14 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The inbox of the worker's thread, which holds events for the state machine and tasks of the runtime. It also listens to the ledger and the queue, and logs when they connect or disconnect.
+ * The inbox of the worker's thread, which holds events for the state machine and tasks of the
+ * runtime. It also listens to the ledger and the queue, and logs when they connect or disconnect.
  */
 final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
 
   /**
-   * Logs the ledger's connection state. It is a separate logger so that it can be silenced when a coordinator reports a lost ledger once for all its workers.
+   * Logs the ledger's connection state. It is a separate logger so that it can be silenced when a
+   * coordinator reports a lost ledger once for all its workers.
    */
   private static final Logger LEDGER_LOG = LoggerFactory.getLogger(Ledger.class);
 
@@ -30,44 +32,38 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
     this.machine = machine;
   }
 
-  /**
-   * Returns the current time of the worker's monotonic clock, in milliseconds.
-   */
+  /** Returns the current time of the worker's monotonic clock, in milliseconds. */
   static long now() {
     return Math.floorDiv(System.nanoTime(), NANOS_PER_MILLI);
   }
 
-  /**
-   * Queues an event for the state machine. May be called from any thread.
-   */
+  /** Queues an event for the state machine. May be called from any thread. */
   void post(WorkerEvent event) {
     tasks.add(() -> machine.accept(event));
   }
 
   /**
-   * Passes an event to the state machine without queueing it. Only the worker's thread may call this.
+   * Passes an event to the state machine without queueing it. Only the worker's thread may call
+   * this.
    */
   void deliver(WorkerEvent event) {
     machine.accept(event);
   }
 
-  /**
-   * Queues a task to run on the worker's thread. May be called from any thread.
-   */
+  /** Queues a task to run on the worker's thread. May be called from any thread. */
   void run(Runnable task) {
     tasks.add(task);
   }
 
   /**
-   * Waits for the next task and returns it, or returns null if none arrives before the time {@code until}.
+   * Waits for the next task and returns it, or returns null if none arrives before the time {@code
+   * until}.
    */
   @Nullable Runnable next(long until) throws InterruptedException {
     return tasks.poll(Math.max(0, until - now()), TimeUnit.MILLISECONDS);
   }
 
-  /**
-   * Returns the next task without waiting, or null if there is none.
-   */
+  /** Returns the next task without waiting, or null if there is none. */
   @Nullable Runnable poll() {
     return tasks.poll();
   }

@@ -20,17 +20,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs handlers in a fixed number of slots, and queues the items that are waiting for one. The thread that reports a handler's end starts the next item itself, without involving the worker's thread.
- * <p>This class is thread-safe. Handlers are started while holding its lock, so none can start after {@link #close} has returned.
+ * Runs handlers in a fixed number of slots, and queues the items that are waiting for one. The
+ * thread that reports a handler's end starts the next item itself, without involving the worker's
+ * thread.
+ *
+ * <p>This class is thread-safe. Handlers are started while holding its lock, so none can start
+ * after {@link #close} has returned.
  */
 final class Slots {
   /**
-   * A chunk ends when its output reaches this many bytes. The output is one value in Redis, which disconnects a subscriber that has 32 MB pending.
+   * A chunk ends when its output reaches this many bytes. The output is one value in Redis, which
+   * disconnects a subscriber that has 32 MB pending.
    */
   private static final long MAX_CHUNK_OUTPUT_BYTES = 4 << 20;
 
   /**
-   * The time limit of a chunk. A chunk that is projected to exceed it ends after half this time, so that other workers get its remaining items sooner.
+   * The time limit of a chunk. A chunk that is projected to exceed it ends after half this time, so
+   * that other workers get its remaining items sooner.
    */
   private final long longestChunkMicros;
 
@@ -59,16 +65,15 @@ final class Slots {
   }
 
   /**
-   * Queues an item, whose handler starts when a slot is free and all earlier items have started. If that is not before the time {@code startBy}, the item is reported as not started.
+   * Queues an item, whose handler starts when a slot is free and all earlier items have started. If
+   * that is not before the time {@code startBy}, the item is reported as not started.
    */
   synchronized void start(WorkItem item, Grant grant, int attempt, long startBy) {
     waiting.add(new Waiting(item, grant, attempt, startBy));
     startNext();
   }
 
-  /**
-   * Stops a running handler, or cancels its start if it is still waiting for a slot.
-   */
+  /** Stops a running handler, or cancels its start if it is still waiting for a slot. */
   synchronized void stop(Grant grant, boolean hard) {
     Running running = runs.get(grant);
     if (running != null) {
@@ -78,17 +83,13 @@ final class Slots {
     }
   }
 
-  /**
-   * Cancels all items that are waiting for a slot, and reports them as not started.
-   */
+  /** Cancels all items that are waiting for a slot, and reports them as not started. */
   synchronized void withdraw() {
     waiting.forEach(each -> notStarted(each.grant));
     waiting.clear();
   }
 
-  /**
-   * Prevents any further handler from starting. Running handlers are not affected.
-   */
+  /** Prevents any further handler from starting. Running handlers are not affected. */
   synchronized void close() {
     closed = true;
   }
@@ -119,7 +120,8 @@ final class Slots {
       return;
     }
     if (running.handedOut > running.outcomes.size() + 1) {
-      // The handler has received several items of the chunk. They must not go to other workers, so let it finish them first.
+      // The handler has received several items of the chunk. They must not go to other workers, so
+      // let it finish them first.
       running.overdue = true;
       return;
     }
@@ -137,7 +139,8 @@ final class Slots {
   private record Waiting(WorkItem item, Grant grant, int attempt, long startBy) {}
 
   /**
-   * The run of one item, or of a chunk's items one after another, in one slot. Guarded by the lock of {@link Slots}.
+   * The run of one item, or of a chunk's items one after another, in one slot. Guarded by the lock
+   * of {@link Slots}.
    */
   private final class Running {
     private final Waiting request;
@@ -147,14 +150,16 @@ final class Slots {
     private final List<AttemptOutcome> outcomes = new ArrayList<>();
 
     /**
-     * Created once per run: without the C2 compiler, creating a method reference costs more than running a short item.
+     * Created once per run: without the C2 compiler, creating a method reference costs more than
+     * running a short item.
      */
     private final Consumer<AttemptOutcome> whenEnded = this::ended;
 
     private final Supplier<List<Assignment>> ahead = this::handOut;
 
     /**
-     * The grant of the item or chunk. When a chunk is split, this becomes the grant of its running item.
+     * The grant of the item or chunk. When a chunk is split, this becomes the grant of its running
+     * item.
      */
     private Grant grant;
 
@@ -164,7 +169,8 @@ final class Slots {
     private long output;
 
     /**
-     * The number of items, from the start of the chunk, that the handler may have begun through pipelining.
+     * The number of items, from the start of the chunk, that the handler may have begun through
+     * pipelining.
      */
     private int handedOut;
 
@@ -189,7 +195,8 @@ final class Slots {
     }
 
     /**
-     * Returns further items of the chunk for the handler to pipeline: as many as have finished so far. Returns none once the chunk has used a quarter of its time or output limit.
+     * Returns further items of the chunk for the handler to pipeline: as many as have finished so
+     * far. Returns none once the chunk has used a quarter of its time or output limit.
      */
     private List<Assignment> handOut() {
       synchronized (Slots.this) {
@@ -218,7 +225,8 @@ final class Slots {
         if (defect != null) {
           mailbox.post(new WorkerEvent.HandlerUnusable(defect));
           withdraw();
-          // The handler is at fault, so this does not count as an attempt, either for a single item or in a chunk.
+          // The handler is at fault, so this does not count as an attempt, either for a single item
+          // or in a chunk.
           freeSlot(new WorkerEvent.HandlerNotStarted(grant));
           return;
         }
@@ -238,7 +246,8 @@ final class Slots {
     }
 
     /**
-     * Frees the slot and starts the next waiting item. Posts {@code itemEvent} for a single item, or the outcomes so far for a chunk.
+     * Frees the slot and starts the next waiting item. Posts {@code itemEvent} for a single item,
+     * or the outcomes so far for a chunk.
      */
     private void freeSlot(WorkerEvent itemEvent) {
       handler.takeBack(slot);

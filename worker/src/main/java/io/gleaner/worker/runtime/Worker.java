@@ -23,13 +23,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A worker's event loop. One thread passes events to the {@link WorkerMachine} and performs the resulting effects. The queue is connected only after the Job has been opened, because the connection's heartbeat interval depends on the Job's lease.
+ * A worker's event loop. One thread passes events to the {@link WorkerMachine} and performs the
+ * resulting effects. The queue is connected only after the Job has been opened, because the
+ * connection's heartbeat interval depends on the Job's lease.
  */
 public final class Worker {
   private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
   /**
-   * The number of polls to wait before warning about uncollected results. A collector that is merely slower than the workers frees space within that time.
+   * The number of polls to wait before warning about uncollected results. A collector that is
+   * merely slower than the workers frees space within that time.
    */
   private static final int POLLS_BEFORE_WARNING = 10;
 
@@ -43,15 +46,14 @@ public final class Worker {
   private final Consumer<Duration> guard;
   private final long warningDelayMillis;
 
-  /**
-   * Written only by the worker's thread; other threads may read it.
-   */
+  /** Written only by the worker's thread; other threads may read it. */
   private volatile WorkerState state = WorkerState.START;
 
   private long wakeAt = Mailbox.now();
 
   /**
-   * The time at which to warn about uncollected results, or null if the ledger has not reported any since the last item started.
+   * The time at which to warn about uncollected results, or null if the ledger has not reported any
+   * since the last item started.
    */
   private @Nullable Long warnAt;
 
@@ -60,9 +62,13 @@ public final class Worker {
 
   /**
    * Creates a worker, which does nothing until {@link #run} is called.
-   * @param firstSlot the slot number that handlers see for the first slot; the other slots are numbered consecutively
-   * @param queue creates the Job's queue consumer, without starting it, once the Job's spec is known
-   * @param guard receives, after each step, the time from now within which all handlers must be killed if the worker freezes
+   *
+   * @param firstSlot the slot number that handlers see for the first slot; the other slots are
+   *     numbered consecutively
+   * @param queue creates the Job's queue consumer, without starting it, once the Job's spec is
+   *     known
+   * @param guard receives, after each step, the time from now within which all handlers must be
+   *     killed if the worker freezes
    */
   public Worker(
       String job,
@@ -84,14 +90,17 @@ public final class Worker {
   }
 
   /**
-   * Asks the worker to stop gracefully, giving running items {@code drainMillis} to finish. May be called from any thread.
+   * Asks the worker to stop gracefully, giving running items {@code drainMillis} to finish. May be
+   * called from any thread.
    */
   public void stop(long drainMillis) {
     mailbox.post(new WorkerEvent.StopAsked(drainMillis));
   }
 
   /**
-   * Processes items until the Job has ended, the worker is asked to stop, or a fatal error occurs. Closes the queue connection; the caller must close the handler and the ledger.
+   * Processes items until the Job has ended, the worker is asked to stop, or a fatal error occurs.
+   * Closes the queue connection; the caller must close the handler and the ledger.
+   *
    * @throws GleanerException if the worker cannot continue
    */
   public WorkerEffect.Exit run() throws InterruptedException {
@@ -110,14 +119,16 @@ public final class Worker {
   }
 
   /**
-   * Returns how many items this worker has committed as done. Call it after {@link #run} has returned.
+   * Returns how many items this worker has committed as done. Call it after {@link #run} has
+   * returned.
    */
   public long itemsDone() {
     return machine.describe(state).done();
   }
 
   /**
-   * Returns the worker's current metrics in the Prometheus text format. May be called from any thread.
+   * Returns the worker's current metrics in the Prometheus text format. May be called from any
+   * thread.
    */
   public String metrics() {
     WorkerState now = state;
@@ -125,14 +136,16 @@ public final class Worker {
   }
 
   /**
-   * Prevents any further handler from starting, because the process is about to halt. May be called from any thread.
+   * Prevents any further handler from starting, because the process is about to halt. May be called
+   * from any thread.
    */
   public void startNoMore() {
     slots.close();
   }
 
   /**
-   * Waits for an event or for the next scheduled time, and then runs one step of the state machine with all events that have arrived.
+   * Waits for an event or for the next scheduled time, and then runs one step of the state machine
+   * with all events that have arrived.
    */
   private void step() throws InterruptedException {
     Runnable task = mailbox.next(wakeAt);
@@ -155,7 +168,8 @@ public final class Worker {
         consumer = queue.apply(spec);
         consumer.start(mailbox);
       }
-      // Set a deadline even if no item is running: idle stream handlers may live only while the worker keeps taking steps.
+      // Set a deadline even if no item is running: idle stream handlers may live only while the
+      // worker keeps taking steps.
       long left = Math.max(0, state.leaseUntil() - Mailbox.now());
       guard.accept(Duration.ofMillis(Math.min(left, spec.leaseMillis())));
     }

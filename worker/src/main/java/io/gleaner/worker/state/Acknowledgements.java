@@ -5,11 +5,14 @@ import io.gleaner.queue.DeliveryId;
 import io.gleaner.worker.state.InFlightItem.Step;
 
 /**
- * Acknowledges deliveries once their outcome is durable. A delivery waits for a ledger durability barrier that was requested after the worker learned the outcome.
+ * Acknowledges deliveries once their outcome is durable. A delivery waits for a ledger durability
+ * barrier that was requested after the worker learned the outcome.
  */
 final class Acknowledgements {
   /**
-   * Schedules an item for acknowledgement after the ledger has reported it as finished, by any worker. If another delivery of the item arrived while the request was in flight, the item is claimed again instead, because that delivery may be a dead letter that is being retried.
+   * Schedules an item for acknowledgement after the ledger has reported it as finished, by any
+   * worker. If another delivery of the item arrived while the request was in flight, the item is
+   * claimed again instead, because that delivery may be a dead letter that is being retried.
    */
   static void settle(WorkerDraft draft, InFlightItem item) {
     if (item.deliveredAgain) {
@@ -26,7 +29,8 @@ final class Acknowledgements {
       if (item.toPublish.isEmpty()) {
         draft.effect(new WorkerEffect.Acknowledge(id));
       } else {
-        // Publish the items for every delivery: one delivery may already be lost, and another may be its redelivery.
+        // Publish the items for every delivery: one delivery may already be lost, and another may
+        // be its redelivery.
         Unpacking.unpack(draft, id, item.toPublish);
       }
     }
@@ -34,7 +38,8 @@ final class Acknowledgements {
   }
 
   /**
-   * Requests a durability barrier if an item or the Job's end is waiting for one. Only one barrier is in flight at a time, because one disk sync covers many items.
+   * Requests a durability barrier if an item or the Job's end is waiting for one. Only one barrier
+   * is in flight at a time, because one disk sync covers many items.
    */
   static void requestBarrier(WorkerDraft draft) {
     boolean wanted =
@@ -50,7 +55,8 @@ final class Acknowledgements {
   }
 
   /**
-   * Marks barriers as slow as soon as the pending one is overdue, so that slots do not sit idle until the first slow barrier completes.
+   * Marks barriers as slow as soon as the pending one is overdue, so that slots do not sit idle
+   * until the first slow barrier completes.
    */
   static void detectSlowBarrier(WorkerDraft draft) {
     if (draft.state.barrierSince != WorkerState.NEVER
@@ -74,7 +80,9 @@ final class Acknowledgements {
   }
 
   /**
-   * Handles a failed durability barrier by claiming all settled items again and reading the Job's state again. The ledger may have lost what it reported before the barrier was requested, and also what it reported since, because those replies may have come over the broken connection.
+   * Handles a failed durability barrier by claiming all settled items again and reading the Job's
+   * state again. The ledger may have lost what it reported before the barrier was requested, and
+   * also what it reported since, because those replies may have come over the broken connection.
    */
   static void broken(WorkerDraft draft) {
     draft.state.barrierSince = WorkerState.NEVER;

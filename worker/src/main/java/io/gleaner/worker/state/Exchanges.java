@@ -18,16 +18,16 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Commits finished items and claims waiting ones. Both travel in one {@code Exchange} request to the ledger, and only one such request is in flight at a time.
+ * Commits finished items and claims waiting ones. Both travel in one {@code Exchange} request to
+ * the ledger, and only one such request is in flight at a time.
  */
 final class Exchanges {
-  /**
-   * Limits the bytes of items and outputs in one request. The first item always fits.
-   */
+  /** Limits the bytes of items and outputs in one request. The first item always fits. */
   private static final long MAX_REQUEST_BYTES = 4L << 20;
 
   /**
-   * In a Job with a high rate limit, the ledger grants at once the starts that were missed within this many microseconds.
+   * In a Job with a high rate limit, the ledger grants at once the starts that were missed within
+   * this many microseconds.
    */
   private static final long CATCH_UP_MICROS = 10_000;
 
@@ -61,7 +61,9 @@ final class Exchanges {
   }
 
   /**
-   * Returns how many claims are worth sending under the Job's rate limit: as many as the ledger may grant at once, plus one whose refusal tells the worker its next turn. Without a rate limit, there is no maximum.
+   * Returns how many claims are worth sending under the Job's rate limit: as many as the ledger may
+   * grant at once, plus one whose refusal tells the worker its next turn. Without a rate limit,
+   * there is no maximum.
    */
   private static int maxClaimsUnderRate(WorkerDraft draft) {
     long step = draft.spec().stepMicros();
@@ -69,7 +71,8 @@ final class Exchanges {
   }
 
   /**
-   * Builds the commits for the next request and marks their items as COMMITTING. Large outputs are spread over several requests, because each is in memory several times while it is sent.
+   * Builds the commits for the next request and marks their items as COMMITTING. Large outputs are
+   * spread over several requests, because each is in memory several times while it is sent.
    */
   private static List<Commit> commits(WorkerDraft draft) {
     List<Commit> commits = new ArrayList<>();
@@ -87,7 +90,9 @@ final class Exchanges {
   }
 
   /**
-   * Returns the waiting items in the order in which to claim them: isolated, then suspect, then the rest. Until the rate limit gives this worker its next turn, only items that already have an outcome are returned, since they need no new start.
+   * Returns the waiting items in the order in which to claim them: isolated, then suspect, then the
+   * rest. Until the rate limit gives this worker its next turn, only items that already have an
+   * outcome are returned, since they need no new start.
    */
   private static List<InFlightItem> inClaimOrder(WorkerDraft draft) {
     List<InFlightItem> waiting = new ArrayList<>(draft.items.inStep(Step.WAITING));
@@ -114,7 +119,8 @@ final class Exchanges {
   }
 
   /**
-   * Derives a retry jitter from a seed. A hash is used instead of a random number so that the state machine remains a pure function.
+   * Derives a retry jitter from a seed. A hash is used instead of a random number so that the state
+   * machine remains a pure function.
    */
   private static int jitter(long seed) {
     return (int) Math.floorMod((seed * 0x9E3779B97F4A7C15L) >>> 20, RetryPolicy.JITTER_SCALE + 1L);
@@ -147,12 +153,14 @@ final class Exchanges {
       List<WorkItem> items = WorkItem.from(found.first(), ended.found());
       terminal(draft, item.withItemsToPublish(items), ended.kind());
     } else if (outcome instanceof CommitOutcome.NotSealed) {
-      // Keep the item even if it has no delivery (it was lost, or belonged to a chunk), so that its outcome is not lost.
+      // Keep the item even if it has no delivery (it was lost, or belonged to a chunk), so that its
+      // outcome is not lost.
       draft.items.put(item.moveTo(Step.PARKED, draft.now + draft.settings.pollMillis()));
     } else if (outcome instanceof CommitOutcome.RetryAfter retry) {
       draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + retry.waitMillis()));
     } else {
-      // The commit was refused. Claim the item again to learn who holds it now. If another worker does, or the grant is a new one, this attempt's result is discarded.
+      // The commit was refused. Claim the item again to learn who holds it now. If another worker
+      // does, or the grant is a new one, this attempt's result is discarded.
       draft.putOrDrop(item.forAnotherClaim(Step.WAITING, false, true));
     }
   }
@@ -203,7 +211,8 @@ final class Exchanges {
         draft.state.claimsPausedUntil = draft.now + draft.settings.pollMillis();
         draft.effect(new WorkerEffect.ResultsWait(full.waitingBytes()));
       }
-      // The item keeps waiting. If the Job is suspended or has ended, the Job view in the same reply says so, and Shutdown handles it.
+      // The item keeps waiting. If the Job is suspended or has ended, the Job view in the same
+      // reply says so, and Shutdown handles it.
       draft.putOrDrop(item.resetTo(Step.WAITING, 0));
     }
   }
@@ -212,19 +221,23 @@ final class Exchanges {
       WorkerDraft draft, InFlightItem item, ClaimOutcome.Granted granted, long until) {
     Grant grant = new Grant(item.index(), granted.token());
     if (item.outcome != null && grant.equals(item.grant)) {
-      // The old grant is still valid, so commit the existing outcome without running the item again.
+      // The old grant is still valid, so commit the existing outcome without running the item
+      // again.
       draft.items.put(item.moveTo(Step.ENDED, 0).withLeaseUntil(until));
       return;
     }
     InFlightItem running = item.granted(grant, granted.attempt(), until);
     running.due = Chunk.is(item.index()) ? draft.now + draft.settings.longestChunkMillis() : 0;
     if (Chunk.is(item.index()) && draft.settings.maxItems() != WorkerSettings.UNLIMITED) {
-      // The --max-items limit could be reached in the middle of the chunk, so unpack the chunk without running it.
+      // The --max-items limit could be reached in the middle of the chunk, so unpack the chunk
+      // without running it.
       Unpacking.ended(draft, running, List.of(), false);
       return;
     }
     long startBy = until - Leases.marginMillis(draft.leaseMillis());
-    // Fencing tokens increase, and each allows one start. A token that is not newer than the last one started was already used: its handler has ended or was withdrawn, and the outcome is no longer known.
+    // Fencing tokens increase, and each allows one start. A token that is not newer than the last
+    // one started was already used: its handler has ended or was withdrawn, and the outcome is no
+    // longer known.
     boolean fresh = grant.token() > draft.state.lastStartedToken;
     if (draft.working() && fresh && draft.now < startBy) {
       draft.state.lastStartedToken = grant.token();

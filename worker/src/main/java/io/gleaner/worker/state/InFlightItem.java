@@ -10,34 +10,34 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedSet;
 
 /**
- * An item or a chunk that a worker currently holds. Treat instances as immutable: methods return modified copies.
+ * An item or a chunk that a worker currently holds. Treat instances as immutable: methods return
+ * modified copies.
  */
 final class InFlightItem implements Cloneable {
   /**
-   * The stage that an item has reached. In CLAIMING, COMMITTING and RELEASING, it waits for a reply from the ledger.
+   * The stage that an item has reached. In CLAIMING, COMMITTING and RELEASING, it waits for a reply
+   * from the ledger.
    */
   enum Step {
     WAITING,
     CLAIMING,
-    /**
-     * The item's handler is running or is waiting for a free slot.
-     */
+    /** The item's handler is running or is waiting for a free slot. */
     RUNNING,
     ENDED,
     COMMITTING,
-    /**
-     * The item is held without using a slot until it may be claimed or committed again.
-     */
+    /** The item is held without using a slot until it may be claimed or committed again. */
     PARKED,
     RELEASING,
     /**
-     * The ledger has reported the item as finished. It is acknowledged after the next durability barrier.
+     * The ledger has reported the item as finished. It is acknowledged after the next durability
+     * barrier.
      */
     SETTLED
   }
 
   /**
-   * The reason why an item's handler was asked to stop: not at all (NO), its lease is running out (LEASE), or the worker is shutting down (LEAVING).
+   * The reason why an item's handler was asked to stop: not at all (NO), its lease is running out
+   * (LEASE), or the worker is shutting down (LEAVING).
    */
   enum Stop {
     NO,
@@ -48,7 +48,8 @@ final class InFlightItem implements Cloneable {
   final WorkItem work;
 
   /**
-   * The item's unacknowledged deliveries. Empty if they were lost while the item ran; more than one if the queue contained duplicates.
+   * The item's unacknowledged deliveries. Empty if they were lost while the item ran; more than one
+   * if the queue contained duplicates.
    */
   PSortedSet<DeliveryId> deliveries;
 
@@ -60,22 +61,26 @@ final class InFlightItem implements Cloneable {
   boolean bodyWanted;
 
   /**
-   * True if the item may have crashed a worker before. Such an item is never prefetched: it is claimed only when a slot is free.
+   * True if the item may have crashed a worker before. Such an item is never prefetched: it is
+   * claimed only when a slot is free.
    */
   boolean suspect;
 
   /**
-   * True if the ledger grants the item only when nothing else runs on this worker. Reset when the item is parked.
+   * True if the ledger grants the item only when nothing else runs on this worker. Reset when the
+   * item is parked.
    */
   boolean isolated;
 
   /**
-   * True if the lease was granted as part of a prefetched batch. In CLAIMING, true if it is being requested that way.
+   * True if the lease was granted as part of a prefetched batch. In CLAIMING, true if it is being
+   * requested that way.
    */
   boolean batch;
 
   /**
-   * The grant under which the item runs, or null if there is none. While the item is being claimed again, this is the previous grant, whose commit the ledger refused.
+   * The grant under which the item runs, or null if there is none. While the item is being claimed
+   * again, this is the previous grant, whose commit the ledger refused.
    */
   @Nullable Grant grant;
 
@@ -94,17 +99,21 @@ final class InFlightItem implements Cloneable {
   @Nullable AttemptOutcome outcome;
 
   /**
-   * True if another delivery of the item arrived while a claim or commit was in flight. The reply does not cover that delivery, which may be a dead letter that is being retried.
+   * True if another delivery of the item arrived while a claim or commit was in flight. The reply
+   * does not cover that delivery, which may be a dead letter that is being retried.
    */
   boolean deliveredAgain;
 
   /**
-   * What the item waits for, which depends on its step. PARKED: the time at which to try again. SETTLED: the number of the barrier that must pass. A RUNNING chunk: the time at which to split it.
+   * What the item waits for, which depends on its step. PARKED: the time at which to try again.
+   * SETTLED: the number of the barrier that must pass. A RUNNING chunk: the time at which to split
+   * it.
    */
   long due;
 
   /**
-   * The items to publish before this one is acknowledged: a chunk's unfinished items, or the items that the handler found.
+   * The items to publish before this one is acknowledged: a chunk's unfinished items, or the items
+   * that the handler found.
    */
   List<WorkItem> toPublish = List.of();
 
@@ -117,9 +126,7 @@ final class InFlightItem implements Cloneable {
     return work.index();
   }
 
-  /**
-   * Returns a copy of this item with {@code change} applied to it.
-   */
+  /** Returns a copy of this item with {@code change} applied to it. */
   InFlightItem copyWith(Consumer<InFlightItem> change) {
     try {
       InFlightItem copy = (InFlightItem) clone();
@@ -131,7 +138,8 @@ final class InFlightItem implements Cloneable {
   }
 
   /**
-   * Returns a copy of this item in step {@code next}, without its grant and outcome. Only the deliveries and the suspect and isolated flags are kept.
+   * Returns a copy of this item in step {@code next}, without its grant and outcome. Only the
+   * deliveries and the suspect and isolated flags are kept.
    */
   InFlightItem resetTo(Step next, long nextDue) {
     InFlightItem bare = new InFlightItem(work, deliveries);
@@ -142,9 +150,7 @@ final class InFlightItem implements Cloneable {
     return bare;
   }
 
-  /**
-   * Returns a copy of this item in step {@code next} that keeps its grant and outcome.
-   */
+  /** Returns a copy of this item in step {@code next} that keeps its grant and outcome. */
   InFlightItem moveTo(Step next, long nextDue) {
     return copyWith(
         item -> {
@@ -156,7 +162,8 @@ final class InFlightItem implements Cloneable {
   }
 
   /**
-   * Returns a copy of this item that waits to be claimed again, optionally with its body or as a suspect.
+   * Returns a copy of this item that waits to be claimed again, optionally with its body or as a
+   * suspect.
    */
   InFlightItem waiting(boolean withBody, boolean suspect) {
     InFlightItem waiting = resetTo(Step.WAITING, 0);
@@ -166,7 +173,9 @@ final class InFlightItem implements Cloneable {
   }
 
   /**
-   * Returns a copy of this item for another claim. It keeps its grant and outcome, because a restarted ledger may reply that the grant is still valid. An item that already ran outside a batch stays outside one, regardless of {@code inBatch}.
+   * Returns a copy of this item for another claim. It keeps its grant and outcome, because a
+   * restarted ledger may reply that the grant is still valid. An item that already ran outside a
+   * batch stays outside one, regardless of {@code inBatch}.
    */
   InFlightItem forAnotherClaim(Step next, boolean withBody, boolean inBatch) {
     InFlightItem again = resetTo(next, 0);
@@ -204,7 +213,8 @@ final class InFlightItem implements Cloneable {
   }
 
   /**
-   * Returns a copy of this item with an additional delivery. Earlier ledger replies do not cover that delivery, so a settled item must be claimed again.
+   * Returns a copy of this item with an additional delivery. Earlier ledger replies do not cover
+   * that delivery, so a settled item must be claimed again.
    */
   InFlightItem withAnotherDelivery(DeliveryId another) {
     InFlightItem joined = withDeliveries(deliveries.plus(another));
@@ -216,7 +226,8 @@ final class InFlightItem implements Cloneable {
   }
 
   /**
-   * Returns true if the item is parked until the Job is sealed. Its handler found new items, which the ledger accepts only after the input has ended.
+   * Returns true if the item is parked until the Job is sealed. Its handler found new items, which
+   * the ledger accepts only after the input has ended.
    */
   boolean awaitsSeal() {
     return step == Step.PARKED && outcome != null;
@@ -231,9 +242,7 @@ final class InFlightItem implements Cloneable {
     return isolated && (step == Step.WAITING || step == Step.CLAIMING || step == Step.RUNNING);
   }
 
-  /**
-   * Returns true if the item has a grant that heartbeats must keep renewing.
-   */
+  /** Returns true if the item has a grant that heartbeats must keep renewing. */
   boolean held() {
     return step == Step.RUNNING || step == Step.ENDED || step == Step.COMMITTING || awaitsSeal();
   }

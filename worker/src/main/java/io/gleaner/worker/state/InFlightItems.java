@@ -11,8 +11,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The items that a worker currently holds, sorted by index. Each step of the state machine modifies a copy.
- * <p>The items are kept in a list because a step scans them several times and changes only a few. Copying a few hundred references is cheaper than traversing a tree of that size once.
+ * The items that a worker currently holds, sorted by index. Each step of the state machine modifies
+ * a copy.
+ *
+ * <p>The items are kept in a list because a step scans them several times and changes only a few.
+ * Copying a few hundred references is cheaper than traversing a tree of that size once.
  */
 // The ordinals only index a private array.
 @SuppressWarnings("EnumOrdinal")
@@ -22,9 +25,7 @@ final class InFlightItems {
   private Map<Integer, Integer> byLane = new HashMap<>();
   private int exclusive;
 
-  /**
-   * Returns a copy that can be modified without affecting this collection.
-   */
+  /** Returns a copy that can be modified without affecting this collection. */
   InFlightItems copy() {
     InFlightItems copy = new InFlightItems();
     copy.byIndex = new ArrayList<>(byIndex);
@@ -72,16 +73,12 @@ final class InFlightItems {
     return item != null && item.step == step && grant.equals(item.grant) ? item : null;
   }
 
-  /**
-   * Returns a snapshot of all items, sorted by index.
-   */
+  /** Returns a snapshot of all items, sorted by index. */
   List<InFlightItem> values() {
     return List.copyOf(byIndex);
   }
 
-  /**
-   * Returns a snapshot of the items that are in the given step, sorted by index.
-   */
+  /** Returns a snapshot of the items that are in the given step, sorted by index. */
   List<InFlightItem> inStep(Step step) {
     List<InFlightItem> found = new ArrayList<>(count(step));
     for (int i = 0; found.size() < count(step); i++) {
@@ -115,7 +112,8 @@ final class InFlightItems {
   }
 
   /**
-   * Returns the list position of the item with this index, or the position at which it would be inserted.
+   * Returns the list position of the item with this index, or the position at which it would be
+   * inserted.
    */
   private int find(long index) {
     int from = 0;

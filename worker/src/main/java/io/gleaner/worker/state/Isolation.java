@@ -4,14 +4,14 @@ import io.gleaner.worker.state.InFlightItem.Step;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an item that may be crashing workers on its own, so that another crash can be blamed on that item. The worker claims nothing else, lets its running items finish, and returns all other deliveries to the queue.
+ * Runs an item that may be crashing workers on its own, so that another crash can be blamed on that
+ * item. The worker claims nothing else, lets its running items finish, and returns all other
+ * deliveries to the queue.
  */
 final class Isolation {
   private Isolation() {}
 
-  /**
-   * Marks an item as isolated and makes it wait until the worker runs nothing else.
-   */
+  /** Marks an item as isolated and makes it wait until the worker runs nothing else. */
   static void begin(WorkerDraft draft, InFlightItem item) {
     draft.putOrDrop(item.waiting(item.bodyWanted, true).copyWith(each -> each.isolated = true));
   }
@@ -31,7 +31,8 @@ final class Isolation {
     InFlightItem next = null;
     for (InFlightItem item : draft.items.values()) {
       if (item.excludesOthers() && item.step != Step.WAITING) {
-        // An isolated item is already being claimed or run. Keep no other: another worker may reach them sooner.
+        // An isolated item is already being claimed or run. Keep no other: another worker may reach
+        // them sooner.
         return null;
       }
       next = next == null && item.excludesOthers() ? item : next;

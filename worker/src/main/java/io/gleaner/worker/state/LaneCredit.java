@@ -6,18 +6,24 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Opens and cancels lanes (queue consumers) so that their unused credit (prefetch count) adds up to the free slots plus the number of items to prefetch.
- * <p>A parked delivery uses up credit for as long as it is parked. So does another Job's message until it has been moved aside, which cannot happen while the broker blocks publishers. A new lane replaces that credit.
+ * Opens and cancels lanes (queue consumers) so that their unused credit (prefetch count) adds up to
+ * the free slots plus the number of items to prefetch.
+ *
+ * <p>A parked delivery uses up credit for as long as it is parked. So does another Job's message
+ * until it has been moved aside, which cannot happen while the broker blocks publishers. A new lane
+ * replaces that credit.
  */
 final class LaneCredit {
   /**
-   * Limits the lanes that are opened because deliveries are waiting for a slow barrier. Each lane is an AMQP channel, and a connection allows 2,047 by default.
+   * Limits the lanes that are opened because deliveries are waiting for a slow barrier. Each lane
+   * is an AMQP channel, and a connection allows 2,047 by default.
    */
   private static final int MAX_LANES = 256;
 
   static void adjust(WorkerDraft draft) {
     WorkerState state = draft.state;
-    // The unused credit of each lane. For a cancelled lane, the value is minus the number of deliveries that it still holds.
+    // The unused credit of each lane. For a cancelled lane, the value is minus the number of
+    // deliveries that it still holds.
     Map<Integer, Integer> unused = new HashMap<>(state.lanes);
     unused.replaceAll((lane, credit) -> credit - draft.items.deliveries(lane));
     state.aside.forEach(id -> unused.computeIfPresent(id.lane(), (lane, credit) -> credit - 1));
@@ -34,7 +40,8 @@ final class LaneCredit {
     int missing = wanted - free;
     if (state.queueUp && missing >= minLaneCredit(draft)) {
       if (state.prefetch.slowBarrier()) {
-        // With slow barriers, many deliveries are acknowledged at once, and their lanes would then receive as many new ones. Prevent that by cancelling each lane whose credit is used up.
+        // With slow barriers, many deliveries are acknowledged at once, and their lanes would then
+        // receive as many new ones. Prevent that by cancelling each lane whose credit is used up.
         state.lanes.forEach(
             (lane, credit) -> {
               if (credit > 0 && unused.getOrDefault(lane, 0) <= 0) {
@@ -56,15 +63,19 @@ final class LaneCredit {
   }
 
   /**
-   * Returns the smallest credit for which it is worth opening a lane. That is 1, unless barriers are slow: then it is about half the prefetch, or less when the worker is close to its --max-items limit.
+   * Returns the smallest credit for which it is worth opening a lane. That is 1, unless barriers
+   * are slow: then it is about half the prefetch, or less when the worker is close to its
+   * --max-items limit.
    */
   private static int minLaneCredit(WorkerDraft draft) {
-    long ahead = Math.min(draft.state.prefetch.ahead(), draft.remainingItems() - draft.settings.slots());
+    long ahead =
+        Math.min(draft.state.prefetch.ahead(), draft.remainingItems() - draft.settings.slots());
     return draft.state.prefetch.slowBarrier() && ahead > 0 ? (int) (1 + ahead / 2) : 1;
   }
 
   /**
-   * Returns how many more deliveries the worker wants now. Items that are about to be acknowledged count against that number, because their credit returns shortly, unless barriers are slow.
+   * Returns how many more deliveries the worker wants now. Items that are about to be acknowledged
+   * count against that number, because their credit returns shortly, unless barriers are slow.
    */
   private static int wanted(WorkerDraft draft) {
     InFlightItems items = draft.items;
@@ -72,7 +83,8 @@ final class LaneCredit {
         draft.working()
             && draft.due(draft.state.claimsPausedUntil)
             && items.count(Step.PARKED) + draft.state.aside.size() < draft.settings.maxParked();
-    int mayAwaitBarrier = draft.state.lanes.size() < MAX_LANES ? draft.state.prefetch.maxAwaitingBarrier() : 0;
+    int mayAwaitBarrier =
+        draft.state.lanes.size() < MAX_LANES ? draft.state.prefetch.maxAwaitingBarrier() : 0;
     int coming =
         draft.room()
             - items.count(Step.WAITING)
@@ -84,9 +96,11 @@ final class LaneCredit {
   }
 
   /**
-   * Chooses the lane to cancel: the newest one whose unused credit is at most {@code surplus}, or else the newest one with any unused credit.
+   * Chooses the lane to cancel: the newest one whose unused credit is at most {@code surplus}, or
+   * else the newest one with any unused credit.
    */
-  private static Map.Entry<Integer, Integer> laneToCancel(Map<Integer, Integer> unused, int surplus) {
+  private static Map.Entry<Integer, Integer> laneToCancel(
+      Map<Integer, Integer> unused, int surplus) {
     Comparator<Map.Entry<Integer, Integer>> spare =
         Comparator.comparing(lane -> lane.getValue() <= surplus);
     return unused.entrySet().stream()

@@ -8,12 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * Renews leases with heartbeats, and stops handlers whose lease is running out.
- */
+/** Renews leases with heartbeats, and stops handlers whose lease is running out. */
 final class Leases {
   /**
-   * Returns how long before its lease expires a handler is killed. The margin allows for clock drift and for the time that killing takes.
+   * Returns how long before its lease expires a handler is killed. The margin allows for clock
+   * drift and for the time that killing takes.
    */
   static long marginMillis(long leaseMillis) {
     return leaseMillis / 15;
@@ -27,7 +26,9 @@ final class Leases {
   }
 
   /**
-   * Stops the handlers whose lease is about to expire. This runs at the start of every step, because the worker may have been frozen, and again at the end, for leases that the step has added.
+   * Stops the handlers whose lease is about to expire. This runs at the start of every step,
+   * because the worker may have been frozen, and again at the end, for leases that the step has
+   * added.
    */
   static void enforce(WorkerDraft draft) {
     for (InFlightItem item : draft.items.inStep(Step.RUNNING)) {
@@ -41,7 +42,8 @@ final class Leases {
   }
 
   /**
-   * Asks a handler to stop, or kills it if {@code hard} is true. Does nothing if the handler has already received the same or a stronger signal.
+   * Asks a handler to stop, or kills it if {@code hard} is true. Does nothing if the handler has
+   * already received the same or a stronger signal.
    */
   static void stop(WorkerDraft draft, InFlightItem item, Stop why, boolean hard) {
     boolean alreadyAsked = item.stop != Stop.NO;
@@ -99,13 +101,16 @@ final class Leases {
       if (item == null || !item.held() || !held.grant().equals(item.grant)) {
         listedReturnedGrant = true;
       } else if (reply.held().get(i)) {
-        draft.items.put(item.withLeaseUntil(Math.max(item.leaseUntil, sentAt + draft.leaseMillis())));
+        draft.items.put(
+            item.withLeaseUntil(Math.max(item.leaseUntil, sentAt + draft.leaseMillis())));
       } else if (item.step == Step.RUNNING) {
         stop(draft, item, Stop.LEASE, true);
       }
     }
     if (listedReturnedGrant && draft.ended()) {
-      // The heartbeat listed a grant that the previous request had returned, so the ledger has recorded it again. No worker can exit until another heartbeat corrects that, so send one now.
+      // The heartbeat listed a grant that the previous request had returned, so the ledger has
+      // recorded it again. No worker can exit until another heartbeat corrects that, so send one
+      // now.
       draft.state.renewDue = draft.now;
     }
   }

@@ -11,7 +11,8 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * Applies queue events to the worker's state: new deliveries, and the loss of a lane or of the connection.
+ * Applies queue events to the worker's state: new deliveries, and the loss of a lane or of the
+ * connection.
  */
 final class QueueEvents {
   static void apply(WorkerDraft draft, QueueEvent event) {
@@ -37,7 +38,8 @@ final class QueueEvents {
     long index = delivery.item().index();
     InFlightItem known = draft.items.get(index);
     if (!draft.state.lanes.containsKey(delivery.id().lane())) {
-      // The delivery was in transit when its lane was closed. The queue has requeued it and will deliver it again.
+      // The delivery was in transit when its lane was closed. The queue has requeued it and will
+      // deliver it again.
       return;
     }
     if (!draft.working()) {
@@ -57,14 +59,16 @@ final class QueueEvents {
 
   private static void down(WorkerDraft draft) {
     draft.state.queueUp = false;
-    // Close all lanes, so that a pending request to open one is not carried out on the next connection.
+    // Close all lanes, so that a pending request to open one is not carried out on the next
+    // connection.
     draft.state.lanes.keySet().forEach(lane -> draft.effect(new WorkerEffect.CloseLane(lane)));
     draft.state.lanes = TreePMap.empty();
     forget(draft, id -> true);
   }
 
   /**
-   * Forgets lost deliveries, which the queue has requeued. An item without any delivery is dropped too, unless it is running, has an outcome to commit, or is waiting for a ledger reply.
+   * Forgets lost deliveries, which the queue has requeued. An item without any delivery is dropped
+   * too, unless it is running, has an outcome to commit, or is waiting for a ledger reply.
    */
   private static void forget(WorkerDraft draft, Predicate<DeliveryId> lost) {
     draft.state.aside =

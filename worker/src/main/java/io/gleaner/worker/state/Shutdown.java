@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Returns the items that a worker holds, and makes the worker exit. A worker exits because the Job has ended, because it was asked to stop, or because of a fatal error.
+ * Returns the items that a worker holds, and makes the worker exit. A worker exits because the Job
+ * has ended, because it was asked to stop, or because of a fatal error.
  */
 final class Shutdown {
   /**
-   * Stops handlers and returns items if the worker is shutting down, and otherwise does nothing. Called in every step.
+   * Stops handlers and returns items if the worker is shutting down, and otherwise does nothing.
+   * Called in every step.
    */
   static void windDown(WorkerDraft draft) {
     if (draft.working() || !draft.registered()) {
@@ -49,7 +51,8 @@ final class Shutdown {
   }
 
   /**
-   * Returns the time at which a handler's grace period ends. Heartbeats continue until then; if they fail, {@link Leases#enforce} kills the handler earlier.
+   * Returns the time at which a handler's grace period ends. Heartbeats continue until then; if
+   * they fail, {@link Leases#enforce} kills the handler earlier.
    */
   private static long killAt(WorkerDraft draft, InFlightItem item) {
     long terminatedAt = item.stop == Stop.NO ? draft.now : item.terminatedAt;
@@ -63,7 +66,8 @@ final class Shutdown {
     }
     boolean complete = draft.state.view != null && draft.state.view.phase() == Phase.COMPLETE;
     if (complete && draft.state.failure == null) {
-      // Every item of a complete Job is finished, so acknowledge it. The barrier before the acknowledgement confirms that the Job's end is durable.
+      // Every item of a complete Job is finished, so acknowledge it. The barrier before the
+      // acknowledgement confirms that the Job's end is durable.
       Acknowledgements.settle(draft, item);
     } else {
       draft.giveBack(item);
@@ -71,7 +75,8 @@ final class Shutdown {
   }
 
   /**
-   * Prepares a finished handler's outcome for the next commit. If the Job has ended, or the handler failed after it was asked to stop, the item is released instead.
+   * Prepares a finished handler's outcome for the next commit. If the Job has ended, or the handler
+   * failed after it was asked to stop, the item is released instead.
    */
   static void handlerEnded(WorkerDraft draft, InFlightItem item, AttemptOutcome outcome) {
     boolean stopped = item.stop != Stop.NO && outcome.kind() != AttemptOutcome.Kind.DONE;
@@ -83,7 +88,8 @@ final class Shutdown {
   }
 
   /**
-   * Applies the Job's exit code rules (--on-exit) to a failed attempt. Successes and permanent failures are returned unchanged.
+   * Applies the Job's exit code rules (--on-exit) to a failed attempt. Successes and permanent
+   * failures are returned unchanged.
    */
   static AttemptOutcome applyExitCodeRules(WorkerDraft draft, AttemptOutcome outcome) {
     return outcome.kind() == AttemptOutcome.Kind.FAILED
@@ -92,7 +98,8 @@ final class Shutdown {
   }
 
   /**
-   * Schedules an item's grant to be returned to the ledger. The delivery is kept until the ledger has replied.
+   * Schedules an item's grant to be returned to the ledger. The delivery is kept until the ledger
+   * has replied.
    */
   static void release(WorkerDraft draft, InFlightItem item, boolean started) {
     draft.items.put(item.moveTo(Step.RELEASING, 0));
@@ -100,7 +107,8 @@ final class Shutdown {
   }
 
   /**
-   * Sends the releases that were scheduled in this step: one request for started items and one for unstarted items.
+   * Sends the releases that were scheduled in this step: one request for started items and one for
+   * unstarted items.
    */
   static void sendReleases(WorkerDraft draft) {
     String worker = draft.settings.id();
@@ -122,7 +130,8 @@ final class Shutdown {
   }
 
   /**
-   * Moves a worker that is shutting down towards its exit, once it holds no more items. Called at the end of every step.
+   * Moves a worker that is shutting down towards its exit, once it holds no more items. Called at
+   * the end of every step.
    */
   static void exitWhenDone(WorkerDraft draft) {
     if (draft.state.exited) {
@@ -151,7 +160,10 @@ final class Shutdown {
         leave(draft);
       } else if (draft.due(
           draft.state.stopBy + draft.settings.graceMillis() + draft.leaseMillis())) {
-        exit(draft, ExitCode.TERMINATED, "Stopped without releasing items, because the ledger does not answer. Their leases will expire.");
+        exit(
+            draft,
+            ExitCode.TERMINATED,
+            "Stopped without releasing items, because the ledger does not answer. Their leases will expire.");
       }
     }
   }
@@ -161,7 +173,8 @@ final class Shutdown {
   }
 
   /**
-   * Handles the ledger's confirmation that the worker is deregistered. The Job view in that reply determines the exit code.
+   * Handles the ledger's confirmation that the worker is deregistered. The Job view in that reply
+   * determines the exit code.
    */
   static void left(WorkerDraft draft, JobView view) {
     boolean endIsDurable = draft.state.endBarrier != 0;
@@ -178,7 +191,8 @@ final class Shutdown {
                   ? "The Job is suspended. Unfinished items were returned to the queue."
                   : "Stopped on request. Unfinished items were returned to the queue.");
     } else {
-      // The Job's end was rolled back. Keep working; the next heartbeat registers this worker again.
+      // The Job's end was rolled back. Keep working; the next heartbeat registers this worker
+      // again.
       draft.state.endBarrier = 0;
     }
   }

@@ -7,11 +7,15 @@ import io.gleaner.worker.state.InFlightItem.Step;
 import io.gleaner.worker.state.InFlightItem.Stop;
 
 /**
- * Implements backup attempts (--speculate). A worker with a free slot and no waiting items asks the ledger for a straggler, an item that has been running for a long time on another worker. That worker requeues the item's delivery and keeps running it, so that the idle worker can start a second attempt.
+ * Implements backup attempts (--speculate). A worker with a free slot and no waiting items asks the
+ * ledger for a straggler, an item that has been running for a long time on another worker. That
+ * worker requeues the item's delivery and keeps running it, so that the idle worker can start a
+ * second attempt.
  */
 final class Stragglers {
   /**
-   * Converts this worker's mean item time in nanoseconds to the straggler threshold in milliseconds, which is 1.5 times the mean.
+   * Converts this worker's mean item time in nanoseconds to the straggler threshold in
+   * milliseconds, which is 1.5 times the mean.
    */
   private static final double THRESHOLD_MILLIS_PER_NANO = 1.5e-6;
 
@@ -20,7 +24,8 @@ final class Stragglers {
   }
 
   /**
-   * Asks the ledger for a straggler once the worker has been idle for a short time, and repeats that while it stays idle.
+   * Asks the ledger for a straggler once the worker has been idle for a short time, and repeats
+   * that while it stays idle.
    */
   static void seek(WorkerDraft draft) {
     if (!wanted(draft)) {
@@ -39,7 +44,8 @@ final class Stragglers {
   }
 
   /**
-   * Returns true if the worker has a free slot and nothing to put in it. A worker that has never finished an item does not count as idle, because it cannot judge which items are slow.
+   * Returns true if the worker has a free slot and nothing to put in it. A worker that has never
+   * finished an item does not count as idle, because it cannot judge which items are slow.
    */
   private static boolean idle(WorkerDraft draft) {
     return draft.working()
@@ -56,14 +62,16 @@ final class Stragglers {
   }
 
   /**
-   * Returns the minimum wait before asking for a straggler, which gives the queue time to deliver any remaining items. It is 250 ms with the default lease.
+   * Returns the minimum wait before asking for a straggler, which gives the queue time to deliver
+   * any remaining items. It is 250 ms with the default lease.
    */
   private static long minWaitMillis(WorkerDraft draft) {
     return draft.leaseMillis() / 60;
   }
 
   /**
-   * Schedules the next search for a straggler. This is needed even if one was found: its holder may have missed the notification, or the delivery may go to another worker.
+   * Schedules the next search for a straggler. This is needed even if one was found: its holder may
+   * have missed the notification, or the delivery may go to another worker.
    */
   static void sought(WorkerDraft draft, LedgerReply.Sought reply) {
     long maxWait = draft.leaseMillis() / 3;
@@ -73,7 +81,8 @@ final class Stragglers {
   }
 
   /**
-   * Handles the notification that an idle worker wants to start a backup attempt of an item. If the item runs here, one of its deliveries is requeued. If it is parked here, it is claimed again.
+   * Handles the notification that an idle worker wants to start a backup attempt of an item. If the
+   * item runs here, one of its deliveries is requeued. If it is parked here, it is claimed again.
    */
   static void offerForBackup(WorkerDraft draft, long index) {
     InFlightItem item = draft.items.get(index);

@@ -17,7 +17,9 @@ import java.util.Objects;
 import org.pcollections.TreePSet;
 
 /**
- * Handles the {@link Chunk}s that a worker holds. A chunk is claimed, run, committed and acknowledged like an item. Before it is acknowledged, its unfinished items are unpacked, that is, published as single items.
+ * Handles the {@link Chunk}s that a worker holds. A chunk is claimed, run, committed and
+ * acknowledged like an item. Before it is acknowledged, its unfinished items are unpacked, that is,
+ * published as single items.
  */
 final class Unpacking {
   /**
@@ -31,7 +33,8 @@ final class Unpacking {
   }
 
   /**
-   * Splits the chunks that have run for too long, so that one slow item does not delay the rest of its chunk.
+   * Splits the chunks that have run for too long, so that one slow item does not delay the rest of
+   * its chunk.
    */
   static void splitSlow(WorkerDraft draft) {
     for (InFlightItem item : draft.items.inStep(Step.RUNNING)) {
@@ -42,7 +45,9 @@ final class Unpacking {
   }
 
   /**
-   * Commits a chunk whose run has ended. An item that failed, found new items or is still running continues under its own lease. An item that failed because the worker stopped it is treated as if it had not run.
+   * Commits a chunk whose run has ended. An item that failed, found new items or is still running
+   * continues under its own lease. An item that failed because the worker stopped it is treated as
+   * if it had not run.
    */
   static void ended(
       WorkerDraft draft, InFlightItem chunk, List<AttemptOutcome> outcomes, boolean running) {
@@ -54,7 +59,8 @@ final class Unpacking {
     for (int i = 0; i < items.size(); i++) {
       WorkItem item = items.get(i);
       Grant own = new Grant(item.index(), grant.token());
-      AttemptOutcome outcome = i < outcomes.size() ? Shutdown.applyExitCodeRules(draft, outcomes.get(i)) : null;
+      AttemptOutcome outcome =
+          i < outcomes.size() ? Shutdown.applyExitCodeRules(draft, outcomes.get(i)) : null;
       boolean finder = outcome != null && !outcome.found().isEmpty();
       if (outcome != null && outcome.kind() == AttemptOutcome.Kind.DONE && !finder) {
         done.add(new Commit(own, 1, item.body(), outcome, 0));
@@ -64,7 +70,8 @@ final class Unpacking {
       boolean runs = running && i == outcomes.size();
       if (runs || finder || (outcome != null && chunk.stop == Stop.NO)) {
         kept.add(item.index());
-        // A single delivery of this item may have arrived earlier and be waiting for the chunk to end.
+        // A single delivery of this item may have arrived earlier and be waiting for the chunk to
+        // end.
         InFlightItem copy = draft.items.get(item.index());
         InFlightItem single = copy == null ? new InFlightItem(item, TreePSet.empty()) : copy;
         single = single.granted(own, 1, chunk.leaseUntil);
@@ -90,7 +97,8 @@ final class Unpacking {
   }
 
   /**
-   * Requests that the given items be published. The delivery that they came from is acknowledged only after that.
+   * Requests that the given items be published. The delivery that they came from is acknowledged
+   * only after that.
    */
   static void unpack(WorkerDraft draft, DeliveryId delivery, List<WorkItem> left) {
     draft.state.aside = draft.state.aside.plus(delivery);

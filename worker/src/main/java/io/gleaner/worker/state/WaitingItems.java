@@ -3,7 +3,8 @@ package io.gleaner.worker.state;
 import io.gleaner.worker.state.InFlightItem.Step;
 
 /**
- * Manages the items that a worker holds but is not running: those that are parked, and those that are waiting for a slot.
+ * Manages the items that a worker holds but is not running: those that are parked, and those that
+ * are waiting for a slot.
  */
 final class WaitingItems {
   static void wakeParked(WorkerDraft draft) {
@@ -15,7 +16,8 @@ final class WaitingItems {
   }
 
   /**
-   * Retries the commits that are waiting for the Job to be sealed. Called whenever the Job has changed.
+   * Retries the commits that are waiting for the Job to be sealed. Called whenever the Job has
+   * changed.
    */
   static void wakeFinders(WorkerDraft draft) {
     draft.items.inStep(Step.PARKED).stream()
@@ -28,13 +30,15 @@ final class WaitingItems {
     if (item != null && item.step == Step.PARKED) {
       draft.items.put(item.unparked());
     } else if (item != null && item.step == Step.RUNNING && Stragglers.wanted(draft)) {
-      // Either a backup attempt has finished the item, or this attempt's lease was revoked. Send a heartbeat now to find out.
+      // Either a backup attempt has finished the item, or this attempt's lease was revoked. Send a
+      // heartbeat now to find out.
       draft.state.renewDue = Math.min(draft.state.renewDue, draft.now);
     }
   }
 
   /**
-   * Requeues the waiting items for which this worker has no room, because another worker may have a free slot.
+   * Requeues the waiting items for which this worker has no room, because another worker may have a
+   * free slot.
    */
   static void giveBackSurplus(WorkerDraft draft) {
     if (!draft.working()) {
@@ -50,7 +54,8 @@ final class WaitingItems {
   }
 
   /**
-   * Withdraws the prefetched items that are stuck behind an unexpectedly slow handler, because another worker may have a free slot.
+   * Withdraws the prefetched items that are stuck behind an unexpectedly slow handler, because
+   * another worker may have a free slot.
    */
   static void withdrawStalled(WorkerDraft draft) {
     Prefetch prefetch = draft.state.prefetch;

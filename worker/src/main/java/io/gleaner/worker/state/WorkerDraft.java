@@ -14,11 +14,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The mutable working copy of a worker's state during one step of the {@link WorkerMachine}, with the effects produced so far.
+ * The mutable working copy of a worker's state during one step of the {@link WorkerMachine}, with
+ * the effects produced so far.
  */
 final class WorkerDraft {
   /**
-   * The number of characters of a running item that status reports show. This is usually enough to identify the item.
+   * The number of characters of a running item that status reports show. This is usually enough to
+   * identify the item.
    */
   private static final int ITEM_PREVIEW_LENGTH = 80;
 
@@ -30,9 +32,7 @@ final class WorkerDraft {
   final WorkerState state;
   final InFlightItems items;
 
-  /**
-   * The grants of started items that are released to the ledger at the end of this step.
-   */
+  /** The grants of started items that are released to the ledger at the end of this step. */
   final List<Grant> unfinished = new ArrayList<>();
 
   final List<Grant> unstarted = new ArrayList<>();
@@ -45,7 +45,8 @@ final class WorkerDraft {
   }
 
   /**
-   * Returns true if {@code time} has been reached. Otherwise, schedules the next step for that time at the latest.
+   * Returns true if {@code time} has been reached. Otherwise, schedules the next step for that time
+   * at the latest.
    */
   boolean due(long time) {
     wakeAt = now < time ? Math.min(wakeAt, time) : wakeAt;
@@ -79,7 +80,8 @@ final class WorkerDraft {
   }
 
   /**
-   * Stops the worker because of a problem that the user must fix. The worker exits with a usage error and this message.
+   * Stops the worker because of a problem that the user must fix. The worker exits with a usage
+   * error and this message.
    */
   void refuse(String why) {
     state.refusal = why;
@@ -90,17 +92,13 @@ final class WorkerDraft {
     items.remove(item.index());
   }
 
-  /**
-   * Requeues all deliveries of an item and forgets the item.
-   */
+  /** Requeues all deliveries of an item and forgets the item. */
   void giveBack(InFlightItem item) {
     item.deliveries.forEach(id -> effect(new WorkerEffect.GiveBack(id)));
     drop(item);
   }
 
-  /**
-   * Stores the updated item, or forgets it if it has no deliveries left.
-   */
+  /** Stores the updated item, or forgets it if it has no deliveries left. */
   void putOrDrop(InFlightItem item) {
     if (item.deliveries.isEmpty()) {
       drop(item);
@@ -110,7 +108,8 @@ final class WorkerDraft {
   }
 
   /**
-   * Adjusts the prefetch to the total run time and size of {@code count} items that have just finished.
+   * Adjusts the prefetch to the total run time and size of {@code count} items that have just
+   * finished.
    */
   void ran(int count, long micros, long bytes) {
     state.prefetch = state.prefetch.ended(count, micros, bytes, now);
@@ -118,7 +117,8 @@ final class WorkerDraft {
   }
 
   /**
-   * Recalculates how much to prefetch. A Job with a rate limit or a {@code Wait} rule has no prefetch, because each start must be granted at the time it happens.
+   * Recalculates how much to prefetch. A Job with a rate limit or a {@code Wait} rule has no
+   * prefetch, because each start must be granted at the time it happens.
    */
   void fitPrefetch(boolean chunks) {
     if (state.spec == null || !state.spec.paced()) {
@@ -127,15 +127,14 @@ final class WorkerDraft {
   }
 
   /**
-   * Returns the number of slots that are not taken by a handler or a pending claim, limited by what --max-items still allows.
+   * Returns the number of slots that are not taken by a handler or a pending claim, limited by what
+   * --max-items still allows.
    */
   int freeSlots() {
     return room(settings.slots());
   }
 
-  /**
-   * Returns how many more items may be claimed now, counting both free slots and the prefetch.
-   */
+  /** Returns how many more items may be claimed now, counting both free slots and the prefetch. */
   int room() {
     return room(settings.slots() + state.prefetch.ahead());
   }
@@ -149,9 +148,7 @@ final class WorkerDraft {
     return (int) Math.max(0, Math.min(capacity - taken, share));
   }
 
-  /**
-   * Returns how many more items the worker may finish before it reaches --max-items.
-   */
+  /** Returns how many more items the worker may finish before it reaches --max-items. */
   long remainingItems() {
     return settings.maxItems() - state.done - state.dead;
   }
@@ -160,9 +157,7 @@ final class WorkerDraft {
     return state.spec != null;
   }
 
-  /**
-   * Returns the Job's spec. The worker must be registered.
-   */
+  /** Returns the Job's spec. The worker must be registered. */
   LedgerSpec spec() {
     return Objects.requireNonNull(state.spec);
   }
@@ -176,7 +171,8 @@ final class WorkerDraft {
   }
 
   /**
-   * Returns true if the worker is registered and may take new items: the Job has not ended, and the worker is neither stopping nor failing.
+   * Returns true if the worker is registered and may take new items: the Job has not ended, and the
+   * worker is neither stopping nor failing.
    */
   boolean working() {
     return registered() && state.failure == null && !ended() && !stopping();

@@ -7,83 +7,68 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.queue.DeliveryId;
 import java.util.List;
 
-/**
- * An action that the {@link WorkerMachine} asks the runtime to perform.
- */
+/** An action that the {@link WorkerMachine} asks the runtime to perform. */
 public sealed interface WorkerEffect {
   /**
    * Sends a request to the ledger, and retries it until it is answered. Heartbeats are not retried.
    */
   record Send(LedgerRequest request) implements WorkerEffect {}
 
-  /**
-   * Requests a durability barrier from the ledger.
-   */
+  /** Requests a durability barrier from the ledger. */
   record Barrier(long number) implements WorkerEffect {}
 
-  /**
-   * Opens a lane: a queue consumer that may hold {@code credit} unacknowledged deliveries.
-   */
+  /** Opens a lane: a queue consumer that may hold {@code credit} unacknowledged deliveries. */
   record OpenLane(int lane, int credit) implements WorkerEffect {}
 
-  /**
-   * Stops new deliveries on a lane. Those already received can still be acknowledged.
-   */
+  /** Stops new deliveries on a lane. Those already received can still be acknowledged. */
   record CancelLane(int lane) implements WorkerEffect {}
 
-  /**
-   * Closes a lane that holds no deliveries.
-   */
+  /** Closes a lane that holds no deliveries. */
   record CloseLane(int lane) implements WorkerEffect {}
 
-  /**
-   * Acknowledges a delivery, which removes it from the queue.
-   */
+  /** Acknowledges a delivery, which removes it from the queue. */
   record Acknowledge(DeliveryId delivery) implements WorkerEffect {}
 
-  /**
-   * Returns a delivery to the queue.
-   */
+  /** Returns a delivery to the queue. */
   record GiveBack(DeliveryId delivery) implements WorkerEffect {}
 
-  /**
-   * Moves a message that does not belong to this Job out of the Job's queue.
-   */
+  /** Moves a message that does not belong to this Job out of the Job's queue. */
   record SetAside(DeliveryId delivery, String why) implements WorkerEffect {}
 
   /**
-   * Starts the handler for an item, or for each item of a chunk in turn, as soon as a slot is free. Nothing is started after the time {@code startBy}.
+   * Starts the handler for an item, or for each item of a chunk in turn, as soon as a slot is free.
+   * Nothing is started after the time {@code startBy}.
    */
   record StartHandler(WorkItem item, Grant grant, int attempt, long startBy)
       implements WorkerEffect {}
 
   /**
-   * Stops a chunk from starting more items. The running item continues under its own index, with the chunk's fencing token.
+   * Stops a chunk from starting more items. The running item continues under its own index, with
+   * the chunk's fencing token.
    */
   record SplitChunk(Grant chunk) implements WorkerEffect {}
 
   /**
-   * Publishes the given items and then acknowledges the delivery. They are a chunk's unfinished items, or items that a handler found.
+   * Publishes the given items and then acknowledges the delivery. They are a chunk's unfinished
+   * items, or items that a handler found.
    */
   record Unpack(DeliveryId delivery, List<WorkItem> items) implements WorkerEffect {}
 
-  /**
-   * Cancels the start of all handlers that are still waiting for a slot.
-   */
+  /** Cancels the start of all handlers that are still waiting for a slot. */
   record WithdrawHandlers() implements WorkerEffect {}
 
   /**
-   * Stops a handler with SIGTERM, or with SIGKILL if {@code hard} is true. A handler that is still waiting for a slot is never started.
+   * Stops a handler with SIGTERM, or with SIGKILL if {@code hard} is true. A handler that is still
+   * waiting for a slot is never started.
    */
   record StopHandler(Grant grant, boolean hard) implements WorkerEffect {}
 
   /**
-   * Reports that the ledger grants no items until the {@code bytes} of waiting results are collected. The runtime warns the user if this lasts.
+   * Reports that the ledger grants no items until the {@code bytes} of waiting results are
+   * collected. The runtime warns the user if this lasts.
    */
   record ResultsWait(long bytes) implements WorkerEffect {}
 
-  /**
-   * Ends the worker with an exit code and a message that explains it.
-   */
+  /** Ends the worker with an exit code and a message that explains it. */
   record Exit(ExitCode code, String sentence) implements WorkerEffect {}
 }

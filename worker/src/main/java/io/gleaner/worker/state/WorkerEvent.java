@@ -7,17 +7,14 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.queue.QueueEvent;
 import java.util.List;
 
-/**
- * An input to the {@link WorkerMachine}.
- */
+/** An input to the {@link WorkerMachine}. */
 public sealed interface WorkerEvent {
-  /**
-   * Time has passed, and nothing else has happened.
-   */
+  /** Time has passed, and nothing else has happened. */
   record Tick() implements WorkerEvent {}
 
   /**
-   * The ledger has replied to a request. Leases in the reply are measured from {@code sentAt}, the time at which the request was sent.
+   * The ledger has replied to a request. Leases in the reply are measured from {@code sentAt}, the
+   * time at which the request was sent.
    */
   record Answered(LedgerRequest request, LedgerReply reply, long sentAt) implements WorkerEvent {}
 
@@ -27,35 +24,32 @@ public sealed interface WorkerEvent {
   record Unanswered(LedgerRequest.Renew request) implements WorkerEvent {}
 
   /**
-   * A barrier has passed: everything that the ledger answered before the barrier was requested is durable.
+   * A barrier has passed: everything that the ledger answered before the barrier was requested is
+   * durable.
    */
   record BarrierPassed(long number) implements WorkerEvent {}
 
-  /**
-   * A barrier has failed, so the ledger's earlier replies may not be durable.
-   */
+  /** A barrier has failed, so the ledger's earlier replies may not be durable. */
   record BarrierBroken(long number) implements WorkerEvent {}
 
-  /**
-   * The queue has reported an event.
-   */
+  /** The queue has reported an event. */
   record OfQueue(QueueEvent event) implements WorkerEvent {}
 
   /**
-   * A handler has ended, and none of its processes is left. Every requested start of a single item leads to either this event or {@link HandlerNotStarted}, exactly once.
+   * A handler has ended, and none of its processes is left. Every requested start of a single item
+   * leads to either this event or {@link HandlerNotStarted}, exactly once.
    */
   record HandlerEnded(Grant grant, AttemptOutcome outcome, long tookMicros)
       implements WorkerEvent {}
 
   /**
-   * A chunk's run has ended. {@code outcomes} has one entry for each finished item, from the start of the chunk. If {@code running} is true, the next item is still running as a single item.
+   * A chunk's run has ended. {@code outcomes} has one entry for each finished item, from the start
+   * of the chunk. If {@code running} is true, the next item is still running as a single item.
    */
   record ChunkEnded(Grant chunk, List<AttemptOutcome> outcomes, boolean running, long tookMicros)
       implements WorkerEvent {}
 
-  /**
-   * A handler whose start was requested has not been started and never will be.
-   */
+  /** A handler whose start was requested has not been started and never will be. */
   record HandlerNotStarted(Grant grant) implements WorkerEvent {}
 
   /**
@@ -64,22 +58,23 @@ public sealed interface WorkerEvent {
   record HandlerUnusable(String why) implements WorkerEvent {}
 
   /**
-   * The ledger has notified the worker that the Job has changed. The notification is only a hint and may be lost.
+   * The ledger has notified the worker that the Job has changed. The notification is only a hint
+   * and may be lost.
    */
   record JobChanged() implements WorkerEvent {}
 
   /**
-   * The ledger has notified the worker that an idle worker wants to start a backup attempt of this item.
+   * The ledger has notified the worker that an idle worker wants to start a backup attempt of this
+   * item.
    */
   record Straggler(long index) implements WorkerEvent {}
 
   /**
-   * The ledger has notified the worker that a lease on this item has ended: its holder released or lost it, or one of two concurrent attempts finished the item.
+   * The ledger has notified the worker that a lease on this item has ended: its holder released or
+   * lost it, or one of two concurrent attempts finished the item.
    */
   record Freed(long index) implements WorkerEvent {}
 
-  /**
-   * The worker is asked to stop gracefully. Running items get {@code drainMillis} to finish.
-   */
+  /** The worker is asked to stop gracefully. Running items get {@code drainMillis} to finish. */
   record StopAsked(long drainMillis) implements WorkerEvent {}
 }

@@ -12,11 +12,15 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePVector;
 
 /**
- * The state machine that decides what a worker does: consume, claim, run, renew, commit, acknowledge and exit. It is a pure function of the state, the events and the time, which is given in milliseconds of the process's monotonic clock. The runtime performs the resulting effects and feeds their results back as events.
+ * The state machine that decides what a worker does: consume, claim, run, renew, commit,
+ * acknowledge and exit. It is a pure function of the state, the events and the time, which is given
+ * in milliseconds of the process's monotonic clock. The runtime performs the resulting effects and
+ * feeds their results back as events.
  */
 public record WorkerMachine(WorkerSettings settings) {
   /**
-   * Applies the events in order, and returns the new state and the effects to perform. The given state is not modified.
+   * Applies the events in order, and returns the new state and the effects to perform. The given
+   * state is not modified.
    */
   public Next next(WorkerState state, List<WorkerEvent> events, long now) {
     WorkerDraft draft = new WorkerDraft(state, settings, now);
@@ -37,9 +41,7 @@ public record WorkerMachine(WorkerSettings settings) {
     return new Next(draft.state, draft.effects, wakeAt);
   }
 
-  /**
-   * Returns the status that a worker in the given state reports to the ledger.
-   */
+  /** Returns the status that a worker in the given state reports to the ledger. */
   public WorkerInfo describe(WorkerState state) {
     return new WorkerDraft(state, settings, 0).info();
   }
@@ -187,7 +189,8 @@ public record WorkerMachine(WorkerSettings settings) {
   }
 
   /**
-   * Handles the reply that Redis has restarted by asking the ledger to recover. Exchanges, chunk commits and releases are sent again after the recovery.
+   * Handles the reply that Redis has restarted by asking the ledger to recover. Exchanges, chunk
+   * commits and releases are sent again after the recovery.
    */
   private static void restarted(WorkerDraft draft, LedgerRequest request) {
     if (request instanceof LedgerRequest.Exchange
@@ -204,7 +207,8 @@ public record WorkerMachine(WorkerSettings settings) {
   }
 
   /**
-   * Resumes after the ledger has recovered. The heartbeat is sent first, to regain this worker's leases while the ledger still grants nothing to other workers.
+   * Resumes after the ledger has recovered. The heartbeat is sent first, to regain this worker's
+   * leases while the ledger still grants nothing to other workers.
    */
   private static void recovered(WorkerDraft draft) {
     if (draft.registered() && !draft.awaits(LedgerRequest.Renew.class)) {
@@ -239,7 +243,8 @@ public record WorkerMachine(WorkerSettings settings) {
   }
 
   /**
-   * The result of one step: the new state, the effects to perform in order, and the latest time for the next step.
+   * The result of one step: the new state, the effects to perform in order, and the latest time for
+   * the next step.
    */
   public record Next(WorkerState state, List<WorkerEffect> effects, long wakeAt) {}
 }

@@ -2,6 +2,7 @@ package io.gleaner.worker.state;
 
 /**
  * The settings of a worker, which are fixed when it starts.
+ *
  * @param id the worker's id, which is different for every process
  * @param uid the Job's uid, or empty to accept whichever Job currently has the name
  * @param slots how many items the worker runs at once
@@ -10,7 +11,8 @@ package io.gleaner.worker.state;
  * @param maxItems how many items the worker finishes (as done or as dead letters) before it exits
  * @param pollMillis how often the worker polls the ledger for a change if no notification arrives
  * @param maxAhead the maximum number of items to prefetch in addition to the running ones
- * @param batchMillis the maximum time that the prefetched items may take together, estimated from earlier items
+ * @param batchMillis the maximum time that the prefetched items may take together, estimated from
+ *     earlier items
  */
 public record WorkerSettings(
     String id,
@@ -33,9 +35,7 @@ public record WorkerSettings(
   public static final long DEFAULT_BATCH_MILLIS = 250;
   public static final long DEFAULT_POLL_MILLIS = 500;
 
-  /**
-   * Returns how long a chunk may run before its remaining items are handed to other workers.
-   */
+  /** Returns how long a chunk may run before its remaining items are handed to other workers. */
   public long longestChunkMillis() {
     return 4 * batchMillis;
   }

@@ -15,52 +15,49 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
 
 /**
- * The complete state of a worker. The {@link WorkerMachine} modifies only a copy, so a state that it has returned never changes.
+ * The complete state of a worker. The {@link WorkerMachine} modifies only a copy, so a state that
+ * it has returned never changes.
  */
 public final class WorkerState implements Cloneable {
-  /**
-   * A time that is never reached.
-   */
+  /** A time that is never reached. */
   public static final long NEVER = Long.MAX_VALUE;
 
-  /**
-   * The state of a worker that has just started.
-   */
+  /** The state of a worker that has just started. */
   public static final WorkerState START = new WorkerState();
 
-  // The Job's identity, spec and latest known state. Until the worker is registered, uid is empty and the others are null.
+  // The Job's identity, spec and latest known state. Until the worker is registered, uid is empty
+  // and the others are null.
   String uid = "";
   @Nullable LedgerSpec spec;
   @Nullable JobView view;
 
   /**
-   * The latest ledger epoch that the worker has seen. The epoch increases when Redis restarts or the Job is reopened.
+   * The latest ledger epoch that the worker has seen. The epoch increases when Redis restarts or
+   * the Job is reopened.
    */
   long epoch;
 
   InFlightItems items = new InFlightItems();
 
   /**
-   * The credit (prefetch count) of each queue consumer, by lane number. A cancelled lane has credit 0.
+   * The credit (prefetch count) of each queue consumer, by lane number. A cancelled lane has credit
+   * 0.
    */
   PSortedMap<Integer, Integer> lanes = TreePMap.empty();
 
   int nextLane = 1;
   boolean queueUp;
 
-  /**
-   * The deliveries that are being set aside or unpacked. They still use their lane's credit.
-   */
+  /** The deliveries that are being set aside or unpacked. They still use their lane's credit. */
   PSet<DeliveryId> aside = HashTreePSet.empty();
 
   /**
-   * The kinds of ledger requests that are waiting for a reply. For most kinds, only one request is in flight at a time.
+   * The kinds of ledger requests that are waiting for a reply. For most kinds, only one request is
+   * in flight at a time.
    */
   PSet<Class<?>> awaited = HashTreePSet.empty();
 
-  /**
-   * The requests to send again once the ledger has recovered from a Redis restart.
-   */
+  /** The requests to send again once the ledger has recovered from a Redis restart. */
   PVector<LedgerRequest> toResend = TreePVector.empty();
 
   /**
@@ -71,20 +68,24 @@ public final class WorkerState implements Cloneable {
   long barrierSince = NEVER;
 
   /**
-   * The number of the barrier that must pass before the worker exits with the Job's result, or 0 if none is needed yet.
+   * The number of the barrier that must pass before the worker exits with the Job's result, or 0 if
+   * none is needed yet.
    */
   long endBarrier;
 
-  // The times of the next heartbeat and of the next search for a straggler. The latter is NEVER unless the worker is idle.
+  // The times of the next heartbeat and of the next search for a straggler. The latter is NEVER
+  // unless the worker is idle.
   long renewDue;
   long seekDue = NEVER;
 
-  // No item is claimed before these times. The first is set when too many results wait to be collected, the second by the Job's rate limit.
+  // No item is claimed before these times. The first is set when too many results wait to be
+  // collected, the second by the Job's rate limit.
   long claimsPausedUntil;
   long turnAt;
 
   /**
-   * The time at which running handlers are stopped, or {@link #NEVER} if the worker is not stopping.
+   * The time at which running handlers are stopped, or {@link #NEVER} if the worker is not
+   * stopping.
    */
   long stopBy = NEVER;
 
@@ -93,18 +94,15 @@ public final class WorkerState implements Cloneable {
    */
   @Nullable String refusal;
 
-  /**
-   * The exit to take because the Job's ledger is gone, or null while the ledger exists.
-   */
+  /** The exit to take because the Job's ledger is gone, or null while the ledger exists. */
   WorkerEffect.@Nullable Exit failure;
 
-  /**
-   * True once the worker has decided to exit. It ignores all later events.
-   */
+  /** True once the worker has decided to exit. It ignores all later events. */
   boolean exited;
 
   /**
-   * The highest fencing token under which the worker has started a handler, or 0 if it has started none.
+   * The highest fencing token under which the worker has started a handler, or 0 if it has started
+   * none.
    */
   long lastStartedToken;
 
@@ -116,9 +114,7 @@ public final class WorkerState implements Cloneable {
 
   private WorkerState() {}
 
-  /**
-   * Returns a copy that can be modified without affecting this state.
-   */
+  /** Returns a copy that can be modified without affecting this state. */
   WorkerState copy() {
     try {
       WorkerState copy = (WorkerState) clone();
@@ -129,22 +125,19 @@ public final class WorkerState implements Cloneable {
     }
   }
 
-  /**
-   * Returns the Job's spec, or null until the worker is registered.
-   */
+  /** Returns the Job's spec, or null until the worker is registered. */
   public @Nullable LedgerSpec spec() {
     return spec;
   }
 
-  /**
-   * Returns how many items this worker has committed as dead letters.
-   */
+  /** Returns how many items this worker has committed as dead letters. */
   public long dead() {
     return dead;
   }
 
   /**
-   * Returns how long the worker should collect events before its next step. With short items, one step per item would cost more than the items themselves.
+   * Returns how long the worker should collect events before its next step. With short items, one
+   * step per item would cost more than the items themselves.
    */
   public long lingerMillis(WorkerSettings settings) {
     int waiting = items.count(InFlightItem.Step.RUNNING) - settings.slots();
@@ -157,7 +150,8 @@ public final class WorkerState implements Cloneable {
   }
 
   /**
-   * Returns the earliest time at which the lease of a running handler expires, or {@link #NEVER} if no handler is running.
+   * Returns the earliest time at which the lease of a running handler expires, or {@link #NEVER} if
+   * no handler is running.
    */
   public long leaseUntil() {
     return items.inStep(InFlightItem.Step.RUNNING).stream()

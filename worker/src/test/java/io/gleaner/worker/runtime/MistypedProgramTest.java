@@ -50,7 +50,8 @@ class MistypedProgramTest extends WorkerCase {
     for (int again = 0; again < 4; again++) {
       assertThat(refusal("/bin/sh", "-c", MISTYPED))
           .contains("/bin/sh -c " + MISTYPED)
-          .contains("before it had read an item: exited with 2; its last error line was: no typo.py.");
+          .contains(
+              "before it had read an item: exited with 2; its last error line was: no typo.py.");
     }
     assertThat(server.state().results).isEmpty();
     assertThat(server.state().grants).isEmpty();

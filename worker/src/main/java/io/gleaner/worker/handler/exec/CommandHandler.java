@@ -22,7 +22,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a command for each item. The command gets its own session, so that all its processes can be killed together. Its standard input is empty or contains the item, and its standard output is the result. One thread handles each command's pipes and waits for its end.
+ * Runs a command for each item. The command gets its own session, so that all its processes can be
+ * killed together. Its standard input is empty or contains the item, and its standard output is the
+ * result. One thread handles each command's pipes and waits for its end.
  */
 public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   private final CommandLine command;
@@ -37,7 +39,8 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   private final AtomicBoolean reportedMissingProgram = new AtomicBoolean();
 
   /**
-   * Creates the handler without starting any process. If {@code files} is null, commands are not required to write an output file.
+   * Creates the handler without starting any process. If {@code files} is null, commands are not
+   * required to write an output file.
    */
   public CommandHandler(
       CommandLine command,
@@ -90,7 +93,8 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     try {
       file = command.program(words.get(0));
     } catch (GleanerException e) {
-      // This happens only if the program's name depends on the item. Print the first such error immediately.
+      // This happens only if the program's name depends on the item. Print the first such error
+      // immediately.
       String hint = "; to run it as a shell command, add --shell";
       String sentence = e.getMessage() + (words.get(0).text().strip().contains(" ") ? hint : "");
       if (!reportedMissingProgram.getAndSet(true)) {
@@ -148,7 +152,8 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     }
 
     /**
-     * Waits until the command and all its processes have ended, and returns the outcome. Returns null if a signal killed the process before it could execute the command.
+     * Waits until the command and all its processes have ended, and returns the outcome. Returns
+     * null if a signal killed the process before it could execute the command.
      */
     @Nullable AttemptOutcome awaitOutcome(ProcessAttempt attempt, Stopwatch watch) {
       ExitStatus status;
@@ -170,14 +175,13 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       errors.end();
       String error = error(status);
       Kind kind = tooLarge ? Kind.FAILED_FOR_GOOD : error.isEmpty() ? Kind.DONE : Kind.FAILED;
-      // Discard truncated output: it may end in the middle of a line, and would then be joined to the next result.
+      // Discard truncated output: it may end in the middle of a line, and would then be joined to
+      // the next result.
       Bytes result = tooLarge ? Bytes.EMPTY : Bytes.wrap(output.toByteArray());
       return watch.outcome(kind, status.exitCode(), result, error, errors.tail());
     }
 
-    /**
-     * Returns why the attempt has failed, or an empty string if it has succeeded.
-     */
+    /** Returns why the attempt has failed, or an empty string if it has succeeded. */
     private String error(ExitStatus status) {
       if (tooLarge) {
         return settings.tooLarge();
@@ -201,7 +205,8 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       program.pipes.close(PipedProgram.STDIN);
       boolean finished =
           program.awaitSurvivors(linger, settings.grace(), this::take, errors, () -> tooLarge);
-      // If the attempt was stopped, files written by background processes may be incomplete, so the item must run again.
+      // If the attempt was stopped, files written by background processes may be incomplete, so the
+      // item must run again.
       cutShort = attempt.stopRequested();
       if (!finished && !cutShort && !tooLarge) {
         errors.warn(PipedProgram.killedSurvivors(timeoutFirst ? "--item-timeout" : "--linger"));

@@ -26,9 +26,7 @@ public final class CommandLine {
   private final boolean itemOnStdin;
   private final Environment environment;
 
-  /**
-   * The file to execute, or null if it depends on the item.
-   */
+  /** The file to execute, or null if it depends on the item. */
   private final @Nullable Bytes program;
 
   /**
@@ -36,13 +34,12 @@ public final class CommandLine {
    */
   private final boolean assigns;
 
-  /**
-   * The names in braces in the command, which may refer to columns of an item.
-   */
+  /** The names in braces in the command, which may refer to columns of an item. */
   private final Set<String> names;
 
   /**
-   * The parsed command. It is replaced whenever an item has one of the {@link #names} that no earlier item had.
+   * The parsed command. It is replaced whenever an item has one of the {@link #names} that no
+   * earlier item had.
    */
   private CommandWords words;
 
@@ -64,18 +61,20 @@ public final class CommandLine {
     }
   }
 
-  /**
-   * Resolves a command that was given without any shell options.
-   */
+  /** Resolves a command that was given without any shell options. */
   public static CommandLine resolve(List<Bytes> words, boolean itemOnStdin, boolean columns) {
     return resolve(CommandWords.of(words, itemOnStdin, columns), itemOnStdin, System.getenv());
   }
 
   /**
-   * Resolves a command and finds its program. If the program's name contains a placeholder, the search is repeated for each item instead.
-   * @param itemOnStdin true if each item is written to standard input instead of being appended as an argument
+   * Resolves a command and finds its program. If the program's name contains a placeholder, the
+   * search is repeated for each item instead.
+   *
+   * @param itemOnStdin true if each item is written to standard input instead of being appended as
+   *     an argument
    * @param env the environment variables that determine whether a shell is needed, and which one
-   * @throws GleanerException a configuration error if the command is empty or its program cannot be executed
+   * @throws GleanerException a configuration error if the command is empty or its program cannot be
+   *     executed
    */
   public static CommandLine resolve(
       CommandWords words, boolean itemOnStdin, Map<String, String> env) {
@@ -107,7 +106,8 @@ public final class CommandLine {
   }
 
   /**
-   * Returns true if the word names an executable program. The search uses bytes, so it also finds names that are invalid in Java's file name encoding.
+   * Returns true if the word names an executable program. The search uses bytes, so it also finds
+   * names that are invalid in Java's file name encoding.
    */
   private static boolean isProgram(Bytes word) {
     try {
@@ -130,7 +130,8 @@ public final class CommandLine {
   }
 
   /**
-   * Returns the command's words for one item. Throws if the item lacks a column that the command uses, or if a shell would evaluate the item as code.
+   * Returns the command's words for one item. Throws if the item lacks a column that the command
+   * uses, or if a shell would evaluate the item as code.
    */
   List<Bytes> words(Assignment assignment, @Nullable Bytes output) {
     CommandWords command = learnKeys(assignment.item());
@@ -149,7 +150,8 @@ public final class CommandLine {
   }
 
   /**
-   * Records which of the {@link #names} this item has as keys, so that later items without those keys fail. Returns the updated command.
+   * Records which of the {@link #names} this item has as keys, so that later items without those
+   * keys fail. Returns the updated command.
    */
   private synchronized CommandWords learnKeys(Bytes item) {
     List<String> unknown = CommandWords.withoutKey(names, words.keys());
@@ -161,7 +163,8 @@ public final class CommandLine {
   }
 
   /**
-   * Returns the file to execute for the first word of an expanded command. Throws if no such program exists.
+   * Returns the file to execute for the first word of an expanded command. Throws if no such
+   * program exists.
    */
   Bytes program(Bytes commandWord) {
     return program != null ? program : ProgramSearch.find(commandWord, environment);

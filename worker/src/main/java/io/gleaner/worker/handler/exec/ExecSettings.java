@@ -15,9 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that control how a handler runs items.
+ *
  * @param worker the worker's id, which commands receive as GLEANER_WORKER
  * @param timeout the time limit for one item, or null for no limit
- * @param grace the time between SIGTERM and SIGKILL, or how long Java code may continue after an interrupt
+ * @param grace the time between SIGTERM and SIGKILL, or how long Java code may continue after an
+ *     interrupt
  * @param maxResult the maximum size of an item's result, in bytes
  * @param secrets the names of environment variables to hide from commands
  * @param linger how long a command's background processes may continue after it has exited
@@ -39,9 +41,7 @@ public record ExecSettings(
   private static final String SLOT = "GLEANER_SLOT";
   private static final String MORE = "GLEANER_MORE";
 
-  /**
-   * Copies the set of secrets and rejects negative limits.
-   */
+  /** Copies the set of secrets and rejects negative limits. */
   public ExecSettings {
     secrets = Set.copyOf(secrets);
     if (maxResult < 0 || grace.isNegative() || (timeout != null && timeout.isNegative())) {
@@ -62,7 +62,8 @@ public record ExecSettings(
   }
 
   /**
-   * Returns the environment that programs inherit. It omits the secrets, and the per-item variables that this process may have inherited from an outer Gleaner run.
+   * Returns the environment that programs inherit. It omits the secrets, and the per-item variables
+   * that this process may have inherited from an outer Gleaner run.
    */
   Environment environment() {
     Set<String> hidden = new HashSet<>(secrets);
@@ -71,14 +72,16 @@ public record ExecSettings(
   }
 
   /**
-   * Returns the variables to set for a stream handler. They describe no item, because the program handles many.
+   * Returns the variables to set for a stream handler. They describe no item, because the program
+   * handles many.
    */
   List<Bytes> variables(String job) {
     return List.of(variable(JOB, job), variable(WORKER, worker));
   }
 
   /**
-   * Returns the variables that describe an attempt to its command, including the paths of the files for found items and for --output.
+   * Returns the variables that describe an attempt to its command, including the paths of the files
+   * for found items and for --output.
    */
   List<Bytes> variables(Assignment assignment, String more, @Nullable Bytes output) {
     List<Bytes> variables =
@@ -101,9 +104,7 @@ public record ExecSettings(
     return Bytes.utf8(name + "=" + value);
   }
 
-  /**
-   * Returns the failure reason for a result that exceeds {@link #maxResult}.
-   */
+  /** Returns the failure reason for a result that exceeds {@link #maxResult}. */
   public String tooLarge() {
     return String.format(
         Locale.ROOT,
@@ -111,9 +112,7 @@ public record ExecSettings(
         maxResult);
   }
 
-  /**
-   * Returns the failure reason for an item that exceeds its {@link #timeout}.
-   */
+  /** Returns the failure reason for an item that exceeds its {@link #timeout}. */
   public String timedOut() {
     BigDecimal seconds =
         BigDecimal.valueOf(Objects.requireNonNull(timeout).toMillis(), MILLI_DIGITS);

@@ -10,7 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Splits an item's standard error into lines for a {@link Sink}, and keeps the last few kilobytes for the failure report. Not thread-safe.
+ * Splits an item's standard error into lines for a {@link Sink}, and keeps the last few kilobytes
+ * for the failure report. Not thread-safe.
  */
 public final class ItemStderr {
   static final int MAX_LINE_BYTES = 8 * 1024;
@@ -27,9 +28,7 @@ public final class ItemStderr {
     this.item = item;
   }
 
-  /**
-   * Processes the first {@code count} bytes of the array.
-   */
+  /** Processes the first {@code count} bytes of the array. */
   void accept(byte[] bytes, int count) {
     if (count == 0) {
       return;
@@ -45,15 +44,14 @@ public final class ItemStderr {
   }
 
   /**
-   * Sends a message from Gleaner about this item to the sink. The message is not added to the {@link #tail}.
+   * Sends a message from Gleaner about this item to the sink. The message is not added to the
+   * {@link #tail}.
    */
   void warn(String sentence) {
     sink.line(item, sentence);
   }
 
-  /**
-   * Sends the last line to the sink if it had no line terminator.
-   */
+  /** Sends the last line to the sink if it had no line terminator. */
   void end() {
     if (length > 0) {
       emitLine(length);
@@ -61,7 +59,8 @@ public final class ItemStderr {
   }
 
   /**
-   * Returns the end of the standard error: at most {@link #TAIL} bytes, starting at a character boundary.
+   * Returns the end of the standard error: at most {@link #TAIL} bytes, starting at a character
+   * boundary.
    */
   String tail() {
     int from = Math.max(0, tail.length - TAIL);
@@ -85,9 +84,7 @@ public final class ItemStderr {
     length -= end;
   }
 
-  /**
-   * Returns the offset at which to split an overlong line without splitting a UTF-8 character.
-   */
+  /** Returns the offset at which to split an overlong line without splitting a UTF-8 character. */
   private int endOfWholeCharacters() {
     ByteBuffer bytes = ByteBuffer.wrap(line, 0, length);
     CharsetDecoder decoder =

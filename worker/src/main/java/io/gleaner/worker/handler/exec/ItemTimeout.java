@@ -5,7 +5,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A timer that reports when to signal a process: SIGTERM at the timeout, and SIGKILL one grace period later. Not thread-safe.
+ * A timer that reports when to signal a process: SIGTERM at the timeout, and SIGKILL one grace
+ * period later. Not thread-safe.
  */
 final class ItemTimeout {
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -15,9 +16,7 @@ final class ItemTimeout {
   private long dueAfterNanos;
   private int next;
 
-  /**
-   * Starts the timer now. If {@code timeout} is null, no signal is ever due.
-   */
+  /** Starts the timer now. If {@code timeout} is null, no signal is ever due. */
   ItemTimeout(@Nullable Duration timeout, Duration grace) {
     graceNanos = grace.toNanos();
     dueAfterNanos = timeout == null ? 0 : timeout.toNanos();
@@ -25,7 +24,8 @@ final class ItemTimeout {
   }
 
   /**
-   * Returns the milliseconds until the next signal is due, rounded up, or -1 if no more signals will be due.
+   * Returns the milliseconds until the next signal is due, rounded up, or -1 if no more signals
+   * will be due.
    */
   int millisLeft() {
     if (next == 0) {
@@ -35,9 +35,7 @@ final class ItemTimeout {
     return (int) Math.min((left + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI, Integer.MAX_VALUE);
   }
 
-  /**
-   * Returns the signal that is due now, or 0 if none is. Each signal is returned only once.
-   */
+  /** Returns the signal that is due now, or 0 if none is. Each signal is returned only once. */
   int dueSignal() {
     if (next == 0 || System.nanoTime() - startedAt < dueAfterNanos) {
       return 0;

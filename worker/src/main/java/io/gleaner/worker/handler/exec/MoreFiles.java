@@ -13,18 +13,24 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Manages the files (GLEANER_MORE) to which commands write the new items that they find, one file per attempt. Most commands write none, so the file is not created in advance.
- * @param folder the worker's temporary directory, which the guard process removes if the worker dies
+ * Manages the files (GLEANER_MORE) to which commands write the new items that they find, one file
+ * per attempt. Most commands write none, so the file is not created in advance.
+ *
+ * @param folder the worker's temporary directory, which the guard process removes if the worker
+ *     dies
  */
 record MoreFiles(File folder) implements AutoCloseable {
   /**
-   * Reading stops after this many bytes, which is enough to detect that the limits on found items are exceeded.
+   * Reading stops after this many bytes, which is enough to detect that the limits on found items
+   * are exceeded.
    */
   private static final int MAX_READ_BYTES =
       ThreadedHandler.MAX_FOUND_BYTES + ThreadedHandler.MAX_FOUND_ITEMS + 1;
 
   /**
-   * Returns the path of an attempt's file, without creating the file. The directory is created if it is missing, for example after a cleanup of /tmp, because a command may ignore a failed redirection and lose its items.
+   * Returns the path of an attempt's file, without creating the file. The directory is created if
+   * it is missing, for example after a cleanup of /tmp, because a command may ignore a failed
+   * redirection and lose its items.
    */
   String name(Assignment assignment) {
     if (!folder.isDirectory()) {
@@ -33,14 +39,16 @@ record MoreFiles(File folder) implements AutoCloseable {
             folder.toPath(),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       } catch (IOException e) {
-        // Either another slot has just created the directory, or the command will report the path when it fails to write there.
+        // Either another slot has just created the directory, or the command will report the path
+        // when it fails to write there.
       }
     }
     return folder + "/" + assignment.index() + "-" + assignment.token();
   }
 
   /**
-   * Returns the items in an attempt's file and deletes the file. Returns an empty list if the file does not exist or {@code wanted} is false.
+   * Returns the items in an attempt's file and deletes the file. Returns an empty list if the file
+   * does not exist or {@code wanted} is false.
    */
   static List<Bytes> take(String name, boolean wanted) throws IOException {
     File file = new File(name);
@@ -55,11 +63,13 @@ record MoreFiles(File folder) implements AutoCloseable {
   }
 
   /**
-   * Splits the content into items: at NUL bytes if it contains any, as written by {@code find -print0}, and otherwise at newlines.
+   * Splits the content into items: at NUL bytes if it contains any, as written by {@code find
+   * -print0}, and otherwise at newlines.
    */
   static List<Bytes> items(byte[] content) {
     String text = Bytes.wrap(content).latin1();
-    String[] parts = text.split(text.indexOf(0) >= 0 ? "\0" : "\n", ThreadedHandler.MAX_FOUND_ITEMS + 2);
+    String[] parts =
+        text.split(text.indexOf(0) >= 0 ? "\0" : "\n", ThreadedHandler.MAX_FOUND_ITEMS + 2);
     // A final separator does not start another item.
     int count = parts.length - (parts[parts.length - 1].isEmpty() ? 1 : 0);
     return Stream.of(parts).limit(count).map(Bytes::latin1).toList();

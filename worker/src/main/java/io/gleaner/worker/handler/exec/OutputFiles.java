@@ -25,8 +25,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements --output in the worker. Each attempt writes to its own {@linkplain PrivateFile private file}, and the result collector later moves the committed attempt's file to its final name.
- * @param maxResult the maximum size of an item's result in bytes, including the file if it is sent with the result
+ * Implements --output in the worker. Each attempt writes to its own {@linkplain PrivateFile private
+ * file}, and the result collector later moves the committed attempt's file to its final name.
+ *
+ * @param maxResult the maximum size of an item's result in bytes, including the file if it is sent
+ *     with the result
  */
 public record OutputFiles(OutputSettings settings, int maxResult) {
   static final String MISSING = "exited with 0, but has not written {output}";
@@ -35,7 +38,8 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
   private static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
 
   /**
-   * Runs {@code command}, passing it the path to which it must write the item's output file. Skips the command if the existing file is up to date.
+   * Runs {@code command}, passing it the path to which it must write the item's output file. Skips
+   * the command if the existing file is up to date.
    */
   AttemptOutcome run(
       Assignment assignment, Stopwatch watch, Function<Bytes, AttemptOutcome> command) {
@@ -68,7 +72,9 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
     AttemptOutcome outcome;
     try {
       privateFile.makeFolders();
-      outcome = finished(command.apply(RawPath.name(privateFile.path())), privateFile.path(), name, watch);
+      outcome =
+          finished(
+              command.apply(RawPath.name(privateFile.path())), privateFile.path(), name, watch);
     } catch (IOException e) {
       String error = "its --output, '%s', cannot be written: %s";
       outcome = watch.failed(error.formatted(name.text(), DiskSpace.reason(e)));
@@ -79,9 +85,7 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
     return outcome;
   }
 
-  /**
-   * Returns why this name cannot be used for an output file, or null if it can.
-   */
+  /** Returns why this name cannot be used for an output file, or null if it can. */
   private @Nullable String findProblem(Bytes name) {
     String text = name.latin1();
     if (text.isEmpty() || text.endsWith("/") || text.indexOf('\0') >= 0) {
@@ -95,9 +99,7 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
         : null;
   }
 
-  /**
-   * Returns true if both files exist and the target is not older than the source, as in make.
-   */
+  /** Returns true if both files exist and the target is not older than the source, as in make. */
   private static boolean isUpToDate(Path target, Bytes source) {
     try {
       return source.latin1().indexOf('\0') < 0
@@ -110,12 +112,14 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
   }
 
   /**
-   * Checks the output file after the command has ended. The attempt succeeds only if the file exists and has been synced to disk or attached to the result.
+   * Checks the output file after the command has ended. The attempt succeeds only if the file
+   * exists and has been synced to disk or attached to the result.
    */
   private AttemptOutcome finished(AttemptOutcome outcome, Path written, Bytes name, Stopwatch watch)
       throws IOException {
     if (outcome.kind() != Kind.DONE) {
-      // Report the path even on failure, so that the collector can remove the files that the item's attempts left there.
+      // Report the path even on failure, so that the collector can remove the files that the item's
+      // attempts left there.
       return settings.sent() ? outcome : outcome.with(OutputFile.at(RawPath.name(written)));
     }
     if (!Files.isRegularFile(written)) {
@@ -128,7 +132,8 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
       }
       long size = file.size() + outcome.output().size();
       if (size > maxResult) {
-        String error = "its output and its --output file total %,d bytes, which exceeds --max-result (%,d bytes)";
+        String error =
+            "its output and its --output file total %,d bytes, which exceeds --max-result (%,d bytes)";
         error = String.format(Locale.ROOT, error, size, maxResult);
         return watch.rejected(outcome, Kind.FAILED_FOR_GOOD, error);
       }
@@ -138,11 +143,13 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
   }
 
   /**
-   * Returns the failure reason for a missing output file. It lists a few files that were written instead, because some programs choose their own names, such as one per page of a document.
+   * Returns the failure reason for a missing output file. It lists a few files that were written
+   * instead, because some programs choose their own names, such as one per page of a document.
    */
   private static String missing(Path written) throws IOException {
     try (Stream<Path> others = Files.list(written.getParent())) {
-      Stream<String> names = others.limit(MAX_FILES_LISTED).map(each -> String.valueOf(each.getFileName()));
+      Stream<String> names =
+          others.limit(MAX_FILES_LISTED).map(each -> String.valueOf(each.getFileName()));
       String existing = names.sorted().collect(Collectors.joining(", "));
       return MISSING + (existing.isEmpty() ? "" : "; instead there is " + existing);
     }

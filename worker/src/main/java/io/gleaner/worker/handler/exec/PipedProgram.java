@@ -13,35 +13,36 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
 
 /**
- * A child process that handles items, with pipes to its standard streams. It is registered with the guard process while it runs. Only one thread at a time may use an instance, but any thread may signal the process.
+ * A child process that handles items, with pipes to its standard streams. It is registered with the
+ * guard process while it runs. Only one thread at a time may use an instance, but any thread may
+ * signal the process.
  */
 final class PipedProgram implements AutoCloseable {
-  // Indexes into Pipes: the three standard streams, and the descriptor that signals the process's exit.
+  // Indexes into Pipes: the three standard streams, and the descriptor that signals the process's
+  // exit.
   static final int STDIN = 0;
   static final int STDOUT = 1;
   static final int STDERR = 2;
   private static final int END = 3;
 
   /**
-   * Limits the bytes read after the program has exited. The two output pipes cannot hold more, and a process that left the group could otherwise keep the worker reading forever.
+   * Limits the bytes read after the program has exited. The two output pipes cannot hold more, and
+   * a process that left the group could otherwise keep the worker reading forever.
    */
   private static final int MAX_BYTES_AFTER_EXIT = 2 << 20;
 
-  /**
-   * The longest interval between polls for the process's exit, on systems that have no pidfd.
-   */
+  /** The longest interval between polls for the process's exit, on systems that have no pidfd. */
   private static final int MAX_POLL_MILLIS = 20;
 
   /**
-   * The longest interval between polls for the background processes of a program that has exited. Each poll reads /proc.
+   * The longest interval between polls for the background processes of a program that has exited.
+   * Each poll reads /proc.
    */
   private static final int MAX_SURVIVOR_POLL_MILLIS = 100;
 
   final Pipes pipes;
 
-  /**
-   * The program's process, which leads its own process group.
-   */
+  /** The program's process, which leads its own process group. */
   final Child process;
 
   private final ProcessGuard guard;
@@ -55,15 +56,15 @@ final class PipedProgram implements AutoCloseable {
     this.process = process;
   }
 
-  /**
-   * Returns an empty set of pipes, which can be reused for one program after another.
-   */
+  /** Returns an empty set of pipes, which can be reused for one program after another. */
   static Pipes newPipes() {
     return new Pipes(END + 1);
   }
 
   /**
-   * Starts a program. If the system has pidfds, only the pidfd signals the program's exit, and the worker keeps the write ends of the output pipes open until {@link #close}. Otherwise the end of each pipe would wake this thread, which costs two more wake-ups per item.
+   * Starts a program. If the system has pidfds, only the pidfd signals the program's exit, and the
+   * worker keeps the write ends of the output pipes open until {@link #close}. Otherwise the end of
+   * each pipe would wake this thread, which costs two more wake-ups per item.
    */
   static PipedProgram start(
       Spawner spawner,
@@ -82,7 +83,8 @@ final class PipedProgram implements AutoCloseable {
       childEnds[STDOUT] = pipes.openToRead(STDOUT);
       childEnds[STDERR] = pipes.openToRead(STDERR);
       Child process =
-          spawner.spawn(file, words, variables, childEnds[STDIN], childEnds[STDOUT], childEnds[STDERR]);
+          spawner.spawn(
+              file, words, variables, childEnds[STDIN], childEnds[STDOUT], childEnds[STDERR]);
       guard.add(process.pid());
       pipes.toRead(END, process.descriptor());
       PipedProgram program = new PipedProgram(guard, pipes, childEnds, process);
@@ -97,7 +99,8 @@ final class PipedProgram implements AutoCloseable {
   }
 
   /**
-   * Closes the worker's copies of the child's ends of the output pipes, so that the worker sees end of file when the child closes them.
+   * Closes the worker's copies of the child's ends of the output pipes, so that the worker sees end
+   * of file when the child closes them.
    */
   void closeChildOutputEnds() {
     closeChildEnd(STDOUT);
@@ -105,14 +108,16 @@ final class PipedProgram implements AutoCloseable {
   }
 
   /**
-   * Closes the worker's copy of the child's end of the input pipe, so that writing fails once the child has closed it.
+   * Closes the worker's copy of the child's end of the input pipe, so that writing fails once the
+   * child has closed it.
    */
   void closeChildInputEnd() {
     closeChildEnd(STDIN);
   }
 
   /**
-   * Returns how many bytes the program left unread in its standard input. Call it after {@link #finish}. Returns 0 if {@link #closeChildInputEnd} was called.
+   * Returns how many bytes the program left unread in its standard input. Call it after {@link
+   * #finish}. Returns 0 if {@link #closeChildInputEnd} was called.
    */
   int unread() {
     pipes.close(STDIN);
@@ -127,7 +132,8 @@ final class PipedProgram implements AutoCloseable {
   }
 
   /**
-   * Waits until a pipe is ready, the program has exited, or {@code millis} have passed. A negative value means no timeout. May return early.
+   * Waits until a pipe is ready, the program has exited, or {@code millis} have passed. A negative
+   * value means no timeout. May return early.
    */
   void await(int millis) {
     int wait = millis;
@@ -139,7 +145,8 @@ final class PipedProgram implements AutoCloseable {
   }
 
   /**
-   * Reads the available standard output and standard error without blocking, and returns the number of bytes read.
+   * Reads the available standard output and standard error without blocking, and returns the number
+   * of bytes read.
    */
   int read(ObjIntConsumer<byte[]> output, ItemStderr errors) {
     int count = pipes.read(STDOUT);
@@ -149,9 +156,7 @@ final class PipedProgram implements AutoCloseable {
     return count + errorCount;
   }
 
-  /**
-   * Reads the output that is still in the pipes after the program has exited.
-   */
+  /** Reads the output that is still in the pipes after the program has exited. */
   void readRest(ObjIntConsumer<byte[]> output, ItemStderr errors) {
     int left = MAX_BYTES_AFTER_EXIT;
     int count;
@@ -162,9 +167,7 @@ final class PipedProgram implements AutoCloseable {
     } while (count > 0 && left > 0);
   }
 
-  /**
-   * Returns true if the program had exited when the last {@link #await} returned.
-   */
+  /** Returns true if the program had exited when the last {@link #await} returned. */
   boolean ended() {
     return (process.descriptor() == Pipes.NONE || pipes.ready(END)) && process.ended();
   }
@@ -205,7 +208,8 @@ final class PipedProgram implements AutoCloseable {
   }
 
   /**
-   * Returns the warning that background processes were killed because the time limit set by {@code option} expired.
+   * Returns the warning that background processes were killed because the time limit set by {@code
+   * option} expired.
    */
   static String killedSurvivors(String option) {
     return ("the command left processes running in the background, and they were killed when the %1$s time limit expired. Files that they were writing may be incomplete. Make the"
@@ -222,7 +226,8 @@ final class PipedProgram implements AutoCloseable {
   }
 
   /**
-   * Kills the remaining processes of the program's group, waits for them, and returns the program's exit status. The output can still be read afterwards. Call only once.
+   * Kills the remaining processes of the program's group, waits for them, and returns the program's
+   * exit status. The output can still be read afterwards. Call only once.
    */
   ExitStatus finish() {
     pipes.toRead(END, Pipes.NONE);

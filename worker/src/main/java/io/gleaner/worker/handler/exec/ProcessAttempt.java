@@ -5,7 +5,8 @@ import io.gleaner.worker.handler.posix.Child;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt that is run by a child process. Any thread may stop it at any time. Signals reach the process only while it is attached to this attempt.
+ * An attempt that is run by a child process. Any thread may stop it at any time. Signals reach the
+ * process only while it is attached to this attempt.
  */
 final class ProcessAttempt implements RunningAttempt {
   private @Nullable Child child;
@@ -26,7 +27,8 @@ final class ProcessAttempt implements RunningAttempt {
   }
 
   /**
-   * Attaches the process that runs this attempt. If a stop was already requested, the process is signalled immediately.
+   * Attaches the process that runs this attempt. If a stop was already requested, the process is
+   * signalled immediately.
    */
   synchronized void attach(Child working) {
     child = working;
@@ -35,9 +37,7 @@ final class ProcessAttempt implements RunningAttempt {
     }
   }
 
-  /**
-   * Detaches the process, so that later requests to stop this attempt do not reach it.
-   */
+  /** Detaches the process, so that later requests to stop this attempt do not reach it. */
   synchronized void detach() {
     child = null;
   }

@@ -21,7 +21,8 @@ final class Shortage {
   }
 
   /**
-   * Retries {@code start} until it succeeds, fails for a reason other than a resource shortage, or the attempt is stopped.
+   * Retries {@code start} until it succeeds, fails for a reason other than a resource shortage, or
+   * the attempt is stopped.
    */
   <T> T retry(ProcessAttempt attempt, Consumer<String> warning, Start<T> start)
       throws SpawnException {

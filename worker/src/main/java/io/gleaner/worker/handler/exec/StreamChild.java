@@ -16,7 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running process of a stream handler, which receives items and replies to them in order. Only one thread at a time may use an instance.
+ * One running process of a stream handler, which receives items and replies to them in order. Only
+ * one thread at a time may use an instance.
  */
 final class StreamChild {
   // In a JSON string, one byte can take up to six characters when it is escaped.
@@ -25,7 +26,8 @@ final class StreamChild {
 
   private static final Duration FLUSH_HINT_DELAY = Duration.ofSeconds(15);
 
-  // While many replies are outstanding, pause briefly so that several arrive together. Waking up for each reply would cost more than the item itself.
+  // While many replies are outstanding, pause briefly so that several arrive together. Waking up
+  // for each reply would cost more than the item itself.
   private static final int BATCHING_THRESHOLD = 8;
   private static final long BATCHING_PAUSE_NANOS = 100_000;
 
@@ -33,14 +35,10 @@ final class StreamChild {
   private final LineBuffer lines;
   private final Duration grace;
 
-  /**
-   * True if the program exceeded the item timeout and was signalled.
-   */
+  /** True if the program exceeded the item timeout and was signalled. */
   boolean timedOut;
 
-  /**
-   * True if the program's last reply asked for pipelining.
-   */
+  /** True if the program's last reply asked for pipelining. */
   boolean wantsAhead;
 
   /**
@@ -66,14 +64,16 @@ final class StreamChild {
   }
 
   /**
-   * Returns true if the program has received pipelined items whose replies have not been consumed yet.
+   * Returns true if the program has received pipelined items whose replies have not been consumed
+   * yet.
    */
   boolean isAhead() {
     return unanswered > 0;
   }
 
   /**
-   * Returns true if the program can take another item: it is running, its pipes are open, and it has written nothing since its last reply.
+   * Returns true if the program can take another item: it is running, its pipes are open, and it
+   * has written nothing since its last reply.
    */
   boolean isReusable() {
     program.pipes.await(0);
@@ -81,15 +81,15 @@ final class StreamChild {
     return !hasClosedPipe() && lines.isEmpty() && !program.ended();
   }
 
-  /**
-   * Returns true if the program wrote to standard output while it had no item.
-   */
+  /** Returns true if the program wrote to standard output while it had no item. */
   boolean wroteWhileIdle() {
     return !lines.isEmpty();
   }
 
   /**
-   * Sends an item to the program, unless it was already sent through pipelining, and returns the reply line. Returns null if the program exits without a reply, times out, or writes a line that is too long.
+   * Sends an item to the program, unless it was already sent through pipelining, and returns the
+   * reply line. Returns null if the program exits without a reply, times out, or writes a line that
+   * is too long.
    */
   byte @Nullable [] ask(Assignment assignment, ItemStderr errors, ItemTimeout alarm) {
     lastErrors = errors;
@@ -105,7 +105,8 @@ final class StreamChild {
   }
 
   /**
-   * Returns the next complete reply line, or null if there is none to use. The last outstanding reply is accepted only after the whole request has been written.
+   * Returns the next complete reply line, or null if there is none to use. The last outstanding
+   * reply is accepted only after the whole request has been written.
    */
   private byte @Nullable [] answer() {
     boolean early = written < request.length && !isAhead();
@@ -114,7 +115,8 @@ final class StreamChild {
 
   private byte @Nullable [] awaitAnswer(ItemStderr errors, ItemTimeout alarm) {
     boolean pipeClosed = false;
-    // Limits how long the program may keep running after it has closed its standard input or output.
+    // Limits how long the program may keep running after it has closed its standard input or
+    // output.
     ItemTimeout exitTimeout = new ItemTimeout(null, grace);
     ItemTimeout silence = new ItemTimeout(hasReplied ? null : FLUSH_HINT_DELAY, grace);
     while (!lineTooLong()) {
@@ -159,22 +161,19 @@ final class StreamChild {
     return null;
   }
 
-  /**
-   * Returns true if the program's current output line exceeds the maximum length.
-   */
+  /** Returns true if the program's current output line exceeds the maximum length. */
   boolean lineTooLong() {
     return lines.tooLong();
   }
 
-  /**
-   * Closes the program's standard input, which makes a well-behaved program exit.
-   */
+  /** Closes the program's standard input, which makes a well-behaved program exit. */
   void endInput() {
     program.pipes.close(STDIN);
   }
 
   /**
-   * Waits until the program exits or {@link System#nanoTime} reaches the deadline. Its standard error is attributed to its last item.
+   * Waits until the program exits or {@link System#nanoTime} reaches the deadline. Its standard
+   * error is attributed to its last item.
    */
   void awaitEnd(long deadlineNanos) {
     ItemStderr errors = Objects.requireNonNull(lastErrors);
@@ -198,7 +197,8 @@ final class StreamChild {
   }
 
   /**
-   * Kills the remaining processes of the program's group, waits for them, and closes the pipes. Call only once.
+   * Kills the remaining processes of the program's group, waits for them, and closes the pipes.
+   * Call only once.
    */
   ExitStatus end() {
     try (program) {
@@ -217,9 +217,7 @@ final class StreamChild {
     return one < 0 ? other : other < 0 ? one : Math.min(one, other);
   }
 
-  /**
-   * Collects bytes and splits them into lines. Not thread-safe.
-   */
+  /** Collects bytes and splits them into lines. Not thread-safe. */
   private static final class LineBuffer {
     private final int maxLength;
     private byte[] bytes = new byte[8 * 1024];
@@ -227,16 +225,12 @@ final class StreamChild {
     private int length;
     private int searched;
 
-    /**
-     * Creates a buffer for lines of at most {@code maxLength} bytes, not counting the newline.
-     */
+    /** Creates a buffer for lines of at most {@code maxLength} bytes, not counting the newline. */
     LineBuffer(int maxLength) {
       this.maxLength = maxLength;
     }
 
-    /**
-     * Appends the first {@code count} bytes of the array.
-     */
+    /** Appends the first {@code count} bytes of the array. */
     void add(byte[] more, int count) {
       if (start > 0) {
         System.arraycopy(bytes, start, bytes, 0, length - start);
@@ -252,7 +246,8 @@ final class StreamChild {
     }
 
     /**
-     * Removes and returns the next complete line without its newline, or returns null if there is none yet.
+     * Removes and returns the next complete line without its newline, or returns null if there is
+     * none yet.
      */
     byte @Nullable [] next() {
       int end = firstEnd();
@@ -265,9 +260,7 @@ final class StreamChild {
       return line;
     }
 
-    /**
-     * Returns true if the next line exceeds the maximum length, even if it is not complete yet.
-     */
+    /** Returns true if the next line exceeds the maximum length, even if it is not complete yet. */
     boolean tooLong() {
       return firstEnd() - start > maxLength;
     }
@@ -276,9 +269,7 @@ final class StreamChild {
       return length == start;
     }
 
-    /**
-     * Returns the offset of the next newline, or the end of the data if there is none.
-     */
+    /** Returns the offset of the next newline, or the end of the data if there is none. */
     private int firstEnd() {
       while (searched < length && bytes[searched] != '\n') {
         searched++;

@@ -22,7 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one program running per slot and sends it items as JSON Lines (see docs/stream-handlers.md). If the program exits, times out or writes an invalid reply, the attempt fails, the program's process group is killed, and the next item starts a new process. If no process has ever replied and the program repeatedly exits without reading its input, the handler reports a {@link #defect}.
+ * Keeps one program running per slot and sends it items as JSON Lines (see
+ * docs/stream-handlers.md). If the program exits, times out or writes an invalid reply, the attempt
+ * fails, the program's process group is killed, and the next item starts a new process. If no
+ * process has ever replied and the program repeatedly exits without reading its input, the handler
+ * reports a {@link #defect}.
  */
 public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private static final Logger LOG = LoggerFactory.getLogger(StreamHandler.class);
@@ -30,7 +34,8 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private static final int MAX_QUOTE_LENGTH = 300;
 
   /**
-   * How often a program that exits without reading is started before it counts as broken. A single start may fail by chance.
+   * How often a program that exits without reading is started before it counts as broken. A single
+   * start may fail by chance.
    */
   private static final int MAX_STARTS = 3;
 
@@ -42,16 +47,15 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private final Spawner spawner;
   private final Shortage shortage = new Shortage();
 
-  /**
-   * The programs that are currently between two attempts, by slot number.
-   */
+  /** The programs that are currently between two attempts, by slot number. */
   private final Map<Integer, StreamChild> idle = new ConcurrentHashMap<>();
 
   private volatile boolean everReplied;
   private volatile @Nullable String defect;
 
   /**
-   * Creates the handler without starting any process. Placeholders in {@code words} are not expanded.
+   * Creates the handler without starting any process. Placeholders in {@code words} are not
+   * expanded.
    */
   public StreamHandler(
       Bytes file,
@@ -92,7 +96,8 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   }
 
   /**
-   * Closes the standard input of each idle program, and kills those that have not exited after the grace period.
+   * Closes the standard input of each idle program, and kills those that have not exited after the
+   * grace period.
    */
   @Override
   public void close() {
@@ -107,9 +112,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     }
   }
 
-  /**
-   * Sends an item to its slot's program and converts the reply into an outcome.
-   */
+  /** Sends an item to its slot's program and converts the reply into an outcome. */
   @Override
   protected AttemptOutcome run(ProcessAttempt run, Assignment assignment, Stopwatch watch) {
     return run(run, assignment, watch, 1);
@@ -162,7 +165,8 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, settings.tooLarge(), errors.tail());
     }
     boolean exitedNormally = status.signal() == 0 && !child.timedOut && !run.stopRequested();
-    // The program counts as broken only if it has never replied. Otherwise this is an ordinary failed attempt.
+    // The program counts as broken only if it has never replied. Otherwise this is an ordinary
+    // failed attempt.
     if (child.readNothing && exitedNormally && !everReplied) {
       if (start < MAX_STARTS) {
         return run(run, assignment, watch, start + 1);
@@ -173,7 +177,10 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
           "The stream handler (%s) ended before it had read an item: %s. Fix the program and run it again."
               .formatted(
                   OneLine.of(command, MAX_QUOTE_LENGTH),
-                  status.text() + (lastStderrLine.isEmpty() ? "" : "; its last error line was: " + lastStderrLine));
+                  status.text()
+                      + (lastStderrLine.isEmpty()
+                          ? ""
+                          : "; its last error line was: " + lastStderrLine));
     }
     String error =
         child.timedOut
@@ -184,7 +191,8 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   }
 
   /**
-   * Takes the slot's idle program if it is still usable, and otherwise starts a new one. The caller must end the program or return it to {@link #idle}.
+   * Takes the slot's idle program if it is still usable, and otherwise starts a new one. The caller
+   * must end the program or return it to {@link #idle}.
    */
   private StreamChild program(Assignment assignment) throws SpawnException {
     StreamChild existing = idle.remove(assignment.slot());
@@ -194,7 +202,8 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     if (existing != null) {
       if (existing.wroteWhileIdle()) {
         LOG.warn(
-            "{} wrote to standard output between items and is being restarted. Write log messages to standard error instead.", name());
+            "{} wrote to standard output between items and is being restarted. Write log messages to standard error instead.",
+            name());
       }
       ExitStatus unused = existing.end();
     }

@@ -18,14 +18,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the requests and parses the replies of the stream protocol, which has one JSON object per line (see docs/stream-handlers.md). Unknown fields in a reply are ignored.
+ * Writes the requests and parses the replies of the stream protocol, which has one JSON object per
+ * line (see docs/stream-handlers.md). Unknown fields in a reply are ignored.
  */
 final class StreamLines {
   private static final int MAX_ERROR_LENGTH = 4096;
   private static final int MAX_EXCERPT_LENGTH = 120;
   private static final int MAX_EXIT_CODE = 255;
 
-  // Jackson's limit on string length is lifted because StreamChild already limits the length of a line.
+  // Jackson's limit on string length is lifted because StreamChild already limits the length of a
+  // line.
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(
@@ -62,7 +64,8 @@ final class StreamLines {
   }
 
   /**
-   * Writes one request line. The index is the first field, for programs that extract it without a JSON parser.
+   * Writes one request line. The index is the first field, for programs that extract it without a
+   * JSON parser.
    */
   private static void write(JsonGenerator json, Assignment assignment, String worker)
       throws IOException {
@@ -151,7 +154,8 @@ final class StreamLines {
   }
 
   /**
-   * Returns the result bytes for a JSON value. A string is used as is, null is empty, and any other value becomes its JSON text followed by a newline.
+   * Returns the result bytes for a JSON value. A string is used as is, null is empty, and any other
+   * value becomes its JSON text followed by a newline.
    */
   private static Bytes result(JsonToken value, JsonParser json) throws IOException {
     if (value == JsonToken.VALUE_NULL) {
@@ -161,9 +165,7 @@ final class StreamLines {
     return value == JsonToken.VALUE_STRING ? text : Bytes.latin1(text.latin1() + "\n");
   }
 
-  /**
-   * Returns the content of a JSON string, or the JSON text of any other value.
-   */
+  /** Returns the content of a JSON string, or the JSON text of any other value. */
   private static Bytes text(JsonToken value, JsonParser json) throws IOException {
     if (value == JsonToken.VALUE_STRING) {
       return Bytes.utf8(json.getText());
@@ -187,8 +189,11 @@ final class StreamLines {
               .formatted(index, attempt == null ? "" : ", attempt " + attempt));
     }
     if (ok) {
-      // Result files call this field "output", so the mistake is likely. Ignoring it would silently lose all results.
-      require(result != null || !hasOutput, "has an output field but no result: rename output to result");
+      // Result files call this field "output", so the mistake is likely. Ignoring it would silently
+      // lose all results.
+      require(
+          result != null || !hasOutput,
+          "has an output field but no result: rename output to result");
       return new Answer(false, 0, result == null ? Bytes.EMPTY : result, more, "", ahead);
     }
     return exitCode < 1 || exitCode > MAX_EXIT_CODE
@@ -205,7 +210,8 @@ final class StreamLines {
   }
 
   /**
-   * A parsed reply. Exit code 0 means success, and any other code is treated like a command's. If {@code isBroken} is true, the reply was invalid and the program must be replaced.
+   * A parsed reply. Exit code 0 means success, and any other code is treated like a command's. If
+   * {@code isBroken} is true, the reply was invalid and the program must be replaced.
    */
   record Answer(
       boolean isBroken, int exitCode, Bytes result, List<Bytes> more, String error, boolean ahead) {

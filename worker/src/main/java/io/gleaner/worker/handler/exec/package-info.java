@@ -1,5 +1,6 @@
 /**
- * Handlers that run external programs: either one command per item, or one long-running program per slot.
+ * Handlers that run external programs: either one command per item, or one long-running program per
+ * slot.
  */
 @NullMarked
 package io.gleaner.worker.handler.exec;

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 record HandlerClassPath(String text, URLClassLoader loader) implements AutoCloseable {
   /**
-   * Opens a class path. The worker's own classes take precedence over classes with the same name in it.
+   * Opens a class path. The worker's own classes take precedence over classes with the same name in
+   * it.
    */
   static HandlerClassPath open(List<Path> entries) {
     String text = entries.stream().map(Path::toString).collect(Collectors.joining(":"));
@@ -43,7 +44,8 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
   }
 
   /**
-   * Returns the handler with this name, or the only handler if {@code name} is null. Throws a configuration error unless exactly one matches.
+   * Returns the handler with this name, or the only handler if {@code name} is null. Throws a
+   * configuration error unless exactly one matches.
    */
   WorkHandler find(@Nullable String name) {
     Class<?> type = name == null ? null : classNamed(name);
@@ -61,7 +63,9 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
       return named.get(0);
     }
     String names = all.stream().map(WorkHandler::name).sorted().collect(Collectors.joining(", "));
-    refuseIf(name == null, "there are several handlers in " + text + "; use --handler to choose one of " + names);
+    refuseIf(
+        name == null,
+        "there are several handlers in " + text + "; use --handler to choose one of " + names);
     String found = named.isEmpty() ? "no handler" : "more than one handler";
     throw GleanerException.configuration(
         found + " named " + name + " in " + text + "; the handlers are " + names);
@@ -105,7 +109,8 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
     List<WorkHandler> all = new ArrayList<>();
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
-    // Construct handlers under the context class loader that they will run with, so that threads started by their constructors inherit it.
+    // Construct handlers under the context class loader that they will run with, so that threads
+    // started by their constructors inherit it.
     thread.setContextClassLoader(loader);
     try {
       ServiceLoader.load(WorkHandler.class, loader).forEach(all::add);

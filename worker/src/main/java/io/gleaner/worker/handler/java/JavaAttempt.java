@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt by a Java handler. Stopping it interrupts its thread only while the thread runs this attempt, never during a later one.
+ * One attempt by a Java handler. Stopping it interrupts its thread only while the thread runs this
+ * attempt, never during a later one.
  */
 final class JavaAttempt implements RunningAttempt, WorkContext {
   final Assignment assignment;
@@ -46,9 +47,7 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
     handler.reportAfter(this, "had to stop");
   }
 
-  /**
-   * Marks the attempt as timed out and interrupts it, unless it has already ended.
-   */
+  /** Marks the attempt as timed out and interrupts it, unless it has already ended. */
   void timeOut(String sentence) {
     synchronized (this) {
       if (ended) {
@@ -61,7 +60,8 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
   }
 
   /**
-   * Binds the attempt to the current thread. Returns false if the attempt was already cancelled and must not start.
+   * Binds the attempt to the current thread. Returns false if the attempt was already cancelled and
+   * must not start.
    */
   synchronized boolean begin() {
     thread = Thread.currentThread();
@@ -69,7 +69,8 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
   }
 
   /**
-   * Unbinds the current thread and clears its interrupt flag, so that the next attempt on the thread is not affected.
+   * Unbinds the current thread and clears its interrupt flag, so that the next attempt on the
+   * thread is not affected.
    */
   synchronized void end() {
     thread = null;
@@ -107,9 +108,7 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
     more.add(item);
   }
 
-  /**
-   * Returns the items that the handler has added with {@link #more(Bytes)}.
-   */
+  /** Returns the items that the handler has added with {@link #more(Bytes)}. */
   synchronized List<Bytes> more() {
     return List.copyOf(more);
   }

@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the user's {@link WorkHandler} on a pool of threads. A thread cannot be killed, so a handler that ignores an interrupt is reported to a callback, which must halt the worker.
+ * Runs the user's {@link WorkHandler} on a pool of threads. A thread cannot be killed, so a handler
+ * that ignores an interrupt is reported to a callback, which must halt the worker.
  */
 public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   private static final Logger LOG = LoggerFactory.getLogger(JavaHandler.class);
@@ -56,9 +57,12 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
 
   /**
    * Loads a handler from jars and class directories.
+   *
    * @param name the handler's name, or null if the class path contains only one
-   * @param unstoppable receives a message for the user when a handler ignores an interrupt; it must not block, and must halt the process before the item's lease expires
-   * @throws io.gleaner.failure.GleanerException a configuration error if the handler cannot be found or loaded
+   * @param unstoppable receives a message for the user when a handler ignores an interrupt; it must
+   *     not block, and must halt the process before the item's lease expires
+   * @throws io.gleaner.failure.GleanerException a configuration error if the handler cannot be
+   *     found or loaded
    */
   public static JavaHandler load(
       List<Path> entries,
@@ -80,7 +84,8 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   /**
-   * Interrupts the running attempts and waits for them, for about the grace period. An attempt that ignores the interrupt is reported as unstoppable.
+   * Interrupts the running attempts and waits for them, for about the grace period. An attempt that
+   * ignores the interrupt is reported as unstoppable.
    */
   @Override
   public void close() {
@@ -110,9 +115,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     }
   }
 
-  /**
-   * Calls the user's handler and converts its result or exception into an outcome.
-   */
+  /** Calls the user's handler and converts its result or exception into an outcome. */
   private AttemptOutcome call(JavaAttempt run, Stopwatch watch) {
     Bytes result = null;
     Throwable thrown = null;

@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A child process that leads its own process group. The system cannot reuse the group's id while the leader is unreaped or any member is alive. Once the group has been found empty, no more signals are sent to it.
+ * A child process that leads its own process group. The system cannot reuse the group's id while
+ * the leader is unreaped or any member is alive. Once the group has been found empty, no more
+ * signals are sent to it.
  */
 public final class Child {
   // Signal numbers.
@@ -28,7 +30,8 @@ public final class Child {
   private static final int CLD_EXITED = 1;
 
   /**
-   * The signals that terminals and supervisors send to a whole process group: HUP, INT, QUIT and TERM.
+   * The signals that terminals and supervisors send to a whole process group: HUP, INT, QUIT and
+   * TERM.
    */
   private static final Set<Integer> GROUP_SIGNALS = Set.of(1, 2, 3, TERM);
 
@@ -43,15 +46,15 @@ public final class Child {
     this.pidfd = withDescriptor ? (int) Libc.Linux.syscall(PIDFD_OPEN, pid, 0) : Pipes.NONE;
   }
 
-  /**
-   * Returns the process id, which is also the id of its process group.
-   */
+  /** Returns the process id, which is also the id of its process group. */
   public int pid() {
     return pid;
   }
 
   /**
-   * Returns a pidfd that becomes readable when the process exits. Returns {@link Pipes#NONE} if the system has no pidfds (before Linux 5.3, or not Linux); the caller must then poll {@link #ended}.
+   * Returns a pidfd that becomes readable when the process exits. Returns {@link Pipes#NONE} if the
+   * system has no pidfds (before Linux 5.3, or not Linux); the caller must then poll {@link
+   * #ended}.
    */
   public int descriptor() {
     return pidfd;
@@ -66,16 +69,12 @@ public final class Child {
     }
   }
 
-  /**
-   * Returns true if the process has exited, without reaping it.
-   */
+  /** Returns true if the process has exited, without reaping it. */
   public boolean ended() {
     return waitUnreaped(WNOHANG);
   }
 
-  /**
-   * Waits until the process has exited, without reaping it.
-   */
+  /** Waits until the process has exited, without reaping it. */
   public void awaitEnd() {
     while (!waitUnreaped(0)) {
       Thread.onSpinWait();
@@ -83,7 +82,8 @@ public final class Child {
   }
 
   /**
-   * Reaps the process, which must have exited, and returns true if other processes in its group are still running.
+   * Reaps the process, which must have exited, and returns true if other processes in its group are
+   * still running.
    */
   public synchronized boolean hasSurvivors() {
     ExitStatus unused = reap();
@@ -92,7 +92,9 @@ public final class Child {
   }
 
   /**
-   * Kills the remaining processes of the group, reaps the child, and waits until the group is empty. Call only once.
+   * Kills the remaining processes of the group, reaps the child, and waits until the group is
+   * empty. Call only once.
+   *
    * @param afterKilling runs as soon as the group needs no more signals
    */
   public ExitStatus finish(Runnable afterKilling) {
@@ -112,7 +114,8 @@ public final class Child {
   }
 
   /**
-   * Returns true if the child was killed before it executed its program. A new child is briefly in the worker's process group, where a signal to that group, such as Ctrl-C, can reach it.
+   * Returns true if the child was killed before it executed its program. A new child is briefly in
+   * the worker's process group, where a signal to that group, such as Ctrl-C, can reach it.
    */
   public boolean killedBeforeExec(ExitStatus exit) {
     return unexecuted && GROUP_SIGNALS.contains(exit.signal());
@@ -143,7 +146,8 @@ public final class Child {
       info.clear();
       int result = Libc.waitid(P_PID, pid, info, WEXITED | Libc.WNOWAIT | options);
       if (result != 0) {
-        // After EINTR the caller must try again. Any other error means that the child no longer exists.
+        // After EINTR the caller must try again. Any other error means that the child no longer
+        // exists.
         return Native.getLastError() != Libc.EINTR;
       }
       // The first field (si_signo) is still 0 if the child has not exited yet.
@@ -157,12 +161,14 @@ public final class Child {
   }
 
   /**
-   * Waits until the killed group has no live process. This takes microseconds, unless a process is stuck in an uninterruptible system call.
+   * Waits until the killed group has no live process. This takes microseconds, unless a process is
+   * stuck in an uninterruptible system call.
    */
   private void awaitEmptyGroup() {
     int pause = 1;
     while (groupExists()) {
-      // The remaining processes may be zombies, which stay forever in a container whose init process does not reap them. Only /proc shows that.
+      // The remaining processes may be zombies, which stay forever in a container whose init
+      // process does not reap them. Only /proc shows that.
       if (pause > 1 && onlyZombies()) {
         return;
       }
@@ -175,7 +181,8 @@ public final class Child {
     if (Libc.kill(-pid, 0) != 0) {
       return Native.getLastError() != Libc.ESRCH;
     }
-    // If this process is PID 1 of its container, it inherits the group's orphans and must reap them.
+    // If this process is PID 1 of its container, it inherits the group's orphans and must reap
+    // them.
     try (Memory word = new Memory(Integer.BYTES)) {
       while (Libc.waitpid(-pid, word, WNOHANG) > 0) {
         // Each call reaps one process.
@@ -185,7 +192,8 @@ public final class Child {
   }
 
   private boolean onlyZombies() {
-    // ProcessHandle.allProcesses() is not used: it reads every process's stat file but does not expose the process group.
+    // ProcessHandle.allProcesses() is not used: it reads every process's stat file but does not
+    // expose the process group.
     String[] names = new File("/proc").list();
     return names != null
         && ProcessStat.of(ProcessHandle.current().pid()).isPresent()

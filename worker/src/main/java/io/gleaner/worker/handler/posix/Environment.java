@@ -13,19 +13,16 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A process environment as raw {@code NAME=value} bytes. {@link System#getenv} is not enough, because it loses bytes that are invalid in the current encoding.
+ * A process environment as raw {@code NAME=value} bytes. {@link System#getenv} is not enough,
+ * because it loses bytes that are invalid in the current encoding.
  */
 public record Environment(List<Bytes> entries) {
-  /**
-   * Copies the list of entries.
-   */
+  /** Copies the list of entries. */
   public Environment {
     entries = List.copyOf(entries);
   }
 
-  /**
-   * Returns the environment with which the user started this process.
-   */
+  /** Returns the environment with which the user started this process. */
   public static Environment ofThisProcess() {
     NativeLibrary process = NativeLibrary.getProcess();
     Pointer variable =
@@ -48,9 +45,7 @@ public record Environment(List<Bytes> entries) {
     return new Environment(restored);
   }
 
-  /**
-   * Returns the value of the first variable with this name, decoded as ISO-8859-1.
-   */
+  /** Returns the value of the first variable with this name, decoded as ISO-8859-1. */
   Optional<String> value(String name) {
     return entries.stream()
         .filter(entry -> nameOf(entry).equals(name))
@@ -58,9 +53,7 @@ public record Environment(List<Bytes> entries) {
         .findFirst();
   }
 
-  /**
-   * Returns an environment with only the variables whose names match the predicate.
-   */
+  /** Returns an environment with only the variables whose names match the predicate. */
   public Environment filter(Predicate<String> names) {
     return new Environment(entries.stream().filter(entry -> names.test(nameOf(entry))).toList());
   }

@@ -4,7 +4,8 @@ import com.sun.jna.Platform;
 import java.util.List;
 
 /**
- * How a process ended. {@code signal} is the signal that killed it, or 0 if it exited normally with {@code code}.
+ * How a process ended. {@code signal} is the signal that killed it, or 0 if it exited normally with
+ * {@code code}.
  */
 public record ExitStatus(int code, int signal) {
   private static final int SIGNAL_BASE = 128;
@@ -14,23 +15,23 @@ public record ExitStatus(int code, int signal) {
           "USR2", "PIPE", "ALRM", "TERM", "STKFLT", "CHLD", "CONT", "STOP", "TSTP", "TTIN", "TTOU",
           "URG", "XCPU", "XFSZ", "VTALRM", "PROF", "WINCH", "IO", "PWR", "SYS");
 
-  /**
-   * Decodes a status word from waitpid(2).
-   */
+  /** Decodes a status word from waitpid(2). */
   static ExitStatus of(int status) {
     int signal = status & 0x7f;
     return new ExitStatus(signal == 0 ? status >> 8 & 0xff : 0, signal);
   }
 
   /**
-   * Returns the exit code as a shell reports it: the process's own code, or 128 plus the signal number.
+   * Returns the exit code as a shell reports it: the process's own code, or 128 plus the signal
+   * number.
    */
   public int exitCode() {
     return signal == 0 ? code : SIGNAL_BASE + signal;
   }
 
   /**
-   * Returns a phrase for messages, such as {@code exited with 3} or {@code killed by signal 9 (SIGKILL)}.
+   * Returns a phrase for messages, such as {@code exited with 3} or {@code killed by signal 9
+   * (SIGKILL)}.
    */
   public String text() {
     if (signal == 0) {

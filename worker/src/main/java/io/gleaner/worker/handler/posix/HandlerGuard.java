@@ -14,8 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ensures that no handler outlives its worker, by means of a small guard process that reads from pipes that only the worker writes to.
- * <p>When the worker closes the pipes or dies, the guard kills every registered process group. If /proc exists, it also kills every process whose GLEANER_WORKER variable has this worker's id, which covers processes that left their group or were not registered yet. If a deadline passes because the worker is frozen, the guard kills the same processes but keeps running.
+ * Ensures that no handler outlives its worker, by means of a small guard process that reads from
+ * pipes that only the worker writes to.
+ *
+ * <p>When the worker closes the pipes or dies, the guard kills every registered process group. If
+ * /proc exists, it also kills every process whose GLEANER_WORKER variable has this worker's id,
+ * which covers processes that left their group or were not registered yet. If a deadline passes
+ * because the worker is frozen, the guard kills the same processes but keeps running.
+ *
  * <p>If the guard dies, it is restarted and sent the current groups and deadline.
  */
 public final class HandlerGuard implements ProcessGuard, AutoCloseable {
@@ -37,7 +43,8 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
   }
 
   /**
-   * Starts a guard for the worker with this id. Throws a GleanerException if the guard process cannot be started.
+   * Starts a guard for the worker with this id. Throws a GleanerException if the guard process
+   * cannot be started.
    */
   public static HandlerGuard start(String workerId) {
     if (!ID.matcher(workerId).matches()) {
@@ -51,7 +58,8 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
   }
 
   /**
-   * Returns the temporary directory for a worker's handlers, without creating it. The guard deletes it when the worker exits.
+   * Returns the temporary directory for a worker's handlers, without creating it. The guard deletes
+   * it when the worker exits.
    */
   public static Path folder(String workerId) {
     return Path.of(System.getProperty("java.io.tmpdir"), "gleaner-" + workerId);
@@ -70,7 +78,9 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
   }
 
   /**
-   * Makes the guard kill all handlers after {@code time}, unless this method is called again before then. A deadline that is only slightly later than the current one is not sent, because a responsive worker sets another before the current one expires.
+   * Makes the guard kill all handlers after {@code time}, unless this method is called again before
+   * then. A deadline that is only slightly later than the current one is not sent, because a
+   * responsive worker sets another before the current one expires.
    */
   public synchronized void deadlineIn(Duration time) {
     long next = System.nanoTime() + time.toNanos();
@@ -81,9 +91,7 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
     }
   }
 
-  /**
-   * Kills any remaining handlers, stops the guard process and waits for it to exit.
-   */
+  /** Kills any remaining handlers, stops the guard process and waits for it to exit. */
   @Override
   public void close() {
     synchronized (this) {
@@ -123,7 +131,8 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
     if (closed) {
       return false;
     }
-    // Close the pipes only after the old guard is completely gone. A surviving part of it would conclude that the worker has died and kill the handlers.
+    // Close the pipes only after the old guard is completely gone. A surviving part of it would
+    // conclude that the worker has died and kill the handlers.
     process.closeInput();
     try {
       process = GuardProcess.start(workerId);
@@ -131,7 +140,8 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
       if (deadlineNanos != null) {
         sendDeadline(deadlineNanos);
       }
-      LOG.warn("the guard process, which kills handlers if their worker dies, exited and was restarted");
+      LOG.warn(
+          "the guard process, which kills handlers if their worker dies, exited and was restarted");
       return true;
     } catch (GleanerException e) {
       LOG.error("{}; trying again", e.getMessage());

@@ -12,8 +12,11 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * The file descriptors above 2 that Gleaner inherited from its caller, for example through {@code <(...)} or {@code 3>log}. Commands get them under the same numbers, as they would from a shell.
- * <p>A worker that runs inside the original process has them open. A worker in a separate process does not, because Java closes them in every child, so its commands reopen them through /proc.
+ * The file descriptors above 2 that Gleaner inherited from its caller, for example through {@code
+ * <(...)} or {@code 3>log}. Commands get them under the same numbers, as they would from a shell.
+ *
+ * <p>A worker that runs inside the original process has them open. A worker in a separate process
+ * does not, because Java closes them in every child, so its commands reopen them through /proc.
  */
 final class InheritedDescriptors {
   static final InheritedDescriptors NONE = new InheritedDescriptors();
@@ -35,9 +38,7 @@ final class InheritedDescriptors {
 
   private InheritedDescriptors() {}
 
-  /**
-   * Returns the inherited descriptors that the launcher script has recorded in the environment.
-   */
+  /** Returns the inherited descriptors that the launcher script has recorded in the environment. */
   static InheritedDescriptors of(Map<String, String> env) {
     String recorded = env.getOrDefault(CallerEnvironment.DESCRIPTORS, "");
     if (recorded.indexOf(' ') < 0 || !recorded.matches("[0-9]{1,9}( [0-9]{1,9})++")) {
@@ -59,15 +60,14 @@ final class InheritedDescriptors {
     return numbers.contains(descriptor);
   }
 
-  /**
-   * Returns the highest inherited descriptor, or 2 if there are none.
-   */
+  /** Returns the highest inherited descriptor, or 2 if there are none. */
   int highest() {
     return numbers.isEmpty() ? 2 : numbers.last();
   }
 
   /**
-   * Adds the posix_spawn file actions that give a child the inherited descriptors. Call this after adding the actions for descriptors 0 to 2.
+   * Adds the posix_spawn file actions that give a child the inherited descriptors. Call this after
+   * adding the actions for descriptors 0 to 2.
    */
   void addTo(Pointer actions) {
     for (Reopened each : reopened) {
@@ -80,7 +80,8 @@ final class InheritedDescriptors {
   }
 
   /**
-   * Prepares to reopen a descriptor of process {@code owner} through /proc. Returns false if it cannot be reopened, or if opening it could block.
+   * Prepares to reopen a descriptor of process {@code owner} through /proc. Returns false if it
+   * cannot be reopened, or if opening it could block.
    */
   private boolean prepareReopening(long owner, int number) {
     Path link = Path.of("/proc/" + owner + "/fd/" + number);

@@ -8,14 +8,17 @@ import com.sun.jna.Pointer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Direct JNA bindings to the C library that this process is linked with. The top-level class has only functions that exist on every supported system, and assumes 64-bit types. Variadic functions are omitted because their calling convention differs on some systems.
+ * Direct JNA bindings to the C library that this process is linked with. The top-level class has
+ * only functions that exist on every supported system, and assumes 64-bit types. Variadic functions
+ * are omitted because their calling convention differs on some systems.
  */
 final class Libc {
   // Error numbers: no such process, and interrupted by a signal.
   static final int ESRCH = 3;
   static final int EINTR = 4;
 
-  // The following constants differ between macOS and Linux. On Linux they are the same for x86_64 and aarch64, and for glibc and musl. Constants defined elsewhere are the same on all systems.
+  // The following constants differ between macOS and Linux. On Linux they are the same for x86_64
+  // and aarch64, and for glibc and musl. Constants defined elsewhere are the same on all systems.
   static final boolean MACOS = Platform.isMac();
   static final int EAGAIN = MACOS ? 35 : 11;
   static final int SIGCHLD = MACOS ? 20 : 17;
@@ -24,17 +27,20 @@ final class Libc {
   static final int SPAWN_SETSID = MACOS ? 0x0400 : 0x80;
 
   /**
-   * The POSIX_SPAWN_USEVFORK flag. Without it, glibc before 2.24 returns from posix_spawn before the child has its own process group.
+   * The POSIX_SPAWN_USEVFORK flag. Without it, glibc before 2.24 returns from posix_spawn before
+   * the child has its own process group.
    */
   static final int SPAWN_USEVFORK = MACOS ? 0 : 0x40;
 
   /**
-   * The flag that makes posix_spawn close every descriptor that the file actions do not mention, or 0 if the system has no such flag.
+   * The flag that makes posix_spawn close every descriptor that the file actions do not mention, or
+   * 0 if the system has no such flag.
    */
   static final int SPAWN_CLOSE_BY_DEFAULT = MACOS ? 0x4000 : 0;
 
   /**
-   * The number of bytes that can be written without blocking to a pipe that poll(2) reported as writable.
+   * The number of bytes that can be written without blocking to a pipe that poll(2) reported as
+   * writable.
    */
   static final int PIPE_BUF = MACOS ? 512 : 4096;
 
@@ -106,7 +112,8 @@ final class Libc {
   static native int posix_spawnattr_setsigdefault(Pointer attributes, Pointer set);
 
   /**
-   * Functions that exist only on Linux, in every C library. This class is not loaded on other systems.
+   * Functions that exist only on Linux, in every C library. This class is not loaded on other
+   * systems.
    */
   static final class Linux {
     static {
@@ -115,14 +122,13 @@ final class Libc {
 
     static native int pipe2(Pointer fds, int flags);
 
-    /**
-     * Used to call pidfd_open(2), for which older C libraries have no wrapper.
-     */
+    /** Used to call pidfd_open(2), for which older C libraries have no wrapper. */
     static native long syscall(long number, int first, int second);
   }
 
   /**
-   * The file action that closes all of a child's descriptors from a given number upwards. It exists in glibc 2.34 and later, but not in musl.
+   * The file action that closes all of a child's descriptors from a given number upwards. It exists
+   * in glibc 2.34 and later, but not in musl.
    */
   static final class CloseFrom {
     static final boolean AVAILABLE = register();

@@ -4,12 +4,12 @@ import com.sun.jna.Memory;
 import com.sun.jna.Native;
 
 /**
- * A fixed-size table of pipes to other processes, addressed by index. It waits with poll(2) until a pipe is ready, and then reads or writes without blocking. An instance owns native buffers and is worth reusing. Only one thread at a time may use it.
+ * A fixed-size table of pipes to other processes, addressed by index. It waits with poll(2) until a
+ * pipe is ready, and then reads or writes without blocking. An instance owns native buffers and is
+ * worth reusing. Only one thread at a time may use it.
  */
 public final class Pipes {
-  /**
-   * The value that means "no descriptor". An entry with this value is not polled.
-   */
+  /** The value that means "no descriptor". An entry with this value is not polled. */
   public static final int NONE = -1;
 
   private static final int POLLIN = 1;
@@ -27,9 +27,7 @@ public final class Pipes {
   private final Memory buffer = new Memory(BUFFER);
   private final byte[] bytes = new byte[BUFFER];
 
-  /**
-   * Creates a table with this many empty entries.
-   */
+  /** Creates a table with this many empty entries. */
   public Pipes(int size) {
     fds = new int[size];
     entries = new Memory((long) size * ENTRY);
@@ -39,7 +37,8 @@ public final class Pipes {
   }
 
   /**
-   * Creates a pipe and stores its read end at {@code index}. Returns the write end, which the caller must close.
+   * Creates a pipe and stores its read end at {@code index}. Returns the write end, which the
+   * caller must close.
    */
   public int openToRead(int index) throws SpawnException {
     int[] ends = newPipe();
@@ -48,7 +47,8 @@ public final class Pipes {
   }
 
   /**
-   * Creates a pipe and stores its write end at {@code index}. Returns the read end, which the caller must close.
+   * Creates a pipe and stores its write end at {@code index}. Returns the read end, which the
+   * caller must close.
    */
   public int openToWrite(int index) throws SpawnException {
     int[] ends = newPipe();
@@ -57,7 +57,8 @@ public final class Pipes {
   }
 
   /**
-   * Stores an existing descriptor at {@code index}, to be polled for input or end of file. The previous descriptor is not closed.
+   * Stores an existing descriptor at {@code index}, to be polled for input or end of file. The
+   * previous descriptor is not closed.
    */
   public void toRead(int index, int fd) {
     set(index, fd, POLLIN);
@@ -71,7 +72,8 @@ public final class Pipes {
   }
 
   /**
-   * Waits until a descriptor is ready or the timeout expires. A negative timeout waits indefinitely.
+   * Waits until a descriptor is ready or the timeout expires. A negative timeout waits
+   * indefinitely.
    */
   public void await(int timeoutMillis) {
     if (Libc.poll(entries, fds.length, timeoutMillis) < 0) {
@@ -83,14 +85,16 @@ public final class Pipes {
   }
 
   /**
-   * Returns true if the last {@link #await} found the descriptor at {@code index} ready, closed by its peer, or in error.
+   * Returns true if the last {@link #await} found the descriptor at {@code index} ready, closed by
+   * its peer, or in error.
    */
   public boolean ready(int index) {
     return entries.getShort((long) index * ENTRY + RESULTS) != 0;
   }
 
   /**
-   * Reads once into {@link #bytes} if the descriptor is ready, and returns the number of bytes read. Closes the descriptor at end of file or on an error.
+   * Reads once into {@link #bytes} if the descriptor is ready, and returns the number of bytes
+   * read. Closes the descriptor at end of file or on an error.
    */
   public int read(int index) {
     if (!ready(index)) {
@@ -108,15 +112,15 @@ public final class Pipes {
     return count;
   }
 
-  /**
-   * Returns the buffer that the last {@link #read} filled, starting at offset 0.
-   */
+  /** Returns the buffer that the last {@link #read} filled, starting at offset 0. */
   public byte[] bytes() {
     return bytes;
   }
 
   /**
-   * Writes as much of {@code source}, starting at {@code from}, as is possible without blocking, and returns the offset of the first unwritten byte. Closes the descriptor if the pipe has no reader.
+   * Writes as much of {@code source}, starting at {@code from}, as is possible without blocking,
+   * and returns the offset of the first unwritten byte. Closes the descriptor if the pipe has no
+   * reader.
    */
   public int write(int index, byte[] source, int from) {
     if (from == source.length || !ready(index)) {
@@ -131,16 +135,12 @@ public final class Pipes {
     return from + Math.max(count, 0);
   }
 
-  /**
-   * Returns the descriptor at {@code index}, or {@link #NONE} if there is none.
-   */
+  /** Returns the descriptor at {@code index}, or {@link #NONE} if there is none. */
   public int descriptor(int index) {
     return fds[index];
   }
 
-  /**
-   * Closes the descriptor at {@code index}, if there is one.
-   */
+  /** Closes the descriptor at {@code index}, if there is one. */
   public void close(int index) {
     if (fds[index] != NONE) {
       closeDescriptor(fds[index]);
@@ -148,9 +148,7 @@ public final class Pipes {
     }
   }
 
-  /**
-   * Closes a descriptor, or does nothing if it is {@link #NONE}.
-   */
+  /** Closes a descriptor, or does nothing if it is {@link #NONE}. */
   public static void closeDescriptor(int fd) {
     if (fd != NONE) {
       Libc.close(fd);
@@ -158,7 +156,8 @@ public final class Pipes {
   }
 
   /**
-   * Creates a pipe and returns its read end and write end. Children that other threads start do not inherit them.
+   * Creates a pipe and returns its read end and write end. Children that other threads start do not
+   * inherit them.
    */
   private static int[] newPipe() throws SpawnException {
     while (true) {
@@ -168,7 +167,9 @@ public final class Pipes {
           throw new SpawnException(Native.getLastError());
         }
         int[] ends = pair.getIntArray(0, 2);
-        // If this process was started with a standard descriptor closed, the pipe may get that number, which means something else in a child. Leave such a pipe open to fill the gap, and create another.
+        // If this process was started with a standard descriptor closed, the pipe may get that
+        // number, which means something else in a child. Leave such a pipe open to fill the gap,
+        // and create another.
         if (Math.min(ends[0], ends[1]) >= FIRST_AFTER_STANDARD) {
           return ends;
         }

@@ -1,16 +1,16 @@
 package io.gleaner.worker.handler.posix;
 
 /**
- * Tracks the process groups that must be killed if the worker dies. Implementations must be thread-safe.
+ * Tracks the process groups that must be killed if the worker dies. Implementations must be
+ * thread-safe.
  */
 public interface ProcessGuard {
-  /**
-   * Registers a process group that has just been started. Takes microseconds and never fails.
-   */
+  /** Registers a process group that has just been started. Takes microseconds and never fails. */
   void add(int group);
 
   /**
-   * Unregisters a process group, before the system can reuse its id. Takes microseconds and never fails.
+   * Unregisters a process group, before the system can reuse its id. Takes microseconds and never
+   * fails.
    */
   void remove(int group);
 }

@@ -12,9 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds a command's executable file in the same way as execvp(3).
- */
+/** Finds a command's executable file in the same way as execvp(3). */
 public final class ProgramSearch {
   private static final String DEFAULT_PATH = "/bin:/usr/bin";
   private static final Pattern SHEBANG = Pattern.compile("#![ \t]*([^ \t\n]+)[^\n]*\n");
@@ -25,7 +23,8 @@ public final class ProgramSearch {
   private ProgramSearch() {}
 
   /**
-   * Returns the command itself if it contains a slash, and otherwise the first executable file of that name in PATH. Throws a configuration error if there is no such executable.
+   * Returns the command itself if it contains a slash, and otherwise the first executable file of
+   * that name in PATH. Throws a configuration error if there is no such executable.
    */
   public static Bytes find(Bytes command, Environment environment) {
     GleanerException.refuseIf(command.size() == 0, "the command is empty");
@@ -70,7 +69,8 @@ public final class ProgramSearch {
   }
 
   /**
-   * Returns what is wrong with a script's #! line, or null if nothing is. If the interpreter is missing, the system would misleadingly report that the script does not exist.
+   * Returns what is wrong with a script's #! line, or null if nothing is. If the interpreter is
+   * missing, the system would misleadingly report that the script does not exist.
    */
   private static @Nullable String findShebangProblem(String file) {
     Matcher line;

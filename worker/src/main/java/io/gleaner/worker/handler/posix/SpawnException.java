@@ -1,12 +1,8 @@
 package io.gleaner.worker.handler.posix;
 
-/**
- * Thrown when the system cannot start a process or create the pipes for it.
- */
+/** Thrown when the system cannot start a process or create the pipes for it. */
 public final class SpawnException extends Exception {
-  /**
-   * The exit code that a shell uses when a program does not exist.
-   */
+  /** The exit code that a shell uses when a program does not exist. */
   public static final int NOT_FOUND = 127;
 
   private static final int NOT_EXECUTABLE = 126;
@@ -27,22 +23,19 @@ public final class SpawnException extends Exception {
   }
 
   /**
-   * Returns the exit code that a shell would use: 127 if the program does not exist, and 126 if it cannot be run.
+   * Returns the exit code that a shell would use: 127 if the program does not exist, and 126 if it
+   * cannot be run.
    */
   public int exitCode() {
     return errno == ENOENT || errno == ENOTDIR ? NOT_FOUND : NOT_EXECUTABLE;
   }
 
-  /**
-   * Returns true if the arguments exceed the system's size limit.
-   */
+  /** Returns true if the arguments exceed the system's size limit. */
   public boolean isTooLong() {
     return errno == E2BIG;
   }
 
-  /**
-   * Returns true if the system is temporarily out of descriptors, processes or memory.
-   */
+  /** Returns true if the system is temporarily out of descriptors, processes or memory. */
   public boolean isShortage() {
     return errno == EMFILE || errno == ENFILE || errno == Libc.EAGAIN || errno == ENOMEM;
   }

@@ -11,24 +11,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Starts programs with posix_spawn(3). Each gets its own process group and none of the JVM's own file descriptors. This class is thread-safe.
+ * Starts programs with posix_spawn(3). Each gets its own process group and none of the JVM's own
+ * file descriptors. This class is thread-safe.
  */
 public final class Spawner {
-  /**
-   * Pass this instead of a descriptor to connect a stream to /dev/null.
-   */
+  /** Pass this instead of a descriptor to connect a stream to /dev/null. */
   public static final int DEV_NULL = -1;
 
   private static final Bytes SHELL = Bytes.utf8("/bin/sh");
   private static final int O_RDONLY = 0;
   private static final int O_WRONLY = 1;
   private static final int FIRST_AFTER_STANDARD = 3;
-  // The bytes to allocate for file actions, attributes or a signal set. This is several times what any C library needs.
+  // The bytes to allocate for file actions, attributes or a signal set. This is several times what
+  // any C library needs.
   private static final int STRUCT_BYTES = 1024;
   private static final int SET_PROCESS_GROUP = 0x02;
   private static final int SET_SIGNAL_DEFAULTS = 0x04;
   private static final int SET_SIGNAL_MASK = 0x08;
-  // When descriptors must be closed one by one, close this many beyond the highest open one, because other threads may open more before the child starts.
+  // When descriptors must be closed one by one, close this many beyond the highest open one,
+  // because other threads may open more before the child starts.
   private static final int SPARE_DESCRIPTORS = 64;
 
   private final Memory devNull = new Memory(16);
@@ -52,8 +53,11 @@ public final class Spawner {
   }
 
   /**
-   * Returns a spawner for the user's programs, which get the descriptors and the limit on open files that Gleaner was called with.
-   * @param onlyOldCalls true to avoid the features added in Linux 5.3 and in glibc 2.26 or later, as on an older system
+   * Returns a spawner for the user's programs, which get the descriptors and the limit on open
+   * files that Gleaner was called with.
+   *
+   * @param onlyOldCalls true to avoid the features added in Linux 5.3 and in glibc 2.26 or later,
+   *     as on an older system
    */
   public static Spawner forCommands(Environment environment, boolean onlyOldCalls) {
     InheritedDescriptors descriptors = InheritedDescriptors.of(System.getenv());
@@ -67,10 +71,13 @@ public final class Spawner {
   }
 
   /**
-   * Starts a program. An executable file in an unknown format, such as a script without a #! line, is run by /bin/sh, as execvp(3) does.
+   * Starts a program. An executable file in an unknown format, such as a script without a #! line,
+   * is run by /bin/sh, as execvp(3) does.
+   *
    * @param arguments all arguments, beginning with the program's name
    * @param variables the {@code NAME=value} entries to add to the environment
-   * @param stdin the descriptor to use as standard input, or {@link #DEV_NULL}; likewise {@code stdout} and {@code stderr}
+   * @param stdin the descriptor to use as standard input, or {@link #DEV_NULL}; likewise {@code
+   *     stdout} and {@code stderr}
    */
   public Child spawn(
       Bytes path, List<Bytes> arguments, List<Bytes> variables, int stdin, int stdout, int stderr)
@@ -117,7 +124,8 @@ public final class Spawner {
   }
 
   /**
-   * Builds a C string array in one allocation: a null-terminated list of pointers, followed by the strings.
+   * Builds a C string array in one allocation: a null-terminated list of pointers, followed by the
+   * strings.
    */
   private static Memory strings(List<Bytes> all) {
     int pointers = (all.size() + 1) * Long.BYTES;
@@ -159,7 +167,8 @@ public final class Spawner {
       Libc.CloseFrom.posix_spawn_file_actions_addclosefrom_np(actions, descriptors.highest() + 1);
       return;
     }
-    // The JVM's sockets are not close-on-exec, so close every descriptor number, whether it is open or not.
+    // The JVM's sockets are not close-on-exec, so close every descriptor number, whether it is open
+    // or not.
     int last = FIRST_AFTER_STANDARD + SPARE_DESCRIPTORS;
     String[] open = new File("/proc/self/fd").list();
     for (String fd : open == null ? new String[0] : open) {
@@ -169,7 +178,8 @@ public final class Spawner {
   }
 
   /**
-   * Adds actions that close descriptors 3 to {@code last}, except the inherited ones. Errors are ignored: they mean that the number is above the limit on open files, and so is not open.
+   * Adds actions that close descriptors 3 to {@code last}, except the inherited ones. Errors are
+   * ignored: they mean that the number is above the limit on open files, and so is not open.
    */
   private void closeUpTo(Pointer actions, int last) {
     for (int fd = FIRST_AFTER_STANDARD; fd <= last; fd++) {
@@ -180,7 +190,9 @@ public final class Spawner {
   }
 
   /**
-   * Builds the spawn attributes shared by all children. They reset the signals that the JVM blocks or ignores, and start a new session, which a terminal's Ctrl-C does not reach. glibc before 2.26 cannot start a session, so there the child only gets its own process group.
+   * Builds the spawn attributes shared by all children. They reset the signals that the JVM blocks
+   * or ignores, and start a new session, which a terminal's Ctrl-C does not reach. glibc before
+   * 2.26 cannot start a session, so there the child only gets its own process group.
    */
   private static Memory attributes(boolean onlyOldCalls) {
     Memory attributes = new Memory(STRUCT_BYTES);
@@ -188,7 +200,8 @@ public final class Spawner {
     Libc.posix_spawnattr_init(attributes);
     if ((onlyOldCalls || !setFlags(attributes, Libc.SPAWN_SETSID))
         && !setFlags(attributes, SET_PROCESS_GROUP | Libc.SPAWN_USEVFORK)) {
-      // A child in the worker's own process group could not be killed together with its descendants.
+      // A child in the worker's own process group could not be killed together with its
+      // descendants.
       throw GleanerException.configuration(
           "This system's C library cannot start a command in a process group of its own.");
     }
@@ -200,7 +213,8 @@ public final class Spawner {
       Libc.sigdelset(set, Libc.SIGSTOP);
       Libc.posix_spawnattr_setsigdefault(attributes, set);
     }
-    // Reset SIGCHLD. If it was inherited as ignored, the system would reap children automatically and their exit codes would be lost.
+    // Reset SIGCHLD. If it was inherited as ignored, the system would reap children automatically
+    // and their exit codes would be lost.
     Libc.signal(Libc.SIGCHLD, null);
     return attributes;
   }

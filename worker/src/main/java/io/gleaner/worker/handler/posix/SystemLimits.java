@@ -4,7 +4,8 @@ import io.gleaner.process.ProcessLimit;
 import java.util.function.Consumer;
 
 /**
- * Reduces a worker's concurrency to fit the system's limits on open files and processes. Otherwise, commands would hit those limits and fail through no fault of their items.
+ * Reduces a worker's concurrency to fit the system's limits on open files and processes. Otherwise,
+ * commands would hit those limits and fail through no fault of their items.
  */
 public final class SystemLimits {
   /** For the guard with its timers, and for threads that the worker starts later. */
@@ -13,7 +14,9 @@ public final class SystemLimits {
   private SystemLimits() {}
 
   /**
-   * Returns how many of the {@code wanted} commands can run at once, at least 1, and warns if that is fewer than wanted. Call this before opening the handler, because it also adjusts the process's limit on open files.
+   * Returns how many of the {@code wanted} commands can run at once, at least 1, and warns if that
+   * is fewer than wanted. Call this before opening the handler, because it also adjusts the
+   * process's limit on open files.
    */
   public static int fit(int wanted, Consumer<String> warning) {
     long processes = RESERVED_PROCESSES + (long) ProcessLimit.PER_COMMAND * wanted;

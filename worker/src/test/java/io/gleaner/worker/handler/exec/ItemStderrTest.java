@@ -31,7 +31,8 @@ class ItemStderrTest {
     assertThat(lines).hasSize(3).noneMatch(line -> line.contains("\ufffd"));
     assertThat(String.join("", lines)).isEqualTo("x" + "ä".repeat(ItemStderr.MAX_LINE_BYTES));
     assertThat(lines)
-        .allMatch(line -> line.getBytes(StandardCharsets.UTF_8).length <= ItemStderr.MAX_LINE_BYTES);
+        .allMatch(
+            line -> line.getBytes(StandardCharsets.UTF_8).length <= ItemStderr.MAX_LINE_BYTES);
   }
 
   @Test

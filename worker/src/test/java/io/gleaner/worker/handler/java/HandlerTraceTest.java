@@ -14,7 +14,8 @@ class HandlerTraceTest {
   @Test
   void theInnermostFrameOfTheHandlersPackageComesLast() {
     Throwable thrown =
-        thrownIn("com.library.Parser", "org.junit.jupiter.api.sub.Helper", HANDLER.getName(), WORKER);
+        thrownIn(
+            "com.library.Parser", "org.junit.jupiter.api.sub.Helper", HANDLER.getName(), WORKER);
 
     assertThat(HandlerTrace.format(thrown, HANDLER))
         .contains("at com.library.Parser.run(")
@@ -23,7 +24,8 @@ class HandlerTraceTest {
 
   @Test
   void aHandleMethodInheritedFromAnotherPackageIsNamed() {
-    Throwable thrown = thrownIn("com.library.Parser", "com.example.Base", WORKER, "java.lang.Thread");
+    Throwable thrown =
+        thrownIn("com.library.Parser", "com.example.Base", WORKER, "java.lang.Thread");
 
     assertThat(HandlerTrace.format(thrown, HANDLER))
         .endsWith("\nthrown at com.example.Base.run(File.java:7)");
