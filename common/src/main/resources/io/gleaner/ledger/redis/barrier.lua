@@ -1,9 +1,12 @@
--- Writes, always: what is answered behind this write is answered behind all that was written before (docs/internals/protocol.md).
--- Stands alone, without the prelude.
--- KEYS  1 a counter for when there is no Job, 2 the Job's hash
--- Returns the server's run_id, the Job's uid (empty if there is none), and how many barriers of it were begun, and how many of
---         these before this run of the server; then how many replicas are online
-local SECONDS = 60 -- this counter means nothing, and nobody would delete it
+-- Begins a durability barrier by making a write. Once this write is durable, so are all earlier ones (see
+-- docs/internals/protocol.md). The Job's barriers are counted, so that a client can detect that Redis has lost writes.
+-- This script runs without prelude.lua.
+--
+-- KEYS  1 a dummy counter, written if there is no Job; 2 the Job's hash
+-- ARGV  none
+-- Returns: the server's run_id, the Job's uid (empty if there is no Job), the number of barriers begun for the Job, how
+--          many of those were begun before this Redis process started, and the number of replicas online
+local SECONDS = 60 -- the dummy counter expires, because nothing else would delete it
 
 local runId = string.match(redis.call('INFO', 'server'), 'run_id:(%x+)')
 local _, replicas = string.gsub(redis.call('INFO', 'replication'), 'state=online', '')

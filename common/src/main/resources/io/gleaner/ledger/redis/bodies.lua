@@ -1,7 +1,11 @@
--- Reads dead letters, items that wait to be published again, or found ones; changes nothing. Items and errors can be large, and a server ends
--- a connection that listens to hints when too much waits to be sent.
--- ARGV  d for dead letters, r for items to publish again, f for found ones; in how many bytes; number of indexes, the indexes
--- Returns 'bodies', how many of the indexes were read, index and value of each that is there
+-- Reads dead letters, items that wait to be republished, or found items, without changing anything. The reply's size is
+-- limited, because values can be large and Redis disconnects a subscribed client whose output buffer grows too much.
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid (ignored); 'd' for dead letters, 'r' for items to republish or 'f' for found items; the maximum size in
+--       bytes, which the first value may exceed; the number of indexes; the indexes
+-- Returns: the time, 'bodies', how many of the indexes were processed, and a list with the index and value of each one
+--          that exists
 local hash, bytes, count = ({d = DEAD, r = REPUBLISH, f = FOUND})[text()], number(), number()
 local found, size = {}, 0
 for i = 1, count do

@@ -1,7 +1,9 @@
--- Commits what was done of a chunk (LedgerRequest.CommitChunk; Chunks.commit).
--- ARGV  worker; the chunk, its token, a bit for each of its items that is done, how many, their results (see ResultBlob); number of
---       items that go on alone, the indexes
--- Returns as exchange.lua, with one commit and no claims
+-- Commits the finished items of a chunk and ends the chunk's lease (LedgerRequest.CommitChunk; model: Chunks.commit).
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid; worker; the chunk's index; its token; a bitmap of its items that are done; their number; their results
+--       (see ResultBlob); the number of items that continue under their own lease; their indexes
+-- Returns: the same reply as exchange.lua, with one commit outcome and no claim outcomes
 local worker, chunk, token = text(), text(), text()
 local done, count, results = text(), number(), text()
 local lease = leaseOf(chunk)
@@ -12,7 +14,8 @@ if mine and count > 0 then
   put('doneCount', job.doneCount + count)
 end
 for _, index in ipairs(texts()) do
-  -- Refused or not, its handler may still run: it is listed until the worker gives it back.
+  -- Even if the commit is refused, the item's handler may still be running, so its grant is listed until it is
+  -- released.
   redis.call('ZADD', GRANTS, 0, worker .. ' ' .. index .. ' ' .. token)
   if mine then
     putLease(LEASES, index, token, 1, now + job.leaseMillis, false, worker)

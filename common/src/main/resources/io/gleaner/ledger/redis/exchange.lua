@@ -1,15 +1,19 @@
--- Commits outcomes, then claims items (LedgerRequest.Exchange; Exchanging).
--- ARGV  worker; number of commits, each: index, token, kind of outcome, result (see ResultBlob), attempt, jitter, for how many
---       milliseconds nothing starts, tail of standard error, number of items that it has found, their bodies;
---       number of claims, each: index, jitter, 1 when in a batch, 1 when nothing will run beside it, 1 when its body
---       follows, the body
--- Returns 'exchanged', the commits' outcomes, the claims' outcomes, the view; an outcome is an array of its name and its numbers
+-- Commits outcomes and then claims items (LedgerRequest.Exchange; model: Exchanging).
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid; worker;
+--       the number of commits, and for each: index, token, kind of outcome, result (see ResultBlob), attempt, jitter,
+--       pause in milliseconds, end of standard error, number of found items, their bodies;
+--       the number of claims, and for each: index, jitter, 1 if in a batch, 1 if no other item will run at the same
+--       time, 1 if the body follows, the body
+-- Returns: the time, 'exchanged', the commit outcomes, the claim outcomes, the view. Each outcome is an array of its
+--          name and its fields (see CommitOutcome and ClaimOutcome).
 local MAX_ITEMS = 2147483647 -- LedgerSpec.MAX_ITEMS
 local OUTRUN = 'another attempt was done first'
 
 local worker = text()
 
--- Worth another attempt or not, an item was not done.
+-- Records a failed attempt. The item is scheduled for a retry, left to its concurrent attempt, or made a dead letter.
 local function failed(index, token, kind, result, attempt, jitter, errorTail, lease, backup)
   local mine = backup and backup.token == token and backup or lease
   local _, _, item, _, _, exitCode, _, millis, _, error = struct.unpack('>I4c0i8I4c0i4Bi4i8i8I4c0I4c0', result, 9)
@@ -38,7 +42,7 @@ local function failed(index, token, kind, result, attempt, jitter, errorTail, le
   return {'retryAfter', wait}
 end
 
--- What an item has found are items behind all others (FoundItems.register). Returns the index of the first.
+-- Appends the items that an item has found to the Job, and returns the first new index (model: FoundItems.register).
 local function register(index, found)
   local first = job.total
   for i, body in ipairs(found) do
@@ -49,7 +53,8 @@ local function register(index, found)
   return first
 end
 
--- What was found is done: with the last of them, what is known of its finder goes too (FoundItems.done).
+-- Deletes the body of a found item that is done. With the last item of a finder, the finder's entry is deleted too
+-- (model: FoundItems.done).
 local function forgetFound(index)
   local value = redis.call('HGET', FOUND, index)
   if not value then
@@ -65,8 +70,10 @@ local function forgetFound(index)
   end
 end
 
--- Whoever has the delivery of an item that is done publishes what it has found: the first one may have died over it
--- (FoundItems.claim). Redis cuts off who listens to hints when 32 MB wait for it: beyond some bytes it is to ask again.
+-- claimTerminal answers the claim of a finished item. The answer lists any unfinished items that it found, because the
+-- worker that committed it may have died before publishing them (model: FoundItems.claim). Redis disconnects a
+-- subscribed client with 32 MB of pending output, so once a reply has MOST_TOLD bytes of such items, further finders
+-- must be claimed again.
 local MOST_TOLD = 8388608 -- FoundItems.MOST_TOLD
 local told = 0
 local function claimTerminal(index)
@@ -89,9 +96,10 @@ local function claimTerminal(index)
   return #outcome > 1 and outcome or {'terminal'}
 end
 
+-- Applies one commit and returns its outcome.
 local function commit(index, token, kind, result, attempt, jitter, pause, errorTail, found)
   local lease, backup = leaseOf(index), backupOf(index)
-  -- A terminal item has no lease, so this refuses its commits too.
+  -- A finished item has no lease, so this check also refuses its commits.
   if ended() or not (lease and lease.token == token or backup and backup.token == token) then
     return {'refused'}
   end
@@ -106,7 +114,8 @@ local function commit(index, token, kind, result, attempt, jitter, pause, errorT
     fail('TooManyItems')
     return {'refused'}
   end
-  -- What takes memory comes first: a Redis that has none refuses a script's first write only if it is one of these.
+  -- The write that needs memory comes first. When Redis is out of memory, it rejects a script only if the script's
+  -- first write is one that needs memory.
   redis.call('SETBIT', DONE, index, 1)
   put('doneCount', job.doneCount + 1)
   unlease(index)
@@ -127,16 +136,18 @@ local function commit(index, token, kind, result, attempt, jitter, pause, errorT
   return first and {'found', first} or {'committed'}
 end
 
+-- Stores a lease in the hash `key`, lists the grant under the worker, and returns the 'granted' outcome.
 local function grant(key, index, token, attempt, batch)
   putLease(key, index, token, attempt, now + job.leaseMillis, batch, worker)
   redis.call('ZADD', GRANTS, 0, worker .. ' ' .. index .. ' ' .. token)
   return {'granted', tonumber(token), attempt}
 end
 
--- Grants something anew, unless nothing of the Job may start now (Pace.start). Each worker is told a turn of its own, so that they
--- do not all come at once.
+-- start makes a new grant, unless the rate limit or a pause forbids a start now (model: Pace.start). Each waiting
+-- worker is then given a different time to ask again, so that they do not all return at once. The constants are in
+-- microseconds.
 local LONGEST_TURN, SHORTEST_CATCH_UP, LONGEST_CATCH_UP = 1000000, 10000, 500000
-local turn -- this worker's, once it has one
+local turn -- the time at which this worker should ask again, once it has been assigned
 local function start(key, index, attempt, batch)
   local due = math.max(job.lastStart + job.step, job.pausedUntil)
   if micros < due then
@@ -148,7 +159,8 @@ local function start(key, index, attempt, batch)
     return {'tooSoon', math.ceil((turn - micros) / 1000)}
   end
   if job.step > 0 then
-    -- A start that comes a little late does not put off the next ones; but nothing is made up for after a pause.
+    -- A slightly late start does not delay the following ones, but starts that were missed during a long gap are not
+    -- made up.
     local late = micros - due
     local catchUp = math.min(math.max(math.floor(job.step / 2), SHORTEST_CATCH_UP), LONGEST_CATCH_UP)
     put('lastStart', late > math.max(job.step, LONGEST_TURN) and micros or micros - math.min(late, catchUp))
@@ -156,7 +168,8 @@ local function start(key, index, attempt, batch)
   return grant(key, index, digits(newToken()), attempt, batch)
 end
 
--- A claim of what another holds: its own backup's grant again, a backup where one was sought, or nil (Speculating.claim).
+-- Handles the claim of an item that another worker holds (model: Speculating.claim). Repeats the grant if this worker
+-- already runs the backup attempt, starts a backup attempt if one was requested, and otherwise returns nil.
 local function claimBackup(index, lease, batch)
   local backup = backupOf(index)
   if backup and now >= backup.expiresAt then
@@ -170,7 +183,7 @@ local function claimBackup(index, lease, batch)
   return nil
 end
 
--- Why nobody is granted anything now, or nil.
+-- Returns the claim outcome that says why nothing can be granted now, or nil if grants are possible.
 local function closed()
   if job.suspended == 1 then
     return {'suspended'}
@@ -184,7 +197,7 @@ local function resultsFull()
   return job.maxResultBytes >= 0 and job.resultBytes >= job.maxResultBytes and {'resultsFull', job.resultBytes} or nil
 end
 
--- Whether an item of a chunk has found some that are not done.
+-- Returns true if an item of this chunk has found items that are not done yet.
 local function hasFinder(chunk)
   for index = firstOf(chunk), job.total > job.mark and firstOf(chunk) + job.chunk - 1 or -1 do
     if redis.call('HEXISTS', FOUND, 'by ' .. digits(index)) == 1 then
@@ -194,7 +207,7 @@ local function hasFinder(chunk)
   return false
 end
 
--- A chunk is granted once (Chunks.claim).
+-- Answers the claim of a chunk, which is granted at most once (model: Chunks.claim).
 local function claimChunk(chunk)
   if job.chunk == 0 or job.total >= 0 and firstOf(chunk) + job.chunk > job.mark then
     return {'notAnItem'}
@@ -219,7 +232,8 @@ local function claimChunk(chunk)
   return resultsFull() or start(LEASES, chunk, 1, true)
 end
 
--- Whoever claims an item alone loosens its chunk, unless that is leased: then returns for how long (Chunks.leave).
+-- Makes the chunk of an individually claimed item loose, and returns nil. If the chunk is leased, returns the
+-- milliseconds left of that lease instead (model: Chunks.leave).
 local function leaveChunk(index)
   local chunk = job.chunk > 0 and chunkOf(index)
   if not chunk or isLoose(chunk) then
@@ -233,7 +247,7 @@ local function leaveChunk(index)
   return nil
 end
 
--- What becomes of an item that nobody holds.
+-- Answers the claim of an item that has no lease.
 local function claimFree(index, batch, isolated, body)
   local wait = leaveChunk(index)
   if wait then
@@ -259,6 +273,7 @@ local function claimFree(index, batch, isolated, body)
     or start(LEASES, index, history.attempts + 1, batch)
 end
 
+-- Answers one claim of an item or chunk.
 local function claim(index, jitter, batch, isolated, body)
   if ended() then
     return {'ended'}
@@ -306,7 +321,8 @@ for i = 1, number() do
   claimed[i] = claim(index, jitter, batch, isolated, text() == '1' and text() or nil)
   granted = granted or claimed[i][1] == 'granted'
 end
--- Whoever is granted something may come second, and is awaited for as long as it is registered (Speculating.granted).
+-- With backup attempts, a worker that gets a grant may lose the race and still be running when the Job ends. The end
+-- waits only for live workers, so refresh this worker's registration (model: Speculating.granted).
 local record = job.speculate == 1 and granted and redis.call('HGET', WORKERS, worker)
 if record then
   seen(worker, string.match(record, '^%d+ %d+ (.*)$'))

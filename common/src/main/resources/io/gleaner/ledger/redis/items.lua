@@ -1,9 +1,11 @@
--- Put after the prelude in scripts that deal with leases: leases, histories, lost attempts, results and dead letters.
+-- Shared functions for leases, item histories, lost attempts, results and dead letters. This file follows prelude.lua
+-- in the scripts that need them, and reads no arguments.
 
 local LOST = 'lost with its worker'
 local RESULT_OVERHEAD = 64 -- ResultBlob.OVERHEAD
 
--- A backup's value may also be 'wanted' or 'spent', which are no leases.
+-- Parses a stored lease. Returns nil if there is none, or if the value is one of the backup markers 'wanted' and
+-- 'spent'.
 local function leaseIn(value)
   if not value then
     return nil
@@ -17,18 +19,18 @@ local function leaseOf(index)
   return leaseIn(redis.call('HGET', LEASES, index))
 end
 
--- Puts a lease among LEASES, or BACKUPS.
+-- Stores a lease in the hash `key`, which is LEASES or BACKUPS.
 local function putLease(key, index, token, attempt, expiresAt, batch, worker)
   redis.call(
     'HSET', key, index, token .. ' ' .. digits(attempt) .. ' ' .. digits(expiresAt) .. (batch and ' 1 ' or ' 0 ') .. worker)
 end
 
--- The lease of the item's backup attempt, nil where none runs (LedgerDraft.backup).
+-- Returns the lease of the item's backup attempt, or nil if none is running (model: LedgerDraft.backup).
 local function backupOf(index)
   return job.speculate == 1 and leaseIn(redis.call('HGET', BACKUPS, index)) or nil
 end
 
--- Ends the item's lease, and what there is of a backup with it: of two attempts the other one's worker hears of it.
+-- Ends the item's lease and removes any backup attempt. If two attempts were running, a hint notifies the other worker.
 local function unlease(index)
   redis.call('HDEL', LEASES, index)
   if job.speculate == 1 then
@@ -39,13 +41,14 @@ local function unlease(index)
   end
 end
 
--- The later of two tokens.
+-- Returns the later of two tokens.
 local function newest(one, other)
   return tonumber(one) < tonumber(other) and other or one
 end
 
--- How strongly an item is suspected of killing workers (ItemHistory.Suspicion). A SUSPECT is never granted in a batch, and an
--- ISOLATED item only to a worker that runs nothing beside it. Versions that do not know ISOLATED read it as UNSUSPECTED.
+-- The levels of suspicion that an item kills workers (model: ItemHistory.Suspicion). A SUSPECT item is never granted in
+-- a batch, and an ISOLATED item is granted only to a worker that runs nothing else. Versions that do not know ISOLATED
+-- read it as UNSUSPECTED.
 local UNSUSPECTED, SUSPECT, ISOLATED = 0, 1, 2
 
 local NO_HISTORY = {attempts = 0, notBefore = 0, releases = 0, suspicion = UNSUSPECTED, error = '', token = '0', failures = ''}
@@ -62,7 +65,7 @@ local function historyOf(index)
     suspicion = tonumber(suspicion), error = string.sub(rest, 1, tonumber(length)), token = token, failures = string.sub(rest, tonumber(length) + 1)}
 end
 
--- Writes an item's history: what it was before, but for what is given.
+-- Writes an item's history, taking each field from `given` if it is set there and otherwise from `before`.
 local function putHistory(index, before, given)
   local it = setmetatable(given, {__index = before})
   redis.call(
@@ -71,12 +74,12 @@ local function putHistory(index, before, given)
       it.token .. ' ' .. #it.error .. ' ' .. it.error .. it.failures)
 end
 
--- An item that has failed keeps that error.
+-- Returns the error to record for a lost attempt. An error from an earlier failure is kept.
 local function lostUnless(history)
   return history.error == '' and LOST or history.error
 end
 
--- Packed failures (see LedgerBlobs) with one more; the oldest goes when there are too many.
+-- failuresAnd appends one failed attempt to a packed list (see LedgerBlobs), and drops the oldest if the list is full.
 local MOST_FAILURES = 10 -- ItemHistory.MOST_FAILURES
 local FAILURE = '>i4I4c0i4i8i8I4c0'
 local function failuresAnd(failures, attempt, worker, exitCode, time, millis, error)
@@ -90,13 +93,15 @@ local function failuresAnd(failures, attempt, worker, exitCode, time, millis, er
   return kept .. struct.pack(FAILURE, attempt, #worker, worker, exitCode, time, millis, #error, error)
 end
 
--- The same with an attempt that its worker did not end: a token is the time of its grant.
+-- Appends a failed attempt that its worker did not report. The duration is computed from the token, which is the time
+-- of the grant.
 local function failuresAndEnded(failures, lease, time, why)
   local millis = math.max(0, time - math.floor(tonumber(lease.token) / 1000))
   return failuresAnd(failures, lease.attempt, lease.worker, -1, time, millis, why)
 end
 
--- RetryPolicy: doubling up to a cap, half of it fixed and half by jitter (in thousandths).
+-- Returns the retry delay in milliseconds, as RetryPolicy defines it. The delay doubles up to a maximum; half of it is
+-- fixed, and the other half is scaled by jitter (in thousandths).
 local function delayAfter(failures, jitter)
   if failures <= 0 then
     return 0
@@ -106,8 +111,8 @@ local function delayAfter(failures, jitter)
   return half + math.floor(half * jitter / 1000)
 end
 
--- One of two attempts has ended and has not decided the item: the other is all that is left (Speculating.goOn). Returns its
--- lease.
+-- Handles the end of one of two concurrent attempts that did not decide the item. The other attempt takes over the
+-- item's lease, which is returned (model: Speculating.goOn).
 local function goOn(index, first, second, secondEnded, counts, before, given)
   local left = secondEnded and first or second
   local number = first.attempt
@@ -123,7 +128,8 @@ local function goOn(index, first, second, secondEnded, counts, before, given)
   return left
 end
 
--- One of two attempts ended with its worker (Speculating.lose). Returns the other's lease.
+-- Records that one of two concurrent attempts was lost with its worker, and returns the other's lease (model:
+-- Speculating.lose).
 local function loseOneOfTwo(index, first, second, secondEnded, time)
   local lost = secondEnded and second or first
   if not live(lost.worker) then
@@ -135,21 +141,24 @@ local function loseOneOfTwo(index, first, second, secondEnded, time)
     releases = 0, error = lostUnless(before), failures = failuresAndEnded(before.failures, lost, time, LOST)})
 end
 
--- Of a batch nothing counts, since it may not have been started; but it is granted alone from now on.
+-- Records the loss of an item that was granted in a batch. The attempt does not count, because it may never have
+-- started, but the item is no longer granted in batches.
 local function drop(index, lease)
   local before = historyOf(index)
   putHistory(index, before, {releases = 0, suspicion = math.max(before.suspicion, SUSPECT), token = lease.token})
 end
 
--- Returns whether a worker is registered with more than one slot. Their number is at byte 20 of its description (LedgerBlobs).
+-- Returns true if a worker is registered with more than one slot. The slot count is at byte 20 of its description (see
+-- LedgerBlobs).
 local function hasSeveralSlots(worker)
   local record = redis.call('HGET', WORKERS, worker)
   local description = record and string.match(record, '^%d+ %d+ ()')
   return description and struct.unpack('>i4', record, description + 20) > 1
 end
 
--- Returns an item's attempts and suspicion after an attempt that ended with its worker (Suspects.blame). If other items may have
--- run beside it, one of them may be the cause, so that attempt is never the item's last.
+-- Returns an item's attempt count and suspicion after an attempt was lost with its worker (model: Suspects.blame). If
+-- other items may have been running on that worker, one of them may be the cause, so this attempt is never the item's
+-- last.
 local function blame(before, lease)
   if before.suspicion == ISOLATED or not hasSeveralSlots(lease.worker) then
     return lease.attempt, before.suspicion
@@ -158,22 +167,25 @@ local function blame(before, lease)
   return math.min(lease.attempt, job.maxAttempts - 1), isolate and ISOLATED or SUSPECT
 end
 
+-- Returns the index of a chunk's first item.
 local function firstOf(chunk)
   return (-1 - chunk) * job.chunk
 end
 
+-- Returns the negative index of the chunk that contains an item, as text.
 local function chunkOf(index)
   return '-' .. digits(math.floor(tonumber(index) / job.chunk) + 1)
 end
 
--- Whatever ended its lease: from now on the items of the chunk that are left are single ones.
+-- Makes a chunk loose: it is never granted again, and its remaining items are handled individually.
 local function loosen(chunk)
   redis.call('SETBIT', LOOSE, -1 - chunk, 1)
   redis.call('HDEL', LEASES, chunk)
   redis.call('HDEL', HISTORIES, chunk)
 end
 
--- A chunk that ended with its worker: no attempt counts, and each item is granted alone (Chunks.lose).
+-- Records that a chunk was lost with its worker. No attempt counts, and its items are no longer granted in batches
+-- (model: Chunks.lose).
 local function loseChunk(chunk, lease)
   loosen(chunk)
   for index = firstOf(chunk), firstOf(chunk) + job.chunk - 1 do
@@ -181,7 +193,8 @@ local function loseChunk(chunk, lease)
   end
 end
 
--- An attempt that ended with its worker counts; the first loss costs no delay. Of a batch none does.
+-- Records that a lease was lost with its worker. The attempt counts unless it was in a batch or chunk. The loss of a
+-- first attempt causes no retry delay.
 local function lose(index, lease, time, jitter)
   unlease(index)
   if not live(lease.worker) then
@@ -200,14 +213,16 @@ local function lose(index, lease, time, jitter)
     error = lostUnless(before), token = newest(lease.token, before.token), failures = failuresAndEnded(before.failures, lease, time, LOST)})
 end
 
--- Calls act(index, lease) for every lease. Only for what is rare: a restart, a dead worker.
+-- Calls act(index, lease) for every lease. This is slow, so it is used only for rare events such as a restart or a dead
+-- worker.
 local function eachLease(act)
   for _, index in ipairs(redis.call('HKEYS', LEASES)) do
     act(index, leaseOf(index))
   end
 end
 
--- Ends what lease a chunk has had, which was lost when it has one, or when a restart has dropped it (Chunks.end).
+-- Makes a chunk loose. It counts as lost if it still has a lease, or had one that a Redis restart dropped (model:
+-- Chunks.end).
 local function endChunk(chunk, lease)
   local token = historyOf(chunk).token
   if lease then
@@ -219,7 +234,8 @@ local function endChunk(chunk, lease)
   end
 end
 
--- In front of a value stand how many results it has, and what they count towards the limit on waiting ones (ResultBlob).
+-- Appends a value to the uncollected results. Its first eight bytes hold the number of results in it and the size that
+-- they count towards the limit on uncollected results (see ResultBlob).
 local function addResult(value)
   local count, bytes = struct.unpack('>I4I4', value)
   redis.call('RPUSH', RESULTS, value)
@@ -229,19 +245,19 @@ local function addResult(value)
   put('resultBytes', job.resultBytes + bytes)
 end
 
--- ResultBlob's format, of an item that becomes a dead letter without a handler's outcome.
+-- Encodes, in ResultBlob's format, the result of an item that becomes a dead letter without an outcome from a handler.
 local function packResult(index, item, attempt, worker, exitCode, error)
   return struct.pack(
     '>I4I4I4c0i8I4c0i4Bi4i8i8I4I4c0I4I4', 1, RESULT_OVERHEAD + #error + #item, #worker, worker, tonumber(index), #item, item,
     attempt, 0, exitCode, now, 0, 0, #error, error, 0, 0)
 end
 
--- LedgerBlobs' format.
+-- Encodes a dead letter in the format that LedgerBlobs reads.
 local function packLetter(item, attempts, exitCode, error, errorTail, failures)
   return struct.pack('>I4c0i4i4I4c0I4c0', #item, item, attempts, exitCode, #error, error, #errorTail, errorTail) .. failures
 end
 
--- The item becomes terminal as a dead letter; earlier are the failures before the one that decided.
+-- Makes the item a dead letter and adds its result. `earlier` holds the failed attempts before the final one.
 local function bury(index, letter, result, earlier)
   redis.call('HSET', DEAD, index, letter)
   deadCount = nil

@@ -1,6 +1,9 @@
--- Asks for or renews the lead (LedgerRequest.Lead; Filling.lead).
--- ARGV  holder, for how many milliseconds
--- Returns 'leading', token; or 'notLeader', holder, for how many milliseconds
+-- Acquires or renews the lead (LedgerRequest.Lead; model: Filling.lead).
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid; the caller's name; how long the lead should last, in milliseconds
+-- Returns: the time, and then either 'leading' and the leader token, or 'notLeader', the current leader and the
+--          milliseconds until its lead expires
 local holder, ttl = text(), number()
 local held = job.leaderToken ~= 0 and now < job.leaderUntil
 if held and job.leaderHolder ~= holder then

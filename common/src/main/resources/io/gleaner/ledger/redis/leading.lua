@@ -1,13 +1,18 @@
--- What only the leader may ask for (LedgerRequest.OfLeader).
--- ARGV  leader token, the request's name, then what stands at its function
--- Returns what its function does, else 'accepted'
+-- Handles the requests that only the leader may send (LedgerRequest.OfLeader). Each has a function below, named after
+-- its class.
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid; the leader token; the request's name; then the arguments documented at the request's function
+-- Returns: the time, and then the reply documented at the function, or 'accepted' if none is
 local refused = refusal(number(), false)
 if refused then
   return refused
 end
 local requests = {}
 
--- Filling.amend. ARGV: the spec. Returns 'taken', the spec that stays, where the lease, backup attempts or chunks would be others.
+-- Replaces the Job's spec (model: Filling.amend). ARGV: the new spec.
+-- Returns 'taken' and the unchanged spec if the lease duration, the setting for backup attempts or the chunk size would
+-- change.
 function requests.Amend()
   local spec = text()
   local numbers = numbersIn(spec)
@@ -16,17 +21,18 @@ function requests.Amend()
       return reply('taken', redis.call('HGET', JOB, 'spec'))
     end
   end
-  -- Whoever waits for a turn by another rate asks again.
+  -- Notify the workers of a new rate, so that those waiting under the old rate ask again.
   changed = changed or numbers.step ~= job.step
   putSpec(spec, numbers)
   endIfOver()
 end
 
+-- Gives up the lead.
 function requests.StepDown()
   putAll({leaderHolder = '', leaderToken = 0, leaderUntil = 0})
 end
 
--- Filling.filled. ARGV: mark, digest.
+-- Advances the mark, below which the broker has confirmed every item (model: Filling.filled). ARGV: mark, digest.
 function requests.Filled()
   local mark, digest = number(), text()
   if mark > job.mark and job.total < 0 then
@@ -35,29 +41,31 @@ function requests.Filled()
   end
 end
 
--- Filling.seal. ARGV: total. Returns 'sealRefused', mark, total where it is not.
+-- Records that the input has ended (model: Filling.seal). ARGV: the number of input items.
+-- Returns 'sealRefused', the mark and the Job's total if that number differs from the mark.
 function requests.Seal()
   local total = number()
   if total ~= job.mark then
     return reply('sealRefused', job.mark, job.total)
   end
-  -- Of a sealed Job the mark is the input's end, and the total has what was found since.
+  -- In a sealed Job the mark is the end of the input, and the total also counts the items found since, so it is set
+  -- only once.
   if job.total < 0 then
     put('total', total)
-    -- Whoever has found items waits for it.
+    -- Notify the workers, because commits with found items wait for the seal.
     changed = true
     endIfOver()
   end
 end
 
--- JobEnd.told.
+-- Records that the --on-end notification of this generation was delivered (model: JobEnd.told).
 function requests.Told()
   if ended() then
     put('told', job.generation)
   end
 end
 
--- ARGV: 1 to suspend or 0 to resume.
+-- Suspends or resumes the Job. ARGV: 1 to suspend, 0 to resume.
 function requests.Suspend()
   local suspended = number()
   if suspended ~= job.suspended then
@@ -66,17 +74,18 @@ function requests.Suspend()
   end
 end
 
--- Done before any request is answered.
+-- Does nothing, because refusal() has already checked the deadline.
 function requests.CheckDeadline() end
 
--- ARGV: reason.
+-- Ends the Job as failed. ARGV: the reason.
 function requests.Fail()
   fail(text())
 end
 
--- Workers.revoke. ARGV: worker. Returns 'revoked', the indexes that it held, ascending.
+-- Ends the leases of a dead worker and deregisters it (model: Workers.revoke). ARGV: worker.
+-- Returns 'revoked' and the indexes that the worker held, in ascending order.
 function requests.Revoke()
-  local MAX_HINTS = 1000 -- who is told less finds out when the lease would have ended
+  local MAX_HINTS = 1000 -- items without a hint are claimed again when their leases would have expired
   local worker, held = text(), {}
   eachLease(function(index, lease)
     local backup = backupOf(index)
@@ -91,13 +100,13 @@ function requests.Revoke()
       end
     end
   end)
-  -- Only now, because its record says whether the items had neighbours.
+  -- Remove the worker last, because lose() reads its slot count to decide whether other items may be to blame.
   forget(worker)
   table.sort(held)
   return reply('revoked', held)
 end
 
--- Collecting.discard. ARGV: position before which all are deleted.
+-- Deletes collected results (model: Collecting.discard). ARGV: the position before which results are deleted.
 function requests.Discard()
   -- The results of a chunk are one value, which stays until all of them are collected.
   local gone, from, weight = valuesBefore(number())
@@ -110,12 +119,13 @@ function requests.Discard()
   end
 end
 
--- Retrying. ARGV: number of indexes (0 for all dead letters), each index.
--- Returns 'retrying', the indexes moved, 1 when the Job was reopened; or 'busy', number of workers.
+-- Moves dead letters to the items to republish, and reopens the Job if it has ended (model: Retrying).
+-- ARGV: the number of indexes (0 for all dead letters), the indexes.
+-- Returns 'retrying', the indexes moved and 1 if the Job was reopened; or 'busy' and the number of live workers.
 function requests.Retry()
   local reopen, workers = ended(), 0
   for _, worker in ipairs(redis.call('HKEYS', WORKERS)) do
-    -- A registration that has expired is none: its worker died without a word.
+    -- An expired registration does not count, because that worker died without leaving.
     workers = workers + (live(worker) and 1 or 0)
   end
   if reopen and (workers > 0 or not quiescent()) then
@@ -132,12 +142,12 @@ function requests.Retry()
     if letter then
       redis.call('HDEL', DEAD, index)
       redis.call('HSET', REPUBLISH, index, (struct.unpack('>I4c0', letter)))
-      -- Every token that the item had before is older than this one will be.
+      -- Record the Job's latest token, so that a holder of an older grant cannot regain the item after a Redis restart.
       putHistory(index, NO_HISTORY, {token = digits(job.lastToken)})
       moved[#moved + 1] = tonumber(index)
     end
   end
-  -- A Job of which nothing is left to do must not be reopened: nothing would ever end it again.
+  -- A Job with no unfinished items must not be reopened, because no commit would ever end it again.
   local itemsLeft = job.total < 0 or job.doneCount + dead() < job.total
   local reopened = reopen and itemsLeft and (#moved > 0 or job.phase == 'FAILED')
   if reopened then
@@ -147,16 +157,17 @@ function requests.Retry()
   return reply('retrying', moved, reopened and 1 or 0)
 end
 
--- ARGV: number of indexes, each index.
+-- Removes items that the broker has confirmed from the items to republish. ARGV: the number of indexes, the indexes.
 function requests.Republished()
   for _, index in ipairs(texts()) do
     redis.call('HDEL', REPUBLISH, index)
   end
 end
 
--- Recovery.delete.
+-- Deletes the Job, and leaves a tombstone with its final state for workers that reconnect later (model:
+-- Recovery.delete).
 function requests.Delete()
-  local TOMBSTONE_SECONDS = 86400 -- longer than any worker of the Job stays away
+  local TOMBSTONE_SECONDS = 86400 -- longer than any worker is expected to stay disconnected
   local phase, reason, quiet, suspended, epoch = unpack(view())
   redis.call('DEL', unpack(KEYS))
   redis.call(

@@ -1,6 +1,8 @@
--- A worker's last act (LedgerRequest.Leave; Workers.leave).
--- ARGV  worker
--- Returns 'left' or 'notQuiescent', the view
+-- Deregisters a worker, unless the Job has ended and is not yet quiescent (LedgerRequest.Leave; model: Workers.leave).
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid; worker
+-- Returns: the time, 'left' or 'notQuiescent', the view
 if ended() and not quiescent() then
   return reply('notQuiescent', view())
 end

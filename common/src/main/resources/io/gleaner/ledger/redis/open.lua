@@ -1,6 +1,10 @@
--- Opens the Job, or finds it open (LedgerRequest.Open; Filling.create and Filling.reopen).
--- ARGV  uid of a new Job, the spec
--- Returns 'opened', uid, generation, 1 when created, mark, digest, total, the view; or 'taken', the spec of the Job that is there
+-- Creates the Job, or opens it if it exists with the same spec (LedgerRequest.Open; model: Filling.create and
+-- Filling.reopen).
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid; the uid to give to a new Job; the spec (see LedgerBlobs)
+-- Returns: the time, 'opened', uid, generation, 1 if the Job was created, mark, digest, total, the view; or the time,
+--          'taken' and the different spec of the existing Job
 local function opened(created, digest)
   return reply('opened', job.uid, job.generation, created, job.mark, digest, job.total, view())
 end

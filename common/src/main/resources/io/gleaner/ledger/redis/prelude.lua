@@ -1,28 +1,35 @@
--- Put before the text of every script that answers a request; what it does is LedgerRules.answer, LedgerDraft and JobEnd.
+-- The start of every ledger script except the barrier and the upgrades; LuaScript joins the files. It loads the Job's
+-- state and defines the shared functions. A Java model in the tests implements the same rules, and the comments name
+-- the counterparts after "model:". Those of this file are LedgerRules.answer, LedgerDraft and JobEnd.
 --
--- KEYS, the same for every script, all with the hash tag {JOB}:
---    1 job        hash: the Job's fixed-size facts, see FIELDS; also spec and digest, which only some scripts read
---    2 done       bitmap: one bit an item
---    3 leases     hash: index -> "token attempt expiresAt batch worker"; batch is 1 or 0
---    4 histories  hash: index -> "attempts notBefore releases suspect token length error failures"; only of items that
---                 were started in vain; suspect is 1 or 0
+-- KEYS  are the same for every script, and all have the hash tag {JOB}:
+--    1 job        hash: the fields in FIELDS, plus spec and digest, which only some scripts read
+--    2 done       bitmap: one bit for each item, set when the item is done
+--    3 leases     hash: index -> "token attempt expiresAt batch worker", where batch is 1 or 0
+--    4 histories  hash: index -> "attempts notBefore releases suspicion token errorLength error failures", only for
+--                 unfinished items that were granted before; suspicion is 0, 1 or 2 (see items.lua)
 --    5 dead       hash: index -> dead letter (see LedgerBlobs)
---    6 republish  hash: index -> body of a former dead letter
---    7 workers    hash: id -> "registeredAt seenAt " and the worker's own description
---    8 grants     sorted set, all scores 0: "worker index token", so that one worker's grants are a range
---    9 results    list of results that wait to be collected (see ResultBlob)
---   10 tombstone  hash: uid and verdict of a deleted Job
---   11 backups    hash: index -> "wanted", "spent" or a lease; beside a lease, and only where spec.speculate is set
---   12 loose      bitmap: one bit a chunk (Chunk.java): it is granted no more, and its items are single ones
---   13 found      hash: index -> "finder body" of an item that the item of index finder has found, until it is done; and
---                 "by finder" -> "first count left": the indexes that it has found, and how many of them are not done
---   14 heads      list: of each value in results its first eight bytes
--- ARGV[1] the uid that the caller means, empty where it does not know yet
--- ARGV from 2 on are the script's own, read in order by text() and number()
--- Returns an array: Redis' time in microseconds (the summary: the ledger's), the kind of reply, the reply's fields.
+--    6 republish  hash: index -> body of a retried dead letter that has yet to be published
+--    7 workers    hash: id -> "registeredAt seenAt " followed by the worker's description (see LedgerBlobs)
+--    8 grants     sorted set of "worker index token" with all scores 0, so that one worker's grants form a range
+--    9 results    list of the values that hold uncollected results (see ResultBlob)
+--   10 tombstone  hash: the uid and final state of a deleted Job
+--   11 backups    hash: index -> "wanted", "spent" or the lease of a backup attempt; only for leased items, and only if
+--                 spec.speculate is set
+--   12 loose      bitmap: one bit for each chunk (Chunk.java), set once the chunk will not be granted again and its
+--                 items are handled individually
+--   13 found      hash: index -> "finder body" for each found item that is not done, where finder is the index of the
+--                 item that found it; and "by finder" -> "first count left", the range of indexes that the finder found
+--                 and how many of them are not done
+--   14 heads      list: the first eight bytes of each value in results
+-- ARGV  1 is the uid of the Job that the caller means, or empty if the caller does not know it yet. The other arguments
+--       belong to each script, which reads them in order with text() and number().
+-- Returns: an array of the time in microseconds, the kind of reply, and the reply's fields. The time is that of Redis,
+--          or the ledger's time in the read-only scripts. A request may also be refused with 'absent', 'restarted' or
+--          'notLeader' (see refusal). "The view" in a reply is the array that view() returns.
 --
--- Tokens and times stay below 2^53, so Lua's numbers hold them exactly. Indexes and tokens are kept as the decimal text that
--- came in wherever nothing is computed from them.
+-- Tokens and times stay below 2^53, so Lua's numbers hold them exactly. Indexes and tokens are kept as the decimal text
+-- in which they arrived, except where something is computed from them.
 local JOB, DONE, LEASES, HISTORIES, DEAD, REPUBLISH, WORKERS, GRANTS, RESULTS, TOMBSTONE, BACKUPS, LOOSE, FOUND,
   RESULT_HEADS = unpack(KEYS)
 local UID = ARGV[1]
@@ -31,9 +38,9 @@ local clock = redis.call('TIME')
 local redisMicros = tonumber(clock[1]) * 1000000 + tonumber(clock[2])
 local runId = string.match(redis.call('INFO', 'server'), 'run_id:(%x+)')
 
-local LAYOUT = 8 -- of all that lies under these keys: another number, or none, is another version's
+local LAYOUT = 8 -- the version of the stored format; a Job with another number, or none, belongs to another release
 
-local TEXTS = 5 -- so many of FIELDS are texts, the others numbers
+local TEXTS = 5 -- the first TEXTS entries of FIELDS are strings, and the rest are numbers
 local FIELDS = {
   'uid', 'runId', 'phase', 'reason', 'leaderHolder', 'layout',
   'generation', 'epoch', 'leaseMillis', 'maxAttempts', 'initialDelay', 'maxDelay', 'maxFailed', 'tolerateFailed',
@@ -50,17 +57,17 @@ if job.uid and job.layout ~= LAYOUT then
   return redis.error_reply('OTHERVERSION the Job was opened by another version of Gleaner')
 end
 
--- The ledger's own clock: Redis', but it never goes back.
+-- The ledger's time, in microseconds and milliseconds. It follows the Redis clock, but never goes back.
 local micros, now
 local function setClock(time)
   micros, now = time, math.floor(time / 1000)
 end
 setClock(job.uid and math.max(redisMicros + job.clockAhead, job.clock) or redisMicros)
 
-local changes = {} -- fields of job to be written at the end
-local changed = false -- whether others should look at the Job again
-local returned = false -- whether a grant was given back
-local freed = {} -- indexes that others may claim
+local changes = {} -- the fields of job that reply() must write
+local changed = false -- true if reply() must notify the subscribers that the Job has changed
+local returned = false -- true if a grant was removed, which may have made the Job quiescent
+local freed = {} -- the indexes that reply() must announce as free to claim
 
 local at = 1
 local function text()
@@ -71,7 +78,7 @@ local function number()
   return tonumber(text())
 end
 
--- As many as the number in front of them says.
+-- Reads a count and then that many arguments, and returns those as a list.
 local function texts()
   local all = {}
   for i = 1, number() do
@@ -80,12 +87,14 @@ local function texts()
   return all
 end
 
--- '%d' is a third quicker, but stands for a C long: on a Redis of 32 bits that is too small for a time.
+-- digits formats a whole number. '%d' is a third faster than '%.0f', but uses a C long, which cannot hold a time on
+-- 32-bit Redis.
 local WHOLE = string.format('%d', 2 ^ 40) == '1099511627776' and '%d' or '%.0f'
 local function digits(value)
   return string.format(WHOLE, value)
 end
 
+-- Sets a field of the Job. reply() writes it to Redis.
 local function put(field, value)
   job[field] = value
   changes[field] = true
@@ -97,7 +106,8 @@ local function putAll(fields)
   end
 end
 
--- Notes the time (LedgerDraft.keepTime).
+-- keepTime stores the ledger's time, at most once per CLOCK_TICK microseconds, and its offset from the Redis clock
+-- (model: LedgerDraft.keepTime).
 local CLOCK_TICK = 100000
 local function keepTime()
   if micros - redisMicros ~= job.clockAhead then
@@ -108,17 +118,18 @@ local function keepTime()
   end
 end
 
+-- Returns true during the lease duration after a Redis restart, in which nothing is granted.
 local function settling()
   return now < job.settlingUntil
 end
 
-local deadCount -- asked for once, and again when it has changed
+local deadCount -- the cached number of dead letters; reset to nil when it changes
 local function dead()
   deadCount = deadCount or redis.call('HLEN', DEAD)
   return deadCount
 end
 
--- A chunk goes by an index below 0, and a leased one has no item that is terminal.
+-- Returns true for the index of a chunk, which is negative. A leased chunk never contains a finished item.
 local function isChunk(index)
   return string.byte(index) == 45 -- '-'
 end
@@ -127,6 +138,7 @@ local function isLoose(chunk)
   return redis.call('GETBIT', LOOSE, -1 - chunk) == 1
 end
 
+-- Returns true if an item is done or a dead letter, or if a chunk is loose.
 local function terminal(index)
   if isChunk(index) then
     return isLoose(index)
@@ -138,14 +150,15 @@ local function ended()
   return job.phase ~= 'ACTIVE'
 end
 
--- A registration expires one lease time after it was last heard of.
+-- Returns true if the worker is registered and its last heartbeat is less than one lease duration old.
 local function live(worker)
   local record = redis.call('HGET', WORKERS, worker)
   local seen = record and string.match(record, '^%d+ (%d+) ')
   return seen and now < tonumber(seen) + job.leaseMillis
 end
 
--- Steps from worker to worker, not from grant to grant, and only once the Job has ended.
+-- Returns true if the Job has ended, is not settling, and no live worker has a grant. Only one grant of each worker is
+-- read.
 local function quiescent()
   if not ended() or settling() then
     return false
@@ -160,10 +173,11 @@ local function quiescent()
     if live(worker) then
       return false
     end
-    from = '(' .. worker .. '!' -- '!' follows the space after the worker's id
+    from = '(' .. worker .. '!' -- skips this worker's grants, because '!' sorts just after the space that follows its id
   end
 end
 
+-- Returns the Job's state in the order of JobView's components.
 local function view()
   return {job.phase, job.reason, quiescent() and 1 or 0, job.suspended, job.epoch}
 end
@@ -182,6 +196,7 @@ local function checkDeadline()
   end
 end
 
+-- Ends the Job if its deadline has passed, too many items have failed, or all items have finished.
 local function endIfOver()
   if ended() then
     return
@@ -194,7 +209,7 @@ local function endIfOver()
   if job.maxFailed >= 0 and failed > job.maxFailed then
     fail('MaxFailedItemsExceeded')
   elseif job.total >= 0 and job.doneCount + failed == job.total then
-    -- The count is only kept for speed; the bits decide.
+    -- doneCount is only a cache, so check it against the bitmap before ending the Job.
     local bits = redis.call('BITCOUNT', DONE)
     if bits ~= job.doneCount then
       put('doneCount', bits)
@@ -212,6 +227,7 @@ local function newToken()
   return job.lastToken
 end
 
+-- Removes one grant from the worker's list.
 local function giveBack(worker, index, token)
   if redis.call('ZREM', GRANTS, worker .. ' ' .. index .. ' ' .. token) == 1 then
     returned = true
@@ -226,7 +242,7 @@ local function forget(worker)
   end
 end
 
--- Notes that a worker was heard of.
+-- Records a worker's heartbeat, and registers the worker if necessary.
 local function seen(worker, description)
   local record = redis.call('HGET', WORKERS, worker)
   local since = record and string.match(record, '^(%d+) ') or digits(now)
@@ -237,7 +253,7 @@ local function hint(what)
   redis.call('PUBLISH', string.sub(JOB, 1, -4) .. 'hints', what)
 end
 
--- Writes what has changed, tells the others, and makes the answer.
+-- Writes the changed fields, publishes the hints, and returns the script's reply.
 local function reply(...)
   local fields = {}
   for field in pairs(changes) do
@@ -269,14 +285,14 @@ local function notLeader()
   return reply('notLeader', job.leaderHolder, math.max(0, job.leaderUntil - now))
 end
 
--- Whether the Job that the caller means is not there; it may mean whichever is there if it may not know the uid yet.
+-- Returns true if the caller's Job does not exist. If mayNotKnow is true, an empty uid matches any Job with this name.
 local function missing(mayNotKnow)
   return not job.uid or (UID ~= job.uid and not (mayNotKnow and UID == ''))
 end
 
--- What comes before every request: the answer that refuses it, or nil.
---   leader      the token of a request that only the leader may make, else 0
---   mayNotKnow  whether the caller may not know the uid yet
+-- Makes the checks that precede every request. Returns the reply that refuses the request, or nil if it may proceed.
+-- `leader` is the token of a leader-only request, or 0 for other requests. `mayNotKnow` is true if an empty uid is
+-- allowed.
 local function refusal(leader, mayNotKnow)
   if missing(mayNotKnow) then
     return absent()

@@ -1,18 +1,22 @@
--- Takes note of a restarted Redis (LedgerRequest.Recover; Recovery.recover).
--- ARGV  1 when nobody else can hold a lease
--- Returns 'recovered', epoch
+-- Makes the ledger usable after a Redis restart: raises the epoch, ends the lead and drops all leases. Does nothing if
+-- Redis has not restarted (LedgerRequest.Recover; model: Recovery.recover).
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid; 1 if no other process can hold a lease, so that the Job need not wait for the old leases to expire
+-- Returns: the time, 'recovered', the epoch
 if missing(true) then
   return absent()
 end
 if job.runId ~= runId then
   put('runId', runId)
+  -- The Redis clock went back, so skip ahead of any times and tokens in writes that the restart may have lost.
   if micros - redisMicros > job.clockAhead then
-    local LOST_WRITES = 60000000 -- LedgerDraft.keepTimeAfterRestart
+    local LOST_WRITES = 60000000 -- microseconds (model: LedgerDraft.keepTimeAfterRestart)
     setClock(micros + LOST_WRITES)
   end
   keepTime()
   putAll({epoch = job.epoch + 1, leaderHolder = '', leaderToken = 0, leaderUntil = 0})
-  -- Here the count costs nothing that matters.
+  -- Recount the done items. Restarts are rare, so the cost does not matter.
   put('doneCount', redis.call('BITCOUNT', DONE))
   local alone = text() == '1'
   eachLease(function(index, lease)

@@ -1,6 +1,8 @@
--- Announces a worker (LedgerRequest.Register; Workers.register).
--- ARGV  worker, its description (see LedgerBlobs)
--- Returns 'registered', uid, spec (see LedgerBlobs), the view
+-- Registers a worker (LedgerRequest.Register; model: Workers.register).
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid; worker; the worker's description (see LedgerBlobs)
+-- Returns: the time, 'registered', the Job's uid, its spec (see LedgerBlobs), the view
 local refused = refusal(0, true)
 if refused then
   return refused

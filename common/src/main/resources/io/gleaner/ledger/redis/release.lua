@@ -1,7 +1,9 @@
--- Gives grants back unfinished (LedgerRequest.Release; Workers.release).
--- ARGV  worker, 1 when their handlers were started, number of grants, each: index, token
--- Returns 'released', the view
-local FREE_RELEASES = 2 -- from so many in a row on, a release counts as an attempt
+-- Takes back grants that have no outcome (LedgerRequest.Release; model: Workers.release).
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid; worker; 1 if the handlers were started; the number of grants, and for each: index, token
+-- Returns: the time, 'released', the view
+local FREE_RELEASES = 2 -- after this many consecutive releases of an item, each further one counts as an attempt
 
 local STOPPED = 'stopped again and again before it could finish'
 local worker = text()
@@ -28,7 +30,7 @@ for _ = 1, number() do
         goOn(index, lease, backup, second, counts, before, given)
       else
         if counts then
-          -- An item may be stopping its workers with SIGTERM.
+          -- The item itself may be what stops its workers, by sending them SIGTERM.
           given.attempts, given.suspicion = blame(before, mine)
           given.error = before.error == '' and STOPPED or before.error
         end

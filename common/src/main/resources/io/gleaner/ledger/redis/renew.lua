@@ -1,11 +1,15 @@
--- A worker's heartbeat (LedgerRequest.Renew; Workers.renew).
--- ARGV  worker, its description, 1 when nothing but what is listed is held, the epoch that it knows, number of grants,
---       each: index, token, attempt, 1 when in a batch, 1 when live by the worker's own clock
--- Returns 'renewed', an array of 1 (held) and 0, the view
+-- Records a worker's heartbeat and renews its leases (LedgerRequest.Renew; model: Workers.renew).
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid; worker; its description (see LedgerBlobs); 1 if it holds no grants besides the listed ones; the latest
+--       epoch that it knows; the number of grants, and for each: index, token, attempt, 1 if in a batch, 1 if the lease
+--       is still valid by the worker's clock
+-- Returns: the time, 'renewed', an array with 1 for each grant that is still held and 0 for each that is not, the view
 local worker, description = text(), text()
 local complete = text() == '1'
 local epoch = number()
 
+-- Renews or restores one lease. Returns 1 if the worker holds it now, and otherwise 0.
 local function extend(index, token, attempt, batch, live)
   if not live then
     return 0
@@ -18,14 +22,14 @@ local function extend(index, token, attempt, batch, live)
       first and LEASES or BACKUPS, index, token, own.attempt, now + job.leaseMillis, own.batch, own.worker)
     return 1
   end
-  -- After a restart every lease was dropped; its holder may take it up again while nobody else can. Only under the newest
-  -- token: an older one was superseded, though its holder may not have noticed.
+  -- A restart drops every lease. The holder may regain it during the settling period, when nothing is granted to
+  -- others. Only the item's newest token qualifies: an older one was superseded, even if its holder has not noticed.
   local newer = not lease or tonumber(lease.token) < tonumber(token)
   if settling() and epoch == job.epoch and newer and tonumber(token) >= tonumber(historyOf(index).token)
     and not terminal(index) then
     putLease(LEASES, index, token, attempt, now + job.leaseMillis, batch, worker)
     if job.chunk > 0 and not isChunk(index) then
-      -- The restart may have taken back that its chunk was loose.
+      -- The restart may have lost the write that made this item's chunk loose.
       loosen(chunkOf(index))
     end
     put('lastToken', math.max(job.lastToken, tonumber(token)))
@@ -39,7 +43,7 @@ local answers, listed = {}, {}
 for i = 1, number() do
   local index, token, attempt, batch, live = text(), text(), number(), text() == '1', text() == '1'
   local member = worker .. ' ' .. index .. ' ' .. token
-  -- Superseded or not, its handler may still run: it is listed until the worker gives it back.
+  -- Even if the grant was superseded, its handler may still be running, so it is listed until it is released.
   redis.call('ZADD', GRANTS, 0, member)
   listed[member] = true
   answers[i] = extend(index, token, attempt, batch, live)

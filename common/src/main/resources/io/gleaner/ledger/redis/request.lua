@@ -1,4 +1,5 @@
--- Put before the text of every script that answers a request to a Job whose uid the caller knows.
+-- Refuses the request if the Job is missing or has another uid, or if Redis has restarted. This file follows
+-- prelude.lua in the scripts whose callers already know the Job's uid, and reads no further arguments.
 local refused = refusal(0, false)
 if refused then
   return refused

@@ -1,5 +1,6 @@
--- Of the values in RESULTS, those whose results all lie before a position: how many they are, where they end, and what they weigh.
--- Only their heads are read: a value that Lua looks at is copied and hashed, and one may have megabytes.
+-- Finds the values in RESULTS whose results all come before a position. Returns the number of those values, the
+-- position after them, and their size in bytes. Only RESULT_HEADS is read, because Lua copies and hashes every value
+-- that it reads, and a value can have megabytes.
 local function valuesBefore(position)
   local values, at, weight = 0, job.resultsFrom, 0
   while at < position do

@@ -1,7 +1,12 @@
--- Reads waiting results; changes nothing (LedgerReading.results).
--- ARGV  position of the first one wanted, in how many bytes
--- Returns 'all' or 'some', number of the first, an array of values, each a result or those of a chunk; or 'lost', how many are not there that should be:
---         whoever deletes a list behind our back must not make anybody believe that all results were seen
+-- Reads uncollected results without changing anything (LedgerReading.results).
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid (ignored); the position of the first result wanted; the maximum size in bytes, which the first value may
+--       exceed
+-- Returns: the time, 'all' (or 'some' if more results remain), the position of the first result, and an array of
+--          values, each with one result or those of a chunk. If a list of results was changed from outside, returns the
+--          time, 'lost' and the number of missing values, so that the reader does not believe that it has seen every
+--          result.
 local MOST = 100
 
 local first, bytes = number(), number()
@@ -21,12 +26,13 @@ if held == job.resultsAdded - job.resultsFrom then
   at = math.max(at, first)
   from = at - job.resultsFrom
 else
-  -- Those of a chunk are one value.
+  -- Positions and list indexes differ, because all results of a chunk share one value.
   from, at = valuesBefore(first)
 end
 first = at
 repeat
-  -- As many as fill the answer, by their mean size: of large ones each that is read is copied several times.
+  -- Read only as many values as should fill the reply, judging by their mean size, because each value read is copied
+  -- several times.
   local count = math.max(1, math.min(MOST, math.floor((bytes - size) * held / math.max(1, job.resultBytes))))
   local chunk = redis.call('LRANGE', RESULTS, digits(from), digits(from + count - 1))
   for _, result in ipairs(chunk) do

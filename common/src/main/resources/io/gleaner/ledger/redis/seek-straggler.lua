@@ -1,14 +1,17 @@
--- Looks for an item that an idle worker would start a second time (LedgerRequest.SeekStraggler; Speculating.seek).
--- ARGV  worker, from how many milliseconds on an item that runs is worth it
--- Returns 'sought', the item's index (-1 for none), for how many milliseconds to wait, the view
-local MOST_IN_FLIGHT = 1000 -- backups are for the end of a Job
+-- Chooses a long-running item for an idle worker to run as a backup attempt (LedgerRequest.SeekStraggler; model:
+-- Speculating.seek).
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid; worker; the minimum time for which the item must have run, in milliseconds
+-- Returns: the time, 'sought', the item's index (-1 for none), the milliseconds to wait before asking again, the view
+local MOST_IN_FLIGHT = 1000 -- backup attempts are meant for the end of a Job, when few leases are left
 
 local worker, long = text(), number()
 local possible = job.speculate == 1 and not ended() and job.total >= 0 and job.suspended == 0 and not settling()
 if not possible or redis.call('HLEN', LEASES) > MOST_IN_FLIGHT then
   return reply('sought', -1, 0, view())
 end
-local fresh, again -- the oldest lease without a backup, and the oldest whose backup was asked for; each with its index
+local fresh, again -- the oldest lease without a backup, and the oldest whose backup is requested but not yet granted
 local leases = redis.call('HGETALL', LEASES)
 for i = 1, #leases, 2 do
   local lease = leaseIn(leases[i + 1])

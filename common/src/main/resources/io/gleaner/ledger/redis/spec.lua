@@ -1,4 +1,5 @@
--- What takes a Job's spec (see LedgerBlobs): Filling.create and Filling.amend.
+-- Shared functions that decode and store a Job's spec (see LedgerBlobs), for open.lua and the Amend request in
+-- leading.lua.
 local NUMBERS = {
   'leaseMillis', 'maxAttempts', 'initialDelay', 'maxDelay', 'failures', 'maxFailed', 'tolerateFailed', 'deadline',
   'maxResultBytes', 'speculate', 'chunk', 'step'}

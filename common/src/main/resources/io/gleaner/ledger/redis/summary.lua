@@ -1,8 +1,11 @@
--- Reads the Job in figures; changes nothing (LedgerReading.summary).
--- ARGV  none of its own
--- Returns 'none'; or 'summary', uid, generation, spec, the view, 1 if its end was told, openedAt, mark, total, done, failed, leased, retries, number of
--- waiting results, position of the first, their bytes, for how many milliseconds nothing starts yet, leader, the workers:
--- id, record, id, record ...
+-- Reads the Job's state and counters without changing anything (LedgerReading.summary).
+--
+-- KEYS  see prelude.lua
+-- ARGV  uid (ignored)
+-- Returns: the time and 'none' if there is no Job. Otherwise the time, 'summary', uid, generation, spec, the view, 1 if
+--          the --on-end notification was delivered, openedAt, mark, total, done, failed, leased, retries, the number of
+--          uncollected results, the position of the first one, their bytes, the milliseconds left of a pause, the
+--          leader, and an array of alternating worker ids and records (see JobSummary).
 if not job.uid then
   return {micros, 'none'}
 end

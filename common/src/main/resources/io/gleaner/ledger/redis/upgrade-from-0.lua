@@ -18,14 +18,15 @@ local function split(value, from, length, ...)
   return string.sub(value, from, from + length - 1), split(value, from + length, ...)
 end
 
--- Old: version, lease and retry numbers (28 bytes), limits and speculate (33 bytes), failure rules, parameters.
--- The Job gets no chunks and no rate.
+-- Converts the spec. The old format is: version, lease and retry numbers (28 bytes), limits and speculate (33 bytes),
+-- failure rules, parameters. The upgraded Job has no chunks and no rate limit.
 local function convertSpec(old)
   local rules, parameters = struct.unpack('>I4c0I4c0', old, 63)
   return sized(parameters) .. string.sub(old, 2, 29) .. sized(rules) .. string.sub(old, 30, 62) .. struct.pack('>i4i8', 0, 0)
 end
 
--- Old, for each failed attempt: attempt, exit code, time, two lengths, worker, error. Its duration was not stored.
+-- Converts a list of failed attempts. The old format of each is: attempt, exit code, time, two lengths, worker, error.
+-- The duration was not stored.
 local function convertFailures(old)
   local new = ''
   while old ~= '' do
@@ -36,21 +37,23 @@ local function convertFailures(old)
   return new
 end
 
--- Old: version, attempts, exit code, three lengths, error, end of standard error, failed attempts, item.
+-- Converts a dead letter. The old format is: version, attempts, exit code, three lengths, error, end of standard error,
+-- failed attempts, item.
 local function convertDeadLetter(old)
   local messageLength, tailLength, failuresLength = struct.unpack('>I4I4I4', old, 10)
   local message, tail, failures, item = split(old, 22, messageLength, tailLength, failuresLength)
   return sized(item) .. string.sub(old, 2, 9) .. sized(message) .. sized(tail) .. convertFailures(failures)
 end
 
--- Only the failed attempts at the end of a history have changed.
+-- Converts an item's history, in which only the format of the failed attempts at the end has changed.
 local function convertHistory(old)
   local numbers, messageLength = string.match(old, '^(%d+ %d+ %d+ %d %d+ (%d+) )')
   local unchanged, failures = split(old, 1, #numbers + messageLength)
   return unchanged .. convertFailures(failures)
 end
 
--- Old: version, done, index, attempt, exit code, start, duration, four lengths, worker, error, item, output.
+-- Converts a result. The old format is: version, done, index, attempt, exit code, start, duration, four lengths,
+-- worker, error, item, output.
 local function convertResult(old)
   local workerLength, messageLength, itemLength = struct.unpack('>I4I4I4', old, 35)
   local worker, message, item, output = split(old, 51, workerLength, messageLength, itemLength)

@@ -1,13 +1,15 @@
--- Precedes every upgrade step (upgrade-from-N.lua). Refuses to begin while an older Gleaner uses the Job. See LedgerUpgrade.
+-- The start of every upgrade step (upgrade-from-N.lua). Refuses to begin while an older Gleaner uses the Job. See
+-- LedgerUpgrade.
 --
 -- KEYS  1 job, 2 dead, 3 histories, 4 results, 5 heads, 6 workers, 7 grants (see prelude.lua)
---       8 upgrade  list: what the step has yet to convert
---       9 hints, 10 upgraders  channels: every version listens to the first, and whoever tries to upgrade also to the second
+--       8 upgrade: a list of the entries that the step has yet to convert
+--       9 hints, 10 upgraders: channels. Every version subscribes to the first, and an upgrading process also to the
+--       second.
 -- ARGV  1 the layout that the step upgrades from
---       2 heartbeats up to this time, in milliseconds, are known to come from workers that have died
--- Returns {'done'} once the Job is not in that layout; {'more'} if the step must be called again; {'connected', how many older
---         processes are}; {'heard', time of the last heartbeat, milliseconds until it expires}; or {'unknown'} for data that no
---         release has written
+--       2 a time in milliseconds; heartbeats up to this time are known to come from workers that have died
+-- Returns: {'done'} once the Job is not in that layout; {'more'} if the step must be called again; {'connected', number
+--          of connections of older versions}; {'heard', time of the last heartbeat, milliseconds until it expires}; or
+--          {'unknown'} for data that no release has written
 local JOB, DEAD, HISTORIES, RESULTS, HEADS, WORKERS, GRANTS, PENDING, HINTS, UPGRADERS = unpack(KEYS)
 
 local uid, layout, upgrading, lease = unpack(redis.call('HMGET', JOB, 'uid', 'layout', 'upgrading', 'leaseMillis'))

@@ -1,22 +1,22 @@
--- A Job's queue in Redis: a stream whose entries are the messages, and one group of consumers, the workers. What a worker
--- has taken stays pending until it is settled; what a worker had that is gone is put back by another that waits.
+-- A Job's queue in Redis: a stream of messages, with one consumer group for the workers. A delivered message stays
+-- pending until it is settled. Waiting workers requeue the messages of dead ones. This text is sent with every call, so
+-- keep it short.
 --
--- KEYS: 1 the stream of items; 2 the stream of messages that are not the Job's; 3 is there while a worker waits for more;
---       4 the channel for hints; 5 how many bytes the messages in 1 have; 6 what a worker's own key and channel begin with:
---       it listens there while it is connected, and a worker that does not run lets the key expire; 7 the stream of messages
---       that have come in the place of others
--- ARGV: the command, then what it says at its function
--- Returns at least one value; none at all where the queue is not there.
+-- KEYS  1 stream of items; 2 stream of foreign messages; 3 flag that a worker waits for messages; 4 channel for hints;
+--       5 total bytes of unsettled messages; 6 prefix of each worker's own channel (subscribed while it is connected)
+--       and key (expires if it stops polling); 7 stream of unpacked items
+-- ARGV  the command's name, then the arguments documented at its function
+-- Returns: the command's non-empty array, or an empty one if the queue does not exist
 local ITEMS, FOREIGN, WAITING, HINTS, BYTES, PRESENT, UNPACKED = unpack(KEYS)
--- In the order in which they are taken from. At the end of the items, what is left of a chunk would wait for all the others, and
--- with it whoever prints results in order.
+-- The streams in delivery order. Unpacked items come first, or they would wait behind all others and delay ordered
+-- output.
 local STREAMS = { UNPACKED, ITEMS }
 local GROUP = 'workers'
 
--- Who has what was given back: these messages go to the next that asks, before any that nobody has had yet.
+-- The dummy consumer that holds requeued messages, which are delivered before new ones.
 local RETURNED = 'returned'
 
--- An answer ends with the message that reaches this: Redis cuts off who listens to hints when 32 MB wait for it.
+-- Limits a reply's size, because Redis disconnects a subscribed client with 32 MB of pending output.
 local MOST_BYTES = 8 * 1024 * 1024
 
 local function wake()
@@ -25,7 +25,7 @@ local function wake()
   end
 end
 
--- Names count too, for what the stream needs beside the values.
+-- Returns a message's size. Field names are included to allow for the stream's overhead.
 local function bytesIn(fields)
   local bytes = 0
   for _, field in ipairs(fields) do
@@ -34,23 +34,23 @@ local function bytesIn(fields)
   return bytes
 end
 
--- An id tells its stream: it begins with the time, or with 0 if the message was unpacked.
+-- Returns the stream of a message id. Ids of unpacked items begin with 0, and others with the time.
 local function streamOf(id)
   return id:sub(1, 2) == '0-' and UNPACKED or ITEMS
 end
 
--- Returns how many bytes there are then.
+-- Adds a message, and returns the total bytes of unsettled messages.
 local function add(id, fields)
   redis.call('XADD', streamOf(id), id, unpack(fields))
   return redis.call('INCRBY', BYTES, bytesIn(fields))
 end
 
--- Others may have got a message while the worker was silent.
+-- Returns true if the worker still holds the message, which is requeued if the worker is silent for too long.
 local function has(worker, id)
   return #redis.call('XPENDING', streamOf(id), GROUP, id, id, 1, worker) > 0
 end
 
--- Returns the message's fields, if the worker has it.
+-- Deletes a message and returns its fields, or returns nil if the worker does not hold it.
 local function settle(worker, id)
   if not has(worker, id) then
     return nil
@@ -100,13 +100,13 @@ end
 
 local commands = {}
 
--- Returns 1 where the queue was not there before.
+-- Creates the queue. Returns 1 if it did not exist.
 function commands.create()
   local created = 1 - redis.call('EXISTS', ITEMS)
   for _, stream in ipairs(STREAMS) do
     if redis.call('EXISTS', stream) == 0 then
       redis.call('XGROUP', 'CREATE', stream, GROUP, 0, 'MKSTREAM')
-      -- No id comes again in a queue that was made anew: a worker may still settle what it had of the last one.
+      -- A recreated queue must not reuse ids, because workers may still settle messages of the old one.
       local seconds, micros = unpack(redis.call('TIME'))
       redis.call('XSETID', stream, string.format('0-%s%06d', seconds, tonumber(micros)))
     end
@@ -120,8 +120,8 @@ function commands.delete()
   return { 1 }
 end
 
--- Returns how many messages are ready, how many are foreign, and how many bytes those have that are not settled.
--- As in RabbitMQ, the messages of a worker that is gone are ready: the next worker that asks gets them.
+-- Returns the numbers of ready and of foreign messages, and the total bytes of unsettled ones. As in RabbitMQ, the
+-- messages of a dead worker count as ready.
 function commands.depth()
   local ready = 0
   for _, stream in ipairs(STREAMS) do
@@ -136,16 +136,16 @@ function commands.depth()
     tonumber(redis.call('GET', BYTES) or 0) }
 end
 
--- ARGV: the fields of a message. Returns how many bytes those have that are not settled.
+-- Publishes a message. ARGV: its fields. Returns the total bytes of unsettled messages.
 function commands.add(...)
   local bytes = add('*', { ... })
   wake()
   return { bytes }
 end
 
--- ARGV: the worker, after how many milliseconds without another such call it counts as gone, the most that it takes, and 1 if
---       it has waited for a while.
--- Returns a list of entries, and 1 if there may be more that it has room for.
+-- Delivers messages. ARGV: worker, milliseconds without this call after which it counts as dead, maximum number of
+-- messages, 1 to requeue the messages of dead workers first. Returns the entries, and 1 if the size limit cut them
+-- short.
 function commands.take(worker, silence, most, waited)
   redis.call('SET', PRESENT .. worker, 1, 'PX', silence)
   local taken, bytes = {}, 0
@@ -168,7 +168,7 @@ function commands.take(worker, silence, most, waited)
   return { taken, bytes < MOST_BYTES and 0 or 1 }
 end
 
--- ARGV: the worker, and ids.
+-- Deletes messages. ARGV: worker, ids.
 function commands.acknowledge(worker)
   for at = 3, #ARGV do
     settle(worker, ARGV[at])
@@ -176,7 +176,7 @@ function commands.acknowledge(worker)
   return { 1 }
 end
 
--- ARGV: the worker, and ids.
+-- Requeues messages. ARGV: worker, ids.
 function commands.giveBack(worker)
   for at = 3, #ARGV do
     putBack(worker, ARGV[at])
@@ -185,7 +185,7 @@ function commands.giveBack(worker)
   return { 1 }
 end
 
--- ARGV: the worker, the id, and the name and the value of the field that says why.
+-- Moves a message to the foreign stream. ARGV: worker, id, name and value of a field with the reason.
 function commands.setAside(worker, id, name, why)
   local fields = settle(worker, id)
   if fields then
@@ -194,7 +194,8 @@ function commands.setAside(worker, id, name, why)
   return { 1 }
 end
 
--- ARGV: the worker, the id, how many fields a message has, and the fields of all messages that come in its place.
+-- Replaces a message with unpacked items. ARGV: worker, id, number of arguments per new message, the fields of all of
+-- them.
 function commands.replace(worker, id, width)
   if settle(worker, id) then
     for first = 5, #ARGV, width do
@@ -208,5 +209,5 @@ end
 if ARGV[1] ~= 'create' and ARGV[1] ~= 'delete' and redis.call('EXISTS', unpack(STREAMS)) < #STREAMS then
   return {}
 end
--- No function takes more than six arguments. A list may be longer: who has one reads it from ARGV.
+-- Pass at most six arguments. Commands with longer lists read them from ARGV.
 return commands[ARGV[1]](unpack(ARGV, 2, math.min(#ARGV, 7)))
