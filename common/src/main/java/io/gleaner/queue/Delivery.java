@@ -2,5 +2,8 @@ package io.gleaner.queue;
 
 import io.gleaner.item.WorkItem;
 
-/** An item that was delivered, and is not acknowledged; with the Job's uid from its message. */
+/**
+ * An item that the queue has delivered and that is not yet acknowledged. {@code uid} is the Job uid
+ * that its message carries.
+ */
 public record Delivery(DeliveryId id, String uid, WorkItem item) {}

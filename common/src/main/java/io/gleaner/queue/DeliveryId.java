@@ -1,6 +1,9 @@
 package io.gleaner.queue;
 
-/** A delivery by its lane, whose number is never used twice, and its channel's delivery tag. */
+/**
+ * Identifies a delivery by its lane (consumer) and the delivery tag of that lane's channel. Lane
+ * numbers are never reused.
+ */
 public record DeliveryId(int lane, long tag) implements Comparable<DeliveryId> {
   @Override
   public int compareTo(DeliveryId other) {

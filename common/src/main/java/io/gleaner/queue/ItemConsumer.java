@@ -3,26 +3,33 @@ package io.gleaner.queue;
 import java.util.function.Consumer;
 
 /**
- * Takes items from a Job's queue. Each lane is a consumer on a channel of its own, with a fixed
- * credit (basic.qos before basic.consume) and a consumer tag that is never used again. All methods
- * but the last return at once and may be called from one thread at a time; what happens is told to
- * the listener. A call about a lane that is gone, or about a delivery that is settled, does
- * nothing. Calls take effect in their order.
+ * Receives items from a Job's queue through lanes. A lane is one consumer on its own channel, with
+ * a fixed prefetch limit (its credit) and a consumer tag that is never reused.
  *
- * <p>Whoever hears {@link QueueEvent.Down} closes every lane that it has ever opened and not
- * closed: an {@link Lanes#open} that was under way would otherwise open its lane on the next
- * connection, where nobody knows of it.
+ * <p>All methods except {@link #close} return at once, and the results are reported to the
+ * listener. Only one thread may call them at a time, and the calls take effect in order. A call for
+ * a lane that has ended, or for a delivery that is already settled, does nothing.
+ *
+ * <p>On {@link QueueEvent.Down}, the caller must close every lane that it has opened and not
+ * closed. Otherwise a pending {@link Lanes#open} could open its lane on the next connection without
+ * the caller knowing.
  */
 public interface ItemConsumer extends AutoCloseable {
-  /** Connects, and reconnects by itself until closed; tells {@link QueueEvent.Up}. Called once. */
+  /**
+   * Starts connecting, and reconnects automatically until closed. The listener receives {@link
+   * QueueEvent.Up} for each connection. Call this only once.
+   */
   void start(Consumer<QueueEvent> listener);
 
-  /** Has the call made on the lanes of the connection that stands; without one it is dropped. */
+  /**
+   * Schedules an operation on the lanes of the current connection. The operation is dropped if
+   * there is no connection.
+   */
   void withLanes(Consumer<Lanes> call);
 
   /**
-   * Closes every lane and the connection, after the calls made before; waits until that is done,
-   * but not for long. The listener hears nothing any more. Not to be called from the listener.
+   * Closes all lanes and the connection after the pending calls have run, and waits a limited time
+   * for that. The listener receives no further events. Do not call this from the listener.
    */
   @Override
   void close();

@@ -5,35 +5,39 @@ import io.gleaner.item.WorkItem;
 import java.util.List;
 
 /**
- * Puts items into a Job's queue: persistent, mandatory, with publisher confirms in flight. Used by
- * one thread. After an error a new publisher starts at the high-water mark; a double is harmless.
+ * Publishes items to a Job's queue as persistent, mandatory messages, with many publisher confirms
+ * outstanding at once. Only one thread may use a publisher. After an error, a new publisher
+ * continues from the first unconfirmed index; duplicate messages are harmless.
  */
 public interface ItemPublisher extends AutoCloseable {
-  /** Publishes one item; otherwise as below. */
+  /** Publishes one item as its own message. Blocks and throws like {@link #publish(List)}. */
   default void publish(WorkItem item) {
     publish(List.of(item));
   }
 
   /**
-   * Publishes one item, or all of a {@link Chunk}, as one message; waits only while the window of
-   * unconfirmed items is full, or while the broker blocks publishers or has no room.
+   * Publishes one item, or all items of a {@link Chunk}, as one message. Blocks only while too many
+   * messages are unconfirmed, the broker blocks publishers, or the queue is full.
    *
-   * @throws io.gleaner.failure.GleanerException transient when the connection was lost, permanent
-   *     when the queue was deleted
-   * @throws IllegalArgumentException if the index is not above the one before
+   * @throws io.gleaner.failure.GleanerException a transient error if the connection was lost, or a
+   *     permanent one if the queue was deleted
+   * @throws IllegalArgumentException if the first index is not higher than the last one published
    */
   void publish(List<WorkItem> chunk);
 
   /** Sets what to do when a broker's length limit is reached. The default is to wait. */
   default void whenFull(FullQueuePolicy policy) {}
 
-  /** All published with an index below this is confirmed. For any thread; it never shrinks. */
+  /**
+   * Returns the index below which the broker has confirmed every published item. The value never
+   * decreases, and any thread may call this.
+   */
   long confirmedBelow();
 
   /** Waits until every item published so far is confirmed; throws as {@link #publish} does. */
   void flush();
 
-  /** Closes the connection; what is not confirmed yet may or may not be in the queue. */
+  /** Closes the connection. Unconfirmed items may or may not have reached the queue. */
   @Override
   void close();
 }

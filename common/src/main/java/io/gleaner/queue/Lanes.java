@@ -4,33 +4,40 @@ import io.gleaner.item.Chunk;
 import io.gleaner.item.WorkItem;
 import java.util.List;
 
-/** What can be said of lanes and deliveries, by the rules of {@link ItemConsumer}. */
+/**
+ * The operations on lanes (consumers) and their deliveries. {@link ItemConsumer} describes how the
+ * calls are ordered and reported.
+ */
 public interface Lanes {
   /** Opens a lane that holds at most {@code credit} unacknowledged deliveries. */
   void open(int lane, int credit);
 
-  /** Ends a lane's supply (basic.cancel); its deliveries stay unacknowledged until settled. */
+  /**
+   * Stops new deliveries to a lane (basic.cancel). Its existing deliveries stay unacknowledged
+   * until they are settled.
+   */
   void cancel(int lane);
 
-  /** Closes a lane; whatever it still holds goes back to the queue. */
+  /** Closes a lane and requeues its unacknowledged deliveries. */
   void close(int lane);
 
   /** Acknowledges one delivery. */
   void acknowledge(DeliveryId delivery);
 
-  /** Gives one delivery back to the queue (basic.nack with requeue, one tag at a time). */
+  /** Requeues one delivery (basic.nack with requeue, for a single tag). */
   void giveBack(DeliveryId delivery);
 
   /**
-   * Moves a message that is not this Job's to the queue for such, with the reason, then
-   * acknowledges it and tells {@link QueueEvent.Settled}. Until that can be done, it stays
-   * unacknowledged.
+   * Copies a message that does not belong to this Job to the queue for foreign messages, with the
+   * reason. Then acknowledges the original and reports {@link QueueEvent.Settled}. The original
+   * stays unacknowledged until the copy has succeeded.
    */
   void setAside(DeliveryId delivery, String why);
 
   /**
-   * The same with single items of the same Job in its place: what is left of a {@link Chunk}, or
-   * the item has found.
+   * Replaces a delivery with individual messages for the given items, which are the unfinished part
+   * of a {@link Chunk} or the items that a handler found. Once they are published, acknowledges the
+   * delivery and reports {@link QueueEvent.Settled}.
    */
   void unpack(DeliveryId delivery, List<WorkItem> items);
 }

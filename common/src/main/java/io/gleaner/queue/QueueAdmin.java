@@ -1,36 +1,56 @@
 package io.gleaner.queue;
 
-/** Makes, inspects and removes the queues of a Job. */
+/** Creates, inspects and deletes the queues of a Job. */
 public interface QueueAdmin extends AutoCloseable {
-  /** Reaches the server now, or throws; else that is done when it is needed. */
+  /**
+   * Connects to the server now, and throws if that fails. Without this call, the connection is made
+   * on first use.
+   */
   default void connect() {}
 
   /**
-   * Declares the Job's queue with its companions (returned and foreign messages); a configuration
-   * error when a queue of that name exists with other properties.
+   * Declares the Job's item queue and its companion queues for returned and foreign messages.
+   * Throws a configuration error if a queue with the same name but different properties exists.
    *
-   * @return true if the queue was not there before: whatever was published earlier is gone
+   * @return true if the item queue did not exist, which means that any items published earlier are
+   *     gone
    */
   boolean create();
 
-  /** Proves that a message survives two returns, or throws; waits while publishers are blocked. */
+  /**
+   * Verifies that the broker keeps a message that is requeued twice, and throws if it does not.
+   * Waits while the broker blocks publishers.
+   */
   default void proveReturns() {}
 
-  /** Counts what is ready; an error is permanent if there is no queue, else transient. */
+  /**
+   * Counts the messages that are ready for delivery. Throws a permanent error if the queue does not
+   * exist, and a transient one if it cannot be queried.
+   */
   Depth depth();
 
   /**
-   * Deletes the queue if it stays silent while a new one works: RabbitMQ 3.10, when killed soon
-   * after it made one, may never serve it. Until that is sure it throws a transient error.
+   * Deletes the item queue if it stays unresponsive although a newly created queue works. RabbitMQ
+   * 3.10 can leave a queue in that state forever if it is killed soon after creating it. Throws a
+   * transient error until the queue has been unresponsive long enough to be sure.
    */
   default void deleteIfStuck() {}
 
-  /** Deletes the Job's queue and its companions with all in them; none there is no error. */
+  /**
+   * Deletes the Job's item queue and its companion queues, with all their messages. Missing queues
+   * are ignored.
+   */
   void delete();
 
   @Override
   void close();
 
-  /** Ready messages: the Job's, those that the broker gave up on, and those of others. */
+  /**
+   * The numbers of messages that are ready for delivery.
+   *
+   * @param items messages in the Job's item queue
+   * @param returned messages that the broker dead-lettered, for example at a delivery limit
+   * @param foreign messages that were set aside because they do not belong to this Job
+   */
   record Depth(long items, long returned, long foreign) {}
 }

@@ -1,4 +1,4 @@
-/** The port to the message queue that holds every item that is not terminal. */
+/** Defines the interfaces to the message queue, which holds every unfinished item of a Job. */
 @NullMarked
 package io.gleaner.queue;
 

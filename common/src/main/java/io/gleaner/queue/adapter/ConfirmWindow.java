@@ -8,16 +8,18 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which published items the broker has yet to confirm, by the channel's publish sequence numbers
- * (confirm.select: 1, 2, 3, …). The publishing thread reserves and waits; the connection's thread
- * confirms, blocks and fails. After a failure nothing changes any more: a confirm that follows a
- * basic.return is no proof that the item is in a queue.
+ * Tracks the published messages that the broker has not confirmed yet, by the channel's publish
+ * sequence numbers (1, 2, 3 and so on). The publishing thread reserves numbers and waits, while the
+ * connection's thread reports confirms, blocking and failures.
+ *
+ * <p>Confirms are ignored after a failure, because a confirm that follows a basic.return does not
+ * prove that the message is in a queue.
  */
 public final class ConfirmWindow {
   private final int size;
   private final long patienceMillis;
 
-  /** The first index of each message, by its number. */
+  /** Maps the sequence number of each unconfirmed message to the index of its first item. */
   private final TreeMap<Long, Long> unconfirmed = new TreeMap<>();
 
   private long last;
@@ -25,17 +27,20 @@ public final class ConfirmWindow {
   private boolean blocked;
   private @Nullable GleanerException failure;
 
-  /** A window of so many messages; it fails if the broker, not blocking, is silent for so long. */
+  /**
+   * Creates a window for at most {@code size} unconfirmed messages. A wait fails if the broker
+   * confirms nothing for {@code patienceMillis}, unless the broker is blocking publishers.
+   */
   public ConfirmWindow(int size, long patienceMillis) {
     this.size = size;
     this.patienceMillis = patienceMillis;
   }
 
   /**
-   * Takes the next sequence number for a message with these items; waits while the window is full
-   * or the broker blocks publishers, and throws the failure if there is one.
+   * Returns the next sequence number for a message with these items. Waits while the window is full
+   * or the broker blocks publishers, and throws if the window has failed.
    *
-   * @throws IllegalArgumentException if the index is not above the one before
+   * @throws IllegalArgumentException if the first index is not higher than the last one reserved
    */
   public synchronized long reserve(List<WorkItem> items) {
     long index = items.get(0).index();
@@ -53,12 +58,17 @@ public final class ConfirmWindow {
     waitWhile(() -> !unconfirmed.isEmpty());
   }
 
-  /** Every index below this is confirmed; 0 while nothing was reserved. */
+  /**
+   * Returns the index below which every item is confirmed, or 0 if nothing has been reserved yet.
+   */
   public synchronized long confirmedBelow() {
     return unconfirmed.isEmpty() ? lastIndex + 1 : unconfirmed.firstEntry().getValue();
   }
 
-  /** The broker's basic.ack: for one number, or for all up to it. */
+  /**
+   * Records a basic.ack for one sequence number or, if {@code multiple} is true, for all numbers up
+   * to it.
+   */
   public synchronized void confirm(long sequence, boolean multiple) {
     if (failure == null && sequence <= last) {
       unconfirmed.subMap(multiple ? 0 : sequence, sequence + 1).clear();
@@ -66,13 +76,19 @@ public final class ConfirmWindow {
     }
   }
 
-  /** The broker's connection.blocked and connection.unblocked. */
+  /**
+   * Records whether publishing must wait, as after the broker's connection.blocked and until its
+   * connection.unblocked.
+   */
   public synchronized void block(boolean now) {
     blocked = now;
     notifyAll();
   }
 
-  /** Ends the window: whoever waits, and whoever comes, gets this failure. The first one stays. */
+  /**
+   * Fails the window, so that all current and future waits throw this exception. Only the first
+   * failure is kept.
+   */
   public synchronized void fail(GleanerException why) {
     if (failure == null) {
       failure = why;

@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does everything in its order on one thread of its own, so that no caller ever waits for the
- * network. Calls are for the connection that stands: with a lost one all lanes and deliveries are
- * gone.
+ * The base class of the queue consumers. It runs all operations in order on its own thread, so that
+ * callers never wait for the network. Operations apply to the current connection; when that is
+ * lost, so are all its lanes and deliveries.
  *
- * @param <S> a connection with its lanes, used on that thread
+ * @param <S> the session type: one connection with its lanes, used only on the consumer's thread
  */
 public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   private static final Logger LOG = LoggerFactory.getLogger(SessionConsumer.class);
@@ -33,10 +33,15 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   private final Consumer<S> look;
   private final long lookMillis;
 
-  /** Null before the start and after the end: then nothing is told. */
+  /**
+   * The listener, or null before {@link #start} and after {@link #close}, when events are dropped.
+   */
   private @Nullable Consumer<QueueEvent> listener;
 
-  /** From here on: written on the thread only. */
+  /**
+   * The current session, or null while disconnected. This field and the following ones are written
+   * only on the consumer's thread.
+   */
   private volatile @Nullable S session;
 
   private int failures;
@@ -45,8 +50,9 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   private boolean toldRefused;
 
   /**
-   * The thread starts with the first task; after {@link #close} it takes none. Once started, it has
-   * the connection that stands looked after every {@code lookMillis}.
+   * Creates a consumer whose thread starts with the first task and accepts none after {@link
+   * #close}. After {@link #start}, {@code look} runs on the current session every {@code
+   * lookMillis}.
    */
   protected SessionConsumer(
       String threadName, ReconnectDelay pauses, Consumer<S> look, long lookMillis) {
@@ -59,13 +65,19 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
-  /** Connects, on the thread: then comes {@link #up}, or {@link #failed}. */
+  /**
+   * Connects, on the consumer's thread. The implementation must then call {@link #up} or {@link
+   * #failed}.
+   */
   protected abstract void connect();
 
-  /** Ends a connection, for its work has failed in an unknown way: another one is made. */
+  /**
+   * Closes a connection whose state is unknown after an unexpected error, so that a new one is
+   * made.
+   */
   protected abstract void abandon(S broken);
 
-  /** Ends everything. */
+  /** Closes the connection and releases all other resources. */
   protected abstract void disconnect();
 
   @Override
@@ -80,7 +92,10 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     listener = hearing;
   }
 
-  /** Tells the listener one thing at a time. */
+  /**
+   * Passes an event to the listener. The lock ensures that the listener receives one event at a
+   * time.
+   */
   public final synchronized void tell(QueueEvent event) {
     if (listener != null) {
       listener.accept(event);
@@ -111,12 +126,12 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     }
   }
 
-  /** The connection that stands. */
+  /** Returns the current session, or null while disconnected. */
   protected final @Nullable S session() {
     return session;
   }
 
-  /** This connection stands from now on. */
+  /** Makes a new session the current one and reports {@link QueueEvent.Up}. */
   protected final void up(S fresh) {
     session = fresh;
     failures = 0;
@@ -126,14 +141,17 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     tell(new QueueEvent.Up());
   }
 
-  /** No connection stands any more. */
+  /** Forgets the current session and reports {@link QueueEvent.Down}. */
   protected final void down(String why) {
     session = null;
     toldDown = true;
     tell(new QueueEvent.Down(why));
   }
 
-  /** No connection could be made; {@code refused}, if only a person can mend that. */
+  /**
+   * Reports a failed connection attempt and schedules the next one. {@code refused} is true if the
+   * user must fix the cause.
+   */
   protected final void failed(GleanerException why, boolean refused) {
     if (refused) {
       refused(why);
@@ -143,12 +161,15 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     connectLater();
   }
 
-  /** Connects after a pause, which grows with the failures in a row. */
+  /**
+   * Schedules a connection attempt after a delay that grows with the number of consecutive
+   * failures.
+   */
   protected final void connectLater() {
     later(++failures, this::connect);
   }
 
-  /** Tells, once, what only a person can mend. */
+  /** Reports an error that the user must fix, at most once until the next successful connection. */
   public final void refused(GleanerException why) {
     if (!toldRefused) {
       toldRefused = true;
@@ -156,7 +177,10 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     }
   }
 
-  /** The queue of these lanes is not there: slows down a caller that opens others at once. */
+  /**
+   * Reports that lanes were lost because their queue is missing or unusable. Repeated reports are
+   * delayed more and more, so that a caller that reopens lanes at once does not spin.
+   */
   public final void lost(List<Integer> lanes, String why) {
     S of = session;
     later(
@@ -168,12 +192,15 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
         });
   }
 
-  /** The queue is there. */
+  /** Records that the queue works, which resets the delay of {@link #lost}. */
   public final void found() {
     misses = 0;
   }
 
-  /** Does it on the thread, unless there is no connection then. */
+  /**
+   * Runs a task with the current session on the consumer's thread. The task is dropped if there is
+   * no session at that time.
+   */
   public final void inSession(Consumer<S> task) {
     post(
         () -> {
@@ -184,7 +211,7 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
         });
   }
 
-  /** Does it on the thread. */
+  /** Runs a task on the consumer's thread. */
   public final void post(Runnable task) {
     thread.execute(() -> guarded(task));
   }
@@ -195,7 +222,10 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     var unused = thread.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
   }
 
-  /** An executor would swallow it. Whatever state it left, a new connection has none of it. */
+  /**
+   * Runs a task and logs any exception, which the executor would otherwise swallow. The connection
+   * is then replaced, because the task may have left it in an inconsistent state.
+   */
   private void guarded(Runnable task) {
     try {
       task.run();

@@ -1,4 +1,4 @@
-/** What the queue's adapters have in common. */
+/** Code that the RabbitMQ and Redis implementations of the queue share. */
 @NullMarked
 package io.gleaner.queue.adapter;
 

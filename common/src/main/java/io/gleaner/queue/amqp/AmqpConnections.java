@@ -28,33 +28,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes connections to one broker, for a Job's queues, in the name of {@code id}. The client
- * library's own recovery is off: it would reuse delivery tags, consumer tags and channels that the
- * rest of Gleaner relies on never seeing twice.
+ * Opens connections to one broker for a Job's queues. {@code id} identifies this process in
+ * connection names and consumer tags. The client library's automatic recovery is turned off,
+ * because it would reuse delivery tags, consumer tags and channels, which Gleaner assumes to be
+ * unique.
  */
 public record AmqpConnections(
     BrokerAddress address, ConnectionFactory factory, String job, String id) {
-  /** How often each side shows that it lives; two missed ones close the connection. */
+  /** The default heartbeat interval. Two missed heartbeats close the connection. */
   static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
-  /** How long the broker may take to answer one of AMQP's synchronous methods. */
+  /** The timeout for the broker's reply to a synchronous AMQP method, in milliseconds. */
   static final int REPLY_MILLIS = 30_000;
 
   private static final int CONNECT_MILLIS = 10_000;
 
   /**
-   * Prepares connections, with a heartbeat of 5 s; makes none yet.
+   * Prepares to connect to a broker with a heartbeat interval of 5 s, without connecting yet.
    *
-   * @param uri {@code amqp(s)://[user[:password]@]host[:port][,host[:port]]…[/virtual-host]}; with
-   *     amqps server and name are verified by Java's trust store, or by {@link
-   *     io.gleaner.config.TlsFiles}
-   * @throws GleanerException configuration if it cannot be read; the message does not quote it
+   * @param uri {@code amqp(s)://[user[:password]@]host[:port][,host[:port]]…[/virtual-host]}. With
+   *     amqps, the server's certificate and host name are verified against Java's trust store or
+   *     the {@link io.gleaner.config.TlsFiles}.
+   * @throws GleanerException a configuration error if the URI is invalid; the message does not
+   *     quote the URI
    */
   public static AmqpConnections to(URI uri) {
     return to(uri, HEARTBEAT);
   }
 
-  /** The same with a heartbeat that {@link #heartbeat} has found. */
+  /**
+   * Prepares to connect to a broker with the given heartbeat interval, which should come from
+   * {@link #heartbeat}.
+   */
   public static AmqpConnections to(URI uri, Duration heartbeat) {
     BrokerAddress address = BrokerAddress.parse(uri);
     ConnectionFactory factory = new ConnectionFactory();
@@ -69,7 +74,7 @@ public record AmqpConnections(
     factory.setChannelRpcTimeout(REPLY_MILLIS);
     factory.setExceptionHandler(new QuietExceptionHandler());
     factory.setThreadFactory(DaemonThreads.named("amqp-client"));
-    // Reading Java's trust store takes a good part of a start: only for TLS.
+    // Loading Java's trust store slows down start-up noticeably, so do it only for TLS.
     if (address.tls()) {
       factory.useSslProtocol(trust(address));
       factory.enableHostnameVerification();
@@ -78,9 +83,13 @@ public record AmqpConnections(
   }
 
   /**
-   * At most a third of a lease, in whole seconds as AMQP counts: a takeover is promised within the
-   * longer of the lease and two heartbeats. A configuration error if the lease is shorter than 3 s:
-   * without a heartbeat a frozen worker would never give its deliveries back.
+   * Returns the heartbeat interval for a lease duration: a third of the lease in whole seconds, and
+   * at most 5 s. Gleaner promises that another worker takes over an item within one lease or two
+   * heartbeats, whichever is longer.
+   *
+   * @throws GleanerException a configuration error if the lease is shorter than 3 s. The interval
+   *     would be 0, which turns heartbeats off, and a frozen worker would keep its deliveries
+   *     forever.
    */
   public static Duration heartbeat(Duration lease) {
     GleanerException.refuseIf(
@@ -89,14 +98,20 @@ public record AmqpConnections(
     return Duration.ofSeconds(Math.min(lease.toSeconds() / 3, HEARTBEAT.toSeconds()));
   }
 
-  /** Waits for the broker by {@link ServerWait#connect}, if the queue is not in a Redis. */
+  /**
+   * Waits with {@link ServerWait#connect} until the broker accepts connections. Does nothing if the
+   * queue is in Redis.
+   */
   public static void await(Endpoints servers, ServerWait wait) {
     if (!servers.brokerIsRedis()) {
       wait.connect(to(servers.broker())::check);
     }
   }
 
-  /** The same for a Job's queues, in the name of who asks. */
+  /**
+   * Returns a copy for the queues of the Job {@code ofJob}, whose connections carry the id {@code
+   * by}.
+   */
   public AmqpConnections of(String ofJob, String by) {
     return new AmqpConnections(address, factory, ofJob, by);
   }
@@ -117,11 +132,11 @@ public record AmqpConnections(
   }
 
   /**
-   * Connects, opens a channel, and closes the connection again: tells a wrong setting, or that
-   * nothing is free, before any work starts.
+   * Opens and closes a connection and a channel, to detect wrong settings or exhausted connection
+   * limits before any work starts.
    *
-   * @throws GleanerException transient if the broker does not answer, configuration if it refuses
-   *     us
+   * @throws GleanerException a transient error if the broker does not answer, or a configuration
+   *     error if it refuses access
    */
   public AmqpConnections check() {
     Connection connection = open("check");
@@ -136,8 +151,8 @@ public record AmqpConnections(
   }
 
   /**
-   * Connects under the name "gleaner ROLE JOB ID", which the broker's tools show, to whichever of
-   * the nodes takes us; not always the first, so that connections are spread over them.
+   * Connects to the first node that accepts. The nodes are tried in random order to spread the
+   * connections over them. The broker's tools show the connection as "gleaner ROLE JOB ID".
    */
   Connection open(String role) {
     List<Authority.Host> nodes = new ArrayList<>(address.nodes());
@@ -149,21 +164,24 @@ public record AmqpConnections(
         return factory.newConnection(List.of(new Address(node.name(), node.port())), name);
       } catch (IOException | TimeoutException | RuntimeException e) {
         GleanerException error = AmqpErrors.connecting(address, e);
-        // What one says who answers tells more than that another one is down.
+        // A refusal from a node that answered is more informative than another node being down.
         why = why == null || why.kind() == ErrorKind.TRANSIENT ? error : why;
       }
     }
     throw Objects.requireNonNull(why);
   }
 
-  /** Opens a channel; there may be no more of them than the broker allows on a connection. */
+  /** Opens a channel. Throws if the connection has reached the broker's channel limit. */
   static Channel channel(Connection connection) throws IOException {
     return connection
         .openChannel()
         .orElseThrow(() -> new IOException("it allows no more channels on this connection"));
   }
 
-  /** The adapter tells of a lost connection; the library's warning would say it twice. */
+  /**
+   * Suppresses the client library's warning about a lost connection, which the adapter reports
+   * itself.
+   */
   private static final class QuietExceptionHandler extends DefaultExceptionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(QuietExceptionHandler.class);
 

@@ -25,16 +25,27 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the client library's exceptions, once: what is wrong, where, and what to do. */
+/**
+ * Translates the AMQP client's exceptions into errors that say what is wrong, where, and what to
+ * do.
+ */
 final class AmqpErrors {
-  /** As in "limit (10) is reached", or "limit of 10"; names of users may have the word, too. */
+  /**
+   * Matches "limit (10) is reached" and "limit of 10". The number is required because a user name
+   * may also contain the word "limit".
+   */
   private static final Pattern LIMIT = Pattern.compile("\\blimit (of )?\\(?[0-9]");
 
-  /** How RabbitMQ, Qpid and LavinMQ word the one kind of 404 that means "deleted". */
+  /**
+   * Matches the texts with which RabbitMQ, Qpid and LavinMQ say that a queue does not exist, as
+   * opposed to their other 404 errors.
+   */
   private static final Pattern NO_SUCH_QUEUE =
       Pattern.compile("\\bno queue |not found|does(n't| not) exist");
 
-  /** Of errors whose own message does not say it; the first one counts. */
+  /**
+   * Explanations for exceptions whose own message is unhelpful. The first matching entry is used.
+   */
   private static final List<Map.Entry<Class<? extends Exception>, String>> REASONS =
       List.of(
           Map.entry(MissedHeartbeatException.class, "it sent no heartbeat"),
@@ -45,7 +56,10 @@ final class AmqpErrors {
           Map.entry(TimeoutException.class, "it took too long"),
           Map.entry(EOFException.class, "it closed the connection"));
 
-  /** Why there is no connection. An unknown name is transient: in a new cluster it may come. */
+  /**
+   * Translates a failure to connect. An unknown host name counts as transient, because in a new
+   * cluster the name may appear later.
+   */
   static GleanerException connecting(BrokerAddress address, Exception error) {
     return ServerUnavailableException.ifTransient(address.place(), whyNotConnected(address, error));
   }
@@ -59,7 +73,8 @@ final class AmqpErrors {
           broker + " refuses the user " + user + ": check its name and password.", error);
     }
     if (behind(error, PossibleAuthenticationFailureException.class) != null) {
-      // It did not say so: one that was frozen, or goes down, ends a connection in this moment too.
+      // The broker did not explicitly reject the login. A broker that was frozen or is shutting
+      // down can also close the connection at this point.
       return GleanerException.unreachable(
           ("%s closed the connection while it looked at the user %s: it may not be ready; if it"
                   + " stays so, check the name and password.")
@@ -69,7 +84,8 @@ final class AmqpErrors {
     if (behind(error, ProtocolVersionMismatchException.class) != null) {
       return GleanerException.configuration(broker + " does not speak AMQP 0-9-1.", error);
     }
-    // One that is stopped in the middle of a handshake hangs up: no certificate is to blame.
+    // A broker that stops during the TLS handshake closes the connection. The certificate is not at
+    // fault then.
     if (behind(error, SSLException.class) != null
         && behind(error, EOFException.class) == null
         && behind(error, SocketException.class) == null) {
@@ -116,7 +132,8 @@ final class AmqpErrors {
   }
 
   /**
-   * Why the broker forbids what a worker must do at a place: by its word configure, write or read.
+   * Returns the error for an operation that the broker forbids. {@code permission} names the
+   * missing permission: configure, write or read.
    */
   static GleanerException forbidden(
       BrokerAddress address, String permission, String what, Throwable error) {
@@ -131,37 +148,43 @@ final class AmqpErrors {
     return code(error) == AMQP.ACCESS_REFUSED;
   }
 
-  /** What gives the user all that Gleaner needs; it replaces what the user has there. */
+  /**
+   * Returns the rabbitmqctl command that gives the user all permissions that Gleaner needs. The
+   * command replaces the user's existing permissions in that virtual host.
+   */
   private static String permitting(BrokerAddress address) {
     return "rabbitmqctl set_permissions -p '%s' '%s' '^gleaner\\.' '^amq\\.default$' '^gleaner\\.'"
         .formatted(address.virtualHost(), address.user());
   }
 
-  /** Whether a message is larger than RabbitMQ's max_message_size. */
+  /** Returns true if the error says that a message is larger than RabbitMQ's max_message_size. */
   static boolean tooLarge(Throwable error) {
     return code(error) == AMQP.PRECONDITION_FAILED && reason(error).contains("message size");
   }
 
-  /** Whether others use up the allowed connections or channels: it may be free again soon. */
+  /**
+   * Returns true if the broker's limit on connections or channels is reached, which may be
+   * temporary.
+   */
   private static boolean limited(Throwable error) {
     return code(error) == AMQP.NOT_ALLOWED && LIMIT.matcher(reason(error)).find();
   }
 
-  /** Whether there is no such queue. */
+  /** Returns true if the error says that the queue does not exist. */
   static boolean missing(Throwable error) {
     return code(error) == AMQP.NOT_FOUND && NO_SUCH_QUEUE.matcher(reason(error)).find();
   }
 
   /**
-   * RabbitMQ also answers 404 for a queue that exists but whose node is down, stopping or slow, in
-   * words that vary between versions. Waiting for a deleted queue does less harm than giving up on
-   * an intact one, so every unknown 404 counts as unavailable.
+   * Returns true for a 404 error that does not clearly say that the queue is missing. RabbitMQ also
+   * answers 404 for a queue whose node is down, stopping or slow, in words that vary between
+   * versions. Waiting for a deleted queue does less harm than giving up on an intact one.
    */
   private static boolean unavailable(Throwable error) {
     return code(error) == AMQP.NOT_FOUND && !missing(error);
   }
 
-  /** Why a connection or a channel is gone, for a sentence. */
+  /** Returns a phrase for error messages that says why a connection or channel failed. */
   static String reason(Throwable error) {
     Closing closing = closing(error);
     if (closing != null) {
@@ -175,7 +198,10 @@ final class AmqpErrors {
     return GleanerException.rootMessage(error);
   }
 
-  /** The reply code of the closing (connection or channel) behind an error; 0 if there is none. */
+  /**
+   * Returns the AMQP reply code with which the connection or channel was closed, or 0 if the error
+   * has none.
+   */
   static int code(Throwable error) {
     Closing closing = closing(error);
     return closing == null ? 0 : closing.code();

@@ -8,7 +8,7 @@ import io.gleaner.queue.adapter.SessionConsumer;
 import io.gleaner.retry.ReconnectDelay;
 import java.time.Duration;
 
-/** Consumes over one connection, with a channel for each lane. */
+/** Consumes a Job's items from RabbitMQ over one connection, with a channel for each lane. */
 public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
   private static final ReconnectDelay RECONNECT =
       new ReconnectDelay(Duration.ofMillis(200), Duration.ofSeconds(5));
@@ -19,12 +19,18 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
   final MessageMover itemMover;
   final MessageMover foreignMover;
 
-  /** From here on: used on the adapter's thread only. */
+  /**
+   * Counts refused logins. Like {@link #lanes}, which counts refused consumers, it is used only on
+   * the adapter's thread.
+   */
   private final RefusalCount logins = new RefusalCount();
 
   final RefusalCount lanes = new RefusalCount();
 
-  /** Does not connect yet. The worker's id, in all consumer tags, is new at every process start. */
+  /**
+   * Creates a consumer without connecting yet. The id of {@code connections} is part of every
+   * consumer tag, and must be unique to this process.
+   */
   public AmqpItemConsumer(AmqpConnections connections) {
     this(connections, RECONNECT);
   }

@@ -21,14 +21,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes to the default exchange, by the queue's name, on a connection of its own. Messages that
- * the broker refuses stay unconfirmed while a second thread publishes them again, so they reach the
- * queue even if the input brings no further item.
+ * Publishes items to RabbitMQ on its own connection, through the default exchange with the queue's
+ * name as the routing key. Messages that the broker refuses stay unconfirmed while a second thread
+ * publishes them again, so they reach the queue even if the input brings no further item.
  */
 public final class AmqpItemPublisher implements ItemPublisher {
   private static final int WINDOW = 4_000;
 
-  /** Limits the bodies that are kept in case the broker refuses them. */
+  /**
+   * Limits the total size of the unconfirmed messages, which are kept in memory in case the broker
+   * refuses them.
+   */
   private static final long MAX_UNCONFIRMED_BYTES = 16L << 20;
 
   private final AmqpConnections connections;
@@ -41,7 +44,10 @@ public final class AmqpItemPublisher implements ItemPublisher {
 
   private volatile FullQueuePolicy policy = () -> FullQueuePolicy.Action.WAIT;
 
-  /** Whether the broker found no queue for a message. Set before the window fails. */
+  /**
+   * True once the broker has returned a message because it found no queue for it. This is set
+   * before the confirm window is failed.
+   */
   private volatile boolean unroutable;
 
   // The remaining fields are guarded by this. Both maps are keyed by sequence number.
@@ -53,12 +59,13 @@ public final class AmqpItemPublisher implements ItemPublisher {
   private @Nullable Thread republisher;
 
   /**
-   * Connects.
+   * Connects to the broker.
    *
    * @param uid the Job's uid, written into every message
-   * @param notices hears, from other threads, why publishing waits
-   * @throws GleanerException transient if the broker does not answer, configuration if it refuses
-   *     us
+   * @param notices receives messages for the user that say why publishing is waiting; called from
+   *     other threads
+   * @throws GleanerException a transient error if the broker does not answer, or a configuration
+   *     error if it refuses access
    */
   public AmqpItemPublisher(AmqpConnections connections, String uid, Consumer<String> notices) {
     this(connections, uid, notices, WINDOW);
@@ -137,7 +144,10 @@ public final class AmqpItemPublisher implements ItemPublisher {
     unansweredBytes += message.body().length;
   }
 
-  /** Confirms one by one, because an acknowledgement of several does not cover refused ones. */
+  /**
+   * Handles a basic.ack by confirming each message individually, because the range of a multiple
+   * ack may include messages that were refused earlier.
+   */
   private synchronized void onAck(long sequence, boolean multiple) {
     removeAnswered(sequence, multiple).keySet().forEach(each -> window.confirm(each, false));
   }

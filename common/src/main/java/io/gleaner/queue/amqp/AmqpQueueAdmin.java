@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares, counts and deletes a Job's queues, for one thread at a time. Connects when needed. Each
- * question has a channel of its own: a refusal closes it.
+ * Declares, counts and deletes a Job's queues on RabbitMQ. It connects on first use and is not
+ * thread-safe. Each request uses a new channel, because the broker closes a channel when it refuses
+ * a request.
  */
 public final class AmqpQueueAdmin implements QueueAdmin {
   private static final long SILENT = -2;
@@ -28,14 +29,18 @@ public final class AmqpQueueAdmin implements QueueAdmin {
   private final String place;
   private @Nullable Connection connection;
 
-  /** By nanoTime, since when the broker has answered and the queue has not; else null. */
+  /**
+   * The {@link System#nanoTime} since which the queue has been unresponsive while the broker itself
+   * responds; otherwise null.
+   */
   private @Nullable Long silentSince;
 
   /**
-   * Does not connect yet.
+   * Creates the admin without connecting yet.
    *
-   * @param type the queues' type on RabbitMQ; another broker ignores it
-   * @param notices hears that the broker blocks publishers, and that it stops to
+   * @param type the type of the queues on RabbitMQ; other brokers ignore it
+   * @param notices receives messages for the user, for example when the broker blocks or unblocks
+   *     publishers
    */
   public AmqpQueueAdmin(AmqpConnections connections, QueueType type, Consumer<String> notices) {
     this.connections = connections;
@@ -53,7 +58,8 @@ public final class AmqpQueueAdmin implements QueueAdmin {
   @Override
   public boolean create() {
     BrokerTraits traits = traits();
-    // The companions first: from the moment that the queue is there, what leaves it needs a place.
+    // Declare the companion queues first, because the item queue may send messages to them as soon
+    // as it exists.
     Map<String, Object> companion = traits.companionArguments(type);
     declare(names.returned(), companion);
     declare(names.foreign(), companion);
@@ -91,7 +97,8 @@ public final class AmqpQueueAdmin implements QueueAdmin {
       silentSince = since;
       throw silent();
     }
-    // Throws if no queue works, as where most nodes are down: then ours may well come back.
+    // This throws if a new queue does not work either, as when most nodes are down. The Job's queue
+    // may then still recover.
     proveReturns();
     if (ready(names.items()) == SILENT) {
       notices.accept(
@@ -102,7 +109,8 @@ public final class AmqpQueueAdmin implements QueueAdmin {
 
   @Override
   public void delete() {
-    // The companions last: until the queue is gone, messages may still come out of it.
+    // Delete the companion queues last, because the item queue may send messages to them until it
+    // is gone.
     List.of(names.items(), names.returned(), names.foreign()).forEach(this::delete);
   }
 
@@ -118,9 +126,9 @@ public final class AmqpQueueAdmin implements QueueAdmin {
   }
 
   /**
-   * How many messages are ready; -1 if there is no queue, or {@link #SILENT}. RabbitMQ counts none
-   * where the queue's leader is away, so none are believed only of a queue that is asked for one
-   * and has none: for that its nodes must agree.
+   * Returns the number of ready messages, -1 if the queue does not exist, or {@link #SILENT} if it
+   * does not respond. RabbitMQ reports 0 while a queue's leader is unavailable, so a count of 0 is
+   * verified with basic.get, which needs a quorum of the queue's nodes.
    */
   private long ready(String queue) {
     long counted = counted(queue);
@@ -128,7 +136,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
       return counted;
     }
     try {
-      // What it hands out is back when the question's channel closes.
+      // The fetched message is requeued when this request's channel closes.
       return ask(
           "Looking into the queue " + queue,
           channel -> {
@@ -136,7 +144,8 @@ public final class AmqpQueueAdmin implements QueueAdmin {
             return first == null ? 0 : first.getMessageCount() + 1L;
           });
     } catch (GleanerException e) {
-      // A broker that is frozen or cut off misses its heartbeats long before a reply is overdue.
+      // A timeout here points to the queue: a frozen or unreachable broker would have missed its
+      // heartbeats much earlier.
       if (AmqpErrors.code(e) == AMQP.INTERNAL_ERROR
           || e.getCause() instanceof ChannelContinuationTimeoutException) {
         return SILENT;
@@ -152,7 +161,10 @@ public final class AmqpQueueAdmin implements QueueAdmin {
         null);
   }
 
-  /** What the broker counts in a queue; -1 if there is no such queue. */
+  /**
+   * Returns the message count that the broker reports for a queue, or -1 if the queue does not
+   * exist.
+   */
   private long counted(String queue) {
     return ask(
         "Looking for the queue " + queue,
@@ -174,7 +186,10 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     }
   }
 
-  /** The answer, which is a number of messages; -1 if there is no such queue. */
+  /**
+   * Runs a request on a new channel and returns its message count, or -1 if the queue does not
+   * exist. {@code what} describes the request in error messages.
+   */
   private long ask(String what, Question question) {
     Connection current = connected();
     try {
@@ -187,7 +202,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
         return -1;
       }
       if (AmqpErrors.code(e) == 0) {
-        // No answer, and no refusal either: nothing more can be expected of this connection.
+        // The broker neither replied nor refused, so this connection is no longer usable.
         current.abort();
       }
       throw AmqpErrors.asking(connections.address(), what, e);

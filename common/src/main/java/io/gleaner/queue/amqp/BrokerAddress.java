@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Where a broker is, at any of the nodes, and who we are there. */
+/**
+ * The nodes of a broker, with the credentials, virtual host and TLS settings for connecting to
+ * them.
+ */
 record BrokerAddress(
     boolean tls,
     List<Authority.Host> nodes,
@@ -17,9 +20,10 @@ record BrokerAddress(
     String virtualHost,
     TlsFiles files) {
   /**
-   * Reads {@code amqp(s)://[user[:password]@]host[:port][,host[:port]]…[/virtual-host]}, with amqps
-   * perhaps with the parameters of {@link TlsFiles}. No user means guest with password guest; no
-   * virtual host, or an empty one, means "/". A configuration error never quotes the input.
+   * Parses {@code amqp(s)://[user[:password]@]host[:port][,host[:port]]…[/virtual-host]}. An amqps
+   * URI may also have the parameters of {@link TlsFiles}. The default login is guest with password
+   * guest, and a missing or empty virtual host means "/". Error messages never quote the URI,
+   * because it may contain a password.
    */
   static BrokerAddress parse(URI uri) {
     boolean tls = "amqps".equalsIgnoreCase(uri.getScheme());
@@ -46,7 +50,7 @@ record BrokerAddress(
     return Authority.place(nodes);
   }
 
-  /** Everything but the password. */
+  /** Describes the address without the password. */
   @Override
   public String toString() {
     return (tls ? "amqps" : "amqp") + "://" + user + "@" + place() + " virtual host " + virtualHost;

@@ -23,11 +23,17 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The lanes of one connection. Only deliveries come from other threads than the adapter's. */
+/**
+ * Manages the lanes of one RabbitMQ connection. Deliveries arrive on the client library's threads,
+ * and everything else runs on the adapter's thread.
+ */
 final class BrokerSession implements Lanes {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerSession.class);
 
-  /** Stands for all deliveries in {@link #holding}, so that the worker does not look idle. */
+  /**
+   * A placeholder id that represents all deliveries in {@link #holding}, so that the worker does
+   * not appear idle while they wait.
+   */
   private static final DeliveryId HELD_FOR_ROOM = new DeliveryId(-1, 0);
 
   final Connection connection;
@@ -97,12 +103,12 @@ final class BrokerSession implements Lanes {
     try {
       if (!lane.cancelled) {
         lane.cancelled = true;
-        // The library refuses a tag that it does not know: of a consumer that the broker has
-        // cancelled.
+        // This throws if the broker has already cancelled the consumer, because the client library
+        // no longer knows its tag.
         lane.getChannel().basicCancel(tag(lane.number));
       }
     } catch (IOException | ShutdownSignalException e) {
-      // If the channel is gone its shutdown listener tells.
+      // If the channel has closed, its shutdown listener reports that.
       abandoned(e);
     }
   }
@@ -126,9 +132,10 @@ final class BrokerSession implements Lanes {
   }
 
   /**
-   * Ends the lanes that hold nothing but deliveries that wait for room in a full queue, and keeps
-   * those deliveries unacknowledged. Only consuming makes room, and a worker stops consuming once
-   * too many of its deliveries wait. It forgets these with their lanes, and opens new lanes.
+   * Ends every lane whose deliveries are all waiting for room in a full queue, and keeps those
+   * deliveries unacknowledged. Only consuming makes room, but a worker stops consuming when too
+   * many of its deliveries wait. Ending the lanes makes the worker forget those deliveries and open
+   * new lanes.
    */
   void endWaitingLanes() {
     for (Lane lane : List.copyOf(lanes.values())) {
@@ -224,7 +231,7 @@ final class BrokerSession implements Lanes {
   }
 
   private void settle(Lane lane, long tag, boolean done) {
-    // To settle a tag twice would close the channel.
+    // The broker closes the channel if a delivery tag is settled twice.
     if (lane.held.remove(tag) != null) {
       answer(lane, tag, done);
     }
@@ -238,12 +245,17 @@ final class BrokerSession implements Lanes {
         lane.getChannel().basicNack(tag, false, true);
       }
     } catch (IOException | ShutdownSignalException e) {
-      // The delivery goes back to the queue with its channel, and the shutdown listeners tell.
+      // The broker requeues the delivery when the channel closes, and the shutdown listeners report
+      // the loss.
       LOG.debug("lane {} could not settle a delivery", lane.number, e);
     }
   }
 
-  /** A queue that is deleted while it has no leader cancels nobody: its successor has none. */
+  /**
+   * Ends idle lanes if the broker says that the queue has no consumers. A queue that is deleted
+   * while it has no leader does not cancel its consumers, so they would wait forever after the
+   * queue is created again.
+   */
   void look() {
     try {
       for (Lane lane : lanes.values()) {
@@ -256,7 +268,10 @@ final class BrokerSession implements Lanes {
     }
   }
 
-  /** The broker cancelled the consumer. Its channel goes too: so the queue has all again. */
+  /**
+   * Ends a lane whose consumer the broker has cancelled. Closing its channel ensures that all its
+   * deliveries are requeued.
+   */
   private void cancelledByBroker(Lane lane) {
     if (lanes.remove(lane.number, lane)) {
       abort(lane.getChannel());
@@ -269,8 +284,8 @@ final class BrokerSession implements Lanes {
   }
 
   private void channelClosed(Channel channel, ShutdownSignalException cause) {
-    // A connection's loss is told once, for all lanes; and open() has removed a lane that never
-    // consumed.
+    // A lost connection is reported once for all lanes, not here. A lane that never started
+    // consuming has already been removed by open().
     if (cause.isHardError()) {
       return;
     }
@@ -284,7 +299,10 @@ final class BrokerSession implements Lanes {
     }
   }
 
-  /** Unless the lane has ended: what the client library had queued may come later. */
+  /**
+   * Reports an event unless its lane has ended. The client library can still hand over buffered
+   * deliveries after that.
+   */
   private void tellOf(Lane lane, QueueEvent event) {
     synchronized (consumer) {
       if (lanes.containsKey(lane.number)) {
@@ -293,7 +311,10 @@ final class BrokerSession implements Lanes {
     }
   }
 
-  /** A method that timed out leaves the channel in no known state: then the connection must go. */
+  /**
+   * Closes the connection if an AMQP method timed out, because its channel is then in an unknown
+   * state. Returns true if the connection is closed.
+   */
   private boolean abandoned(Exception cause) {
     if (cause instanceof ChannelContinuationTimeoutException && connection.isOpen()) {
       LOG.warn("The queue {} does not answer; reconnecting.", queue);
@@ -319,18 +340,24 @@ final class BrokerSession implements Lanes {
         .formatted(connections.id(), what, queue, AmqpErrors.reason(cause));
   }
 
-  /** A delivery that is not settled, with what is needed to set it aside, once. */
+  /**
+   * An unsettled delivery, kept in case it must be set aside or unpacked. {@code moving} ensures
+   * that this starts only once.
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared by content
   private record Held(BasicProperties properties, byte[] body, AtomicBoolean moving) {}
 
-  /** A consumer on a channel of its own. The client library's threads tell it of deliveries. */
+  /**
+   * One consumer on its own channel. The client library calls it with deliveries from its own
+   * threads.
+   */
   private final class Lane extends DefaultConsumer {
     private final int number;
 
-    /** By delivery tag. */
+    /** The unsettled deliveries, by delivery tag. */
     private final Map<Long, Held> held = new ConcurrentHashMap<>();
 
-    // Both are used on the adapter's thread.
+    // These two flags are used only on the adapter's thread.
     private boolean cancelled;
     private boolean endedForRoom;
 

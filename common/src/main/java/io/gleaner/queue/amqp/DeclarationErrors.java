@@ -14,7 +14,10 @@ final class DeclarationErrors {
   private static final Pattern DIFFERENT_ARGUMENT = Pattern.compile("inequivalent arg '([^']+)'");
   private static final Pattern INVALID_ARGUMENT = Pattern.compile("invalid (arg|property) ");
 
-  /** Whether a queue has these depends on the versions of RabbitMQ and Gleaner that declared it. */
+  /**
+   * Arguments that an existing queue may or may not have, depending on the versions of RabbitMQ and
+   * Gleaner that declared it.
+   */
   private static final Set<String> OPTIONAL_ARGUMENTS =
       Set.of("x-consumer-timeout", "x-consumer-disconnected-timeout");
 

@@ -22,7 +22,7 @@ final class HoldingChannels {
     unused.add(channel);
   }
 
-  /** Returns a channel for a new lane, or null if each one has a lane. */
+  /** Returns a holding channel that a new lane can use, or null if all of them are in use. */
   @Nullable Channel reuse() {
     unused.removeIf(channel -> !channel.isOpen());
     return unused.poll();

@@ -10,9 +10,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** How an item is written into the properties of a message, and how it is read back. */
+/** Writes and reads the AMQP message properties that identify an item. */
 final class ItemMessages {
-  // Headers: the Job's uid, the item's index or a chunk's number, why a message was set aside.
+  // The names of the headers for the Job's uid, an item's index, a chunk's number, and the reason
+  // why a message was set aside.
   static final String UID = "gleaner-uid";
   static final String INDEX = "gleaner-index";
   static final String CHUNK = "gleaner-chunk";
@@ -24,7 +25,10 @@ final class ItemMessages {
   private static final int PERSISTENT = 2;
   private static final int LONGEST_REASON = 999;
 
-  /** The properties of an item's message, or of a chunk's; the body is the item's, unchanged. */
+  /**
+   * Returns the message properties for an item or chunk. The message body is the item's body,
+   * unchanged.
+   */
   static BasicProperties properties(String uid, long index) {
     Map<String, Object> headers =
         Chunk.is(index) ? Map.of(UID, uid, CHUNK, -1 - index) : Map.of(UID, uid, INDEX, index);
@@ -36,7 +40,10 @@ final class ItemMessages {
         .build();
   }
 
-  /** Why it is no item's message, to go on after "A message was set aside: "; null if it is one. */
+  /**
+   * Returns null for a valid item message. Otherwise returns the problem, phrased to follow "A
+   * message was set aside: ".
+   */
   static @Nullable String wrong(@Nullable BasicProperties properties) {
     Map<String, Object> headers = properties == null ? null : properties.getHeaders();
     if (headers == null) {
@@ -51,18 +58,18 @@ final class ItemMessages {
         : null;
   }
 
-  /** The index of a message's item or chunk. */
+  /** Returns the index of the item in a valid message, or the negative index of its chunk. */
   static long index(BasicProperties properties) {
     long chunk = number(properties.getHeaders().get(CHUNK));
     return chunk >= 0 ? -1 - chunk : number(properties.getHeaders().get(INDEX));
   }
 
-  /** The Job's uid on a message of its own. */
+  /** Returns the Job uid in a valid item message. */
   static String uid(BasicProperties properties) {
     return String.valueOf(properties.getHeaders().get(UID));
   }
 
-  /** The value of an integer of any of AMQP's sizes; -1 if it is something else. */
+  /** Returns the value of an AMQP integer of any width, or -1 if the value is not an integer. */
   private static long number(@Nullable Object value) {
     return value instanceof Number number && INTEGERS.contains(value.getClass())
         ? number.longValue()
@@ -70,9 +77,9 @@ final class ItemMessages {
   }
 
   /**
-   * The properties with which a message is set aside: its own, with the reason. What would make the
-   * broker drop, refuse or copy it there (expiration, user-id, the routing header CC) is kept as a
-   * header of another name.
+   * Returns the properties for the copy of a message in the queue for foreign messages: the
+   * original ones plus the reason. Expiration, user-id, CC and BCC would make the broker drop,
+   * refuse or duplicate the copy, so they are moved to headers with the prefix "gleaner-original-".
    */
   static BasicProperties setAside(BasicProperties original, String why) {
     Map<String, Object> headers =

@@ -16,12 +16,16 @@ import org.jspecify.annotations.Nullable;
  * never get to the last ones. Connects when needed; used by one thread.
  */
 final class LimitedQueueWriter implements AutoCloseable {
-  /** Even a slow broker confirms this many messages within one reply timeout. */
+  /**
+   * The maximum number of messages in one batch. Even a slow broker confirms this many within one
+   * reply timeout.
+   */
   private static final int MAX_BATCH = 1_000;
 
   /**
-   * A quorum queue tells each channel once that it is full, and does not always take that back, for
-   * example when its policy is removed. A new channel gets the current answer.
+   * How long to accept refusals before reconnecting. A quorum queue tells each channel once that it
+   * is full, and does not always withdraw that, for example when its policy is removed. A new
+   * channel gets the current state.
    */
   private static final Duration RECONNECT_AFTER = Duration.ofSeconds(10);
 

@@ -25,11 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes copies in place of messages that a consumer holds: of one that is not the Job's, in its
- * queue for foreign messages; of what is left of a chunk, or what an item has found, as single
- * items. One message after the other, each until the broker has confirmed all that takes its place.
- * On a thread of its own, as it waits; and on a connection of its own, as the broker may block a
- * connection that publishes, and acknowledgements must go on.
+ * Publishes the messages that replace a delivery which a consumer holds. These are a copy of a
+ * foreign message, the unfinished items of a chunk, or the items that a handler found.
+ *
+ * <p>It handles one delivery at a time, and retries until the broker has confirmed all its
+ * replacements. It has its own thread because it blocks. It has its own connection because the
+ * broker may block a connection that publishes, which must not delay acknowledgements.
  */
 final class MessageMover implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MessageMover.class);
@@ -46,14 +47,14 @@ final class MessageMover implements AutoCloseable {
   private final RefusalCount refusals = new RefusalCount();
   private final ThreadPoolExecutor thread;
 
-  /** Used by the thread only. */
+  /** Publishes the messages. It is used only on the mover's thread. */
   private final LimitedQueueWriter writer;
 
   /**
    * Prepares to publish to one queue. Both callbacks are called from the mover's thread.
    *
-   * @param refused hears what only a person can mend
-   * @param full runs each time that the queue has no room
+   * @param refused receives errors that the user must fix, such as a missing permission
+   * @param full runs each time the queue refuses a message because it is full
    */
   MessageMover(
       AmqpConnections connections,
@@ -67,7 +68,7 @@ final class MessageMover implements AutoCloseable {
     this.refused = refused;
     this.full = full;
     this.writer = new LimitedQueueWriter(connections, queue, "mover", LOG::warn);
-    // Its thread starts with the first message; after close it takes none.
+    // The thread starts with the first message. Tasks that arrive after close() are discarded.
     ThreadFactory named = DaemonThreads.named("gleaner-mover-" + connections.id());
     this.thread =
         new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named) {
@@ -79,14 +80,18 @@ final class MessageMover implements AutoCloseable {
     thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
   }
 
-  /** Returns at once. A message that is not {@code stillHeld} is in its queue, and comes again. */
+  /**
+   * Schedules the publishing of {@code copies} and returns at once; {@code done} runs when all are
+   * confirmed. Publishing stops if {@code stillHeld} becomes false, because the original has then
+   * been requeued and will be delivered again.
+   */
   void move(Supplier<List<Copy>> copies, BooleanSupplier stillHeld, Runnable done) {
     thread.execute(() -> moveUntilDone(new ArrayDeque<>(copies.get()), stillHeld, done));
   }
 
   @Override
   public void close() {
-    // It may wait for the end of an alarm.
+    // Interrupt the thread, which may be waiting for a memory or disk alarm of the broker to end.
     thread.shutdownNow();
   }
 

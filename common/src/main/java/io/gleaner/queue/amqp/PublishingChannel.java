@@ -15,9 +15,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * A channel with publisher confirms, on a connection of its own: while memory or disk run low
- * RabbitMQ reads nothing more from a connection that has published, and no acknowledgement may wait
- * behind that. Nobody's patience runs out meanwhile.
+ * A channel with publisher confirms on its own connection. During a memory or disk alarm, RabbitMQ
+ * stops reading from connections that publish, and acknowledgements must not be stuck behind that.
+ * Waits for confirms do not time out during such an alarm.
  */
 final class PublishingChannel implements AutoCloseable {
   private final String broker;
@@ -27,10 +27,13 @@ final class PublishingChannel implements AutoCloseable {
   private volatile boolean returned;
   private final Answers answers = new Answers();
 
-  /** How often that has changed. Written by the connection's thread only. */
+  /** Counts the changes of {@link #blocked}. Only the connection's thread writes it. */
   private volatile long changes;
 
-  /** Connects. {@code notices} hears that the broker blocks publishers, and that it stops to. */
+  /**
+   * Connects to the broker. {@code notices} receives a message for the user whenever the broker
+   * blocks or unblocks publishers.
+   */
   PublishingChannel(AmqpConnections connections, String role, Consumer<String> notices) {
     this.broker = "The broker at " + connections.address().place();
     this.notices = notices;
@@ -53,7 +56,10 @@ final class PublishingChannel implements AutoCloseable {
     return channel;
   }
 
-  /** Publishes copies and waits for their confirms: not for longer than that without an alarm. */
+  /**
+   * Publishes messages and waits for their confirms, and throws if any is refused. The wait times
+   * out after {@code patienceMillis} unless the broker is blocking publishers.
+   */
   void publish(String queue, List<Copy> copies, int patienceMillis)
       throws IOException, TimeoutException {
     if (!offer(queue, copies, patienceMillis).isEmpty()) {
@@ -76,7 +82,10 @@ final class PublishingChannel implements AutoCloseable {
     return answers.takeRefused();
   }
 
-  /** The client library calls its confirm listeners before it ends this wait. */
+  /**
+   * Waits until the broker has confirmed or refused every message. The client library calls the
+   * confirm listeners before this wait ends, so {@link #answers} is complete afterwards.
+   */
   private void awaitAnswers(int patienceMillis) throws TimeoutException {
     while (true) {
       long before = changes;
@@ -94,7 +103,10 @@ final class PublishingChannel implements AutoCloseable {
     }
   }
 
-  /** Ends the connection at once, or as politely as time permits where the broker reads from it. */
+  /**
+   * Closes the connection. Waits a limited time for the broker's reply, or not at all if the broker
+   * has blocked the connection and would not read the request.
+   */
   @Override
   public void close() {
     channel.getConnection().abort(blocked ? 1 : AmqpConnections.REPLY_MILLIS);
@@ -107,7 +119,10 @@ final class PublishingChannel implements AutoCloseable {
     notices.accept(broker + what);
   }
 
-  /** The broker returned a message: its queue is deleted, or on a node that is down. */
+  /**
+   * Thrown when the broker returns a message because its queue was deleted or is on a node that is
+   * down.
+   */
   static final class UnroutableException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -145,7 +160,10 @@ final class PublishingChannel implements AutoCloseable {
     }
   }
 
-  /** A message that takes the place of another, or of a part of it. */
+  /**
+   * The properties and body of a message to publish, such as an item or the replacement for a
+   * delivery.
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared by content
   record Copy(BasicProperties properties, byte[] body) {
     static Copy of(String uid, WorkItem item) {

@@ -1,8 +1,15 @@
 package io.gleaner.queue.amqp;
 
-/** A Job's queues: of its items, of what the broker gave up on, and of others' messages. */
+/**
+ * The names of a Job's queues on the broker.
+ *
+ * @param items the queue of the Job's items
+ * @param returned the queue for messages that the broker dead-letters, for example at a delivery
+ *     limit
+ * @param foreign the queue for messages that do not belong to the Job
+ */
 public record QueueNames(String items, String returned, String foreign) {
-  /** The names for a Job. */
+  /** Returns the queue names for the Job with this name. */
   public static QueueNames of(String job) {
     String items = "gleaner." + job;
     return new QueueNames(items, items + ".returned", items + ".foreign");

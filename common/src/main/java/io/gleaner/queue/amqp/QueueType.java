@@ -2,8 +2,11 @@ package io.gleaner.queue.amqp;
 
 /** The type of a Job's queues on RabbitMQ; other brokers have one type only and ignore it. */
 public enum QueueType {
-  /** Replicated by consensus and synced to disk before a confirm. The default. */
+  /**
+   * A queue that is replicated by consensus and syncs each message to disk before confirming it.
+   * This is the default.
+   */
   QUORUM,
-  /** One node's queue. */
+  /** A queue that is stored on a single node. */
   CLASSIC
 }

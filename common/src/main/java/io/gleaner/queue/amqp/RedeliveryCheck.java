@@ -17,23 +17,27 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Shows on a scratch queue that the broker keeps a message that is returned twice. A delivery limit
- * is set by an argument, a policy or a default, and what each means has changed between versions of
- * RabbitMQ; a lost item would never be noticed by itself.
+ * Verifies on a scratch queue that the broker keeps a message that is requeued twice. A delivery
+ * limit can come from a queue argument, a policy or a default, and their meanings differ between
+ * RabbitMQ versions. Without this check, the broker could drop items unnoticed.
  *
- * @param arguments without a dead-letter exchange: what the broker gives up on is to vanish
+ * @param arguments the scratch queue's arguments. They have no dead-letter exchange, so that a
+ *     message over the limit disappears.
  */
 record RedeliveryCheck(AmqpConnections connections, Map<String, Object> arguments) {
   private static final int RETURNS = 2;
   private static final int PATIENCE_MILLIS = 5_000;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** Tries it out, and waits while publishers are blocked; a configuration error if it is lost. */
+  /**
+   * Runs the check, waiting while the broker blocks publishers. Throws a configuration error if the
+   * test message is lost.
+   */
   void run(Consumer<String> notices) {
-    // It begins with the queue's name, so that the same policies apply.
+    // The scratch queue's name starts with the item queue's name, so that the same policies apply.
     String scratch = connections.queues().items() + ".scratch-" + UUID.randomUUID();
     Map<String, Object> expiring = new HashMap<>(arguments);
-    // Should this process die in between, the broker removes the queue.
+    // The broker removes the scratch queue if this process dies before deleting it.
     expiring.put("x-expires", 60_000);
     try (PublishingChannel publishing = new PublishingChannel(connections, "proof", notices)) {
       Channel channel = publishing.channel();
@@ -59,7 +63,8 @@ record RedeliveryCheck(AmqpConnections connections, Map<String, Object> argument
     for (int returned = 0; returned < RETURNS; returned++) {
       Channel holder = channel.getConnection().createChannel();
       take(holder, scratch, returned);
-      // As from a dead worker: since RabbitMQ 4.3 what is given back by nack does not count.
+      // Close the channel as a dying worker would. Since RabbitMQ 4.3, a nack does not count
+      // towards the delivery limit.
       holder.abort();
     }
     channel.basicAck(take(channel, scratch, RETURNS), false);

@@ -1,11 +1,15 @@
 package io.gleaner.queue.amqp;
 
 /**
- * When a refusal counts: at once where nothing has worked yet, else after several in a row. A
- * broker whose users are just being set up again refuses who is welcome later.
+ * Decides when to report that the broker refuses access: at once if the operation has never worked,
+ * and otherwise after several consecutive refusals. A broker whose users are being recreated
+ * refuses valid clients for a short time.
  */
 final class RefusalCount {
-  /** With the usual delays in between, some 20 s. */
+  /**
+   * The number of consecutive refusals that are reported as an error. With the usual retry delays
+   * they take about 20 s.
+   */
   static final int IN_A_ROW = 8;
 
   private boolean worked;
@@ -16,7 +20,7 @@ final class RefusalCount {
     row = 0;
   }
 
-  /** It was refused once more; whether that is to be believed. */
+  /** Records a refusal, and returns true if it should be reported. */
   boolean counts() {
     row++;
     return !worked || row >= IN_A_ROW;

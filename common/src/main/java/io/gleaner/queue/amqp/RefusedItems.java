@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * Used by one thread.
  */
 final class RefusedItems implements AutoCloseable {
-  /** Longer than a {@link MessageMover}'s pauses, so that workers get the free room first. */
+  /**
+   * The delays between attempts. They are longer than those of a {@link MessageMover}, so that
+   * workers get the free room first.
+   */
   private static final ReconnectDelay PAUSES =
       new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(1));
 
@@ -74,7 +77,8 @@ final class RefusedItems implements AutoCloseable {
       if (action == FullQueuePolicy.Action.WAIT) {
         returnTakenMessages();
       } else if (take((long) pending.size() * refusals) > 0) {
-        // A quorum queue goes on refusing an old channel until it is well below its limit.
+        // Reconnect, because a quorum queue keeps refusing an existing channel until it is well
+        // below its limit.
         writer.close();
         continue;
       }
@@ -131,7 +135,10 @@ final class RefusedItems implements AutoCloseable {
     return reader;
   }
 
-  /** The broker requeues them when their connection closes, even into a full queue. */
+  /**
+   * Requeues the messages that were taken to make room, by closing their connection. The broker
+   * requeues them even if the queue is full.
+   */
   private void returnTakenMessages() {
     if (reader != null) {
       reader.getConnection().abort(AmqpConnections.REPLY_MILLIS);

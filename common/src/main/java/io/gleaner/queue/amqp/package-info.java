@@ -1,4 +1,4 @@
-/** The queue's ports on an AMQP 0-9-1 broker: RabbitMQ. */
+/** Implements the queue interfaces on an AMQP 0-9-1 broker such as RabbitMQ. */
 @NullMarked
 package io.gleaner.queue.amqp;
 

@@ -10,13 +10,19 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Takes messages from the stream whenever a lane has room and a hint says that there are some. */
+/**
+ * Consumes a Job's items from a Redis stream. It fetches messages whenever a lane has room and a
+ * hint announces new ones.
+ */
 public final class RedisItemConsumer extends SessionConsumer<StreamSession>
     implements Ledger.Hints {
   private static final ReconnectDelay AGAIN =
       new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(5));
 
-  /** So often a worker shows that it runs, and looks for what those have that are gone. */
+  /**
+   * The interval at which a worker signals that it is alive and checks for messages that dead
+   * workers left unacknowledged.
+   */
   private static final Duration LOOK = Duration.ofSeconds(1);
 
   private final URI redis;
@@ -24,17 +30,20 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
   private final String worker;
   private final Duration silence;
 
-  /** From here on: written on the consumer's thread only. */
+  /**
+   * The connected queue, or null before the first connection. This field and the next are written
+   * only on the consumer's thread.
+   */
   private volatile @Nullable RedisQueue queue;
 
   private int sessions;
 
   /**
-   * Does not connect yet.
+   * Creates a consumer without connecting yet.
    *
-   * @param worker the worker's id, new at every process start
-   * @param silence after how long without a word from it, which it says each second, others get
-   *     what it has, though it is connected: it is frozen, or cut off
+   * @param worker the worker's id, which is unique to its process
+   * @param silence how long the worker may miss its once-per-second signal before other workers get
+   *     its messages. This covers a worker that is still connected but frozen or cut off.
    */
   public RedisItemConsumer(URI redis, String job, String worker, Duration silence) {
     super("gleaner-queue-" + worker, AGAIN, StreamSession::look, LOOK.toMillis());

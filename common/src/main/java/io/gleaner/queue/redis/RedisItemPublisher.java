@@ -11,17 +11,21 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Adds items to the stream, and waits while it has grown too large for the memory of Redis. */
+/**
+ * Publishes items to a Redis stream. It can pause while the stream is large, to limit the memory
+ * that Redis uses.
+ */
 final class RedisItemPublisher implements ItemPublisher {
   /**
-   * So many messages wait for their answers at once, with so many bytes: the time that an answer
-   * may take begins when the message is sent, and a slow disk must have written those before it.
+   * The maximum number of messages that await a reply at once; {@link #WINDOW_BYTES} limits their
+   * size. The window is small because a message's reply timeout starts when it is sent, and a slow
+   * disk must first write all earlier messages.
    */
   static final int WINDOW = 100;
 
   private static final int WINDOW_BYTES = 4 << 20;
 
-  /** What the workers have not settled yet may have so many bytes. */
+  /** Publishing pauses while the unacknowledged messages in the queue exceed this total size. */
   private static final long MOST_BYTES = 128L << 20;
 
   private static final Executor LATER =
@@ -33,7 +37,10 @@ final class RedisItemPublisher implements ItemPublisher {
   private final ConfirmWindow window;
   private final Semaphore windowBytes = new Semaphore(WINDOW_BYTES);
 
-  /** Used where answers arrive, one after the other. */
+  /**
+   * True while publishing is paused because the queue is too large. Only the reply callbacks use
+   * it, and they run one at a time.
+   */
   private boolean full;
 
   RedisItemPublisher(RedisQueue queue, String uid, int window, boolean awaitsRoom) {
@@ -48,7 +55,8 @@ final class RedisItemPublisher implements ItemPublisher {
     WorkItem message = Chunk.pack(items);
     int size = Math.min(message.body().size(), WINDOW_BYTES);
     long sequence = window.reserve(items);
-    // Not for ever: an answer that is overdue ends the connection, and so all waiting.
+    // This cannot block forever, because an overdue reply closes the connection, which fails all
+    // pending messages and releases their permits.
     windowBytes.acquireUninterruptibly(size);
     var unused =
         queue

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /**
- * A Job's queue in the Redis that has its ledger too: for the embedded servers, which then are one.
- * What was confirmed survives a crash of Redis as the ledger does.
+ * A Job's queue in the same Redis as its ledger, so that an embedded run needs only one server.
+ * Confirmed messages survive a Redis crash to the same extent as the ledger.
  */
 public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin {
   private static final String SCRIPT = PackagedFile.text(RedisQueue.class, "queue.lua");
@@ -22,15 +22,20 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
   private static final List<String> KEYS =
       List.of("items", "foreign", "waiting", "hints", "bytes", PRESENT, "unpacked");
 
-  /** Connects; a transient error if Redis does not answer, configuration if it refuses us. */
+  /**
+   * Connects to a Job's queue. Throws a transient error if Redis does not answer, or a
+   * configuration error if it refuses access.
+   */
   public static RedisQueue connect(URI redis, String job, String clientName) {
     return new RedisQueue(job, RedisKeyspace.connect(redis, "queue:" + job, clientName));
   }
 
   /**
-   * A publisher on this connection, which stays open when the publisher is closed.
+   * Creates a publisher that shares this connection. Closing the publisher leaves the connection
+   * open.
    *
-   * @param awaitsRoom whether it waits for workers while the queue is large
+   * @param awaitsRoom true if the publisher should pause while the queue is large, until workers
+   *     have consumed some of it
    */
   public ItemPublisher publisher(String uid, boolean awaitsRoom) {
     return new RedisItemPublisher(this, uid, RedisItemPublisher.WINDOW, awaitsRoom);
@@ -57,12 +62,18 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
     space.close();
   }
 
-  /** Takes part as a worker of that name while this connection lasts. */
+  /**
+   * Marks the named worker as connected for the life of this connection, so that its messages are
+   * not given to other workers.
+   */
   void appear(String worker) {
     space.appear(PRESENT + worker);
   }
 
-  /** Sends a command of the script; fails for good if the queue is not there. */
+  /**
+   * Sends one of the commands of {@code queue.lua}. Fails with a permanent error if the queue does
+   * not exist.
+   */
   CompletableFuture<List<?>> send(String command, List<byte[]> arguments) {
     Stream<byte[]> all = Stream.concat(Stream.of(bytes(command)), arguments.stream());
     return space
@@ -76,7 +87,10 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
             });
   }
 
-  /** What is behind a command that failed. */
+  /**
+   * Returns the {@link GleanerException} that caused a command to fail, or wraps any other error in
+   * a permanent one.
+   */
   static GleanerException known(Throwable error) {
     GleanerException known = GleanerException.behind(error, GleanerException.class);
     return known != null

@@ -6,16 +6,19 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import java.util.List;
 
-/** An item, or a chunk, as an entry of the stream: three fields, always in this order. */
-@SuppressWarnings("ArrayRecordComponent") // compared with nothing
+/**
+ * An item or chunk as an entry of the Redis stream. An entry has three fields, always in the order
+ * uid, index, body.
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared by content
 record StreamEntry(byte[] id, String uid, WorkItem item) {
-  /** On a message that was set aside: what was wrong with it. */
+  /** The name of the field that says why a message was set aside. */
   static final String REASON = "gleaner-reason";
 
-  /** How many names and values {@link #fields} has. */
+  /** The length of the list that {@link #fields} returns: three names and three values. */
   static final int WIDTH = 6;
 
-  /** Names and values by turns. */
+  /** Encodes an item as a list of alternating field names and values. */
   static List<byte[]> fields(String uid, WorkItem item) {
     return List.of(
         bytes("gleaner-uid"),
@@ -26,7 +29,9 @@ record StreamEntry(byte[] id, String uid, WorkItem item) {
         item.body().array());
   }
 
-  /** Reads an entry: its id, then its fields. */
+  /**
+   * Decodes an entry of a Redis reply, which consists of the entry's id and the list of its fields.
+   */
   static StreamEntry read(List<?> entry) {
     List<?> fields = (List<?>) entry.get(1);
     long index = Long.parseLong(value(fields, 3).text());

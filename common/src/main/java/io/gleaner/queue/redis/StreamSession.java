@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lanes of one connection, and what they hold. Of a command that is lost with the connection
- * nothing remains: the message comes again. Used on the consumer's thread.
+ * Manages the lanes of one Redis connection and the messages that they hold. A command that is lost
+ * with the connection needs no recovery, because its message is delivered again. Used only on the
+ * consumer's thread.
  */
 final class StreamSession implements Lanes {
   private static final long LONGEST_END_SECONDS = 5;
@@ -28,17 +29,20 @@ final class StreamSession implements Lanes {
   private final RedisItemConsumer consumer;
   private final RedisQueue queue;
 
-  /** By what name it takes messages; no other ever has it. */
+  /** This session's consumer name in the stream's consumer group. It is never reused. */
   private final byte[] name;
 
   private final byte[] silenceMillis;
 
-  /** Of each lane. */
+  /** The maximum number of unacknowledged messages of each lane, by lane number. */
   private final SortedMap<Integer, Integer> credits = new TreeMap<>();
 
   private final SortedMap<DeliveryId, StreamEntry> held = new TreeMap<>();
 
-  /** Commands that Redis did not take just then: their messages are still this worker's. */
+  /**
+   * Commands that failed with a transient error and must be sent again. Until then their messages
+   * still belong to this worker.
+   */
   private final List<Runnable> refused = new ArrayList<>();
 
   private final List<byte[]> acknowledged = new ArrayList<>();
@@ -77,7 +81,8 @@ final class StreamSession implements Lanes {
     if (entry != null) {
       acknowledged.add(entry.id());
       if (acknowledged.size() == 1) {
-        // Behind the calls that wait: a barrier frees many at once.
+        // Send after the calls that are already queued, so that the many acknowledgements that
+        // follow a barrier go out as one command.
         consumer.post(this::sendAcknowledged);
       }
     }
@@ -117,14 +122,20 @@ final class StreamSession implements Lanes {
     }
   }
 
-  /** Now and then: says again what was refused, and looks for what others have left behind. */
+  /**
+   * Runs periodically to resend failed commands and to pick up messages that dead workers left
+   * unacknowledged.
+   */
   void look() {
     refused.forEach(Runnable::run);
     refused.clear();
     take(true);
   }
 
-  /** Gives everything back. A connection that is closed sends no more of what waits. */
+  /**
+   * Sends the pending acknowledgements and requeues all other messages. It then waits for a reply
+   * from Redis, because closing the connection would discard unsent commands.
+   */
   void end() {
     sendAcknowledged();
     giveBack(held);
@@ -137,11 +148,11 @@ final class StreamSession implements Lanes {
   }
 
   /**
-   * Asks for as many messages as the lanes have room for, and, with room for none, whether the
-   * queue is there. Each time it shows that this worker runs; without a lane it has nothing that
-   * others could want.
+   * Fetches as many messages as the lanes have room for. If they have no room, the call still
+   * checks that the queue exists and signals that this worker is alive. Without any lane it does
+   * nothing, because the worker holds no messages.
    *
-   * @param waited whether to look for what those have left behind that are gone
+   * @param waited true to first requeue the messages that dead workers left unacknowledged
    */
   void take(boolean waited) {
     hinted = taking;
@@ -157,7 +168,8 @@ final class StreamSession implements Lanes {
                 (answer, error) ->
                     consumer.inSession(
                         current -> {
-                          // Of an earlier session: what it brought is put back as that is gone.
+                          // Ignore a reply to an earlier session. Its messages are requeued because
+                          // that session's consumer is gone.
                           if (current == this) {
                             taking = false;
                             taken(answer, error);
@@ -193,7 +205,7 @@ final class StreamSession implements Lanes {
         return;
       }
     }
-    // The lane was closed meanwhile.
+    // No lane has room any more, because one was closed or cancelled during the fetch.
     send("giveBack", Stream.of(entry.id()));
   }
 
@@ -205,7 +217,10 @@ final class StreamSession implements Lanes {
     return held.subMap(new DeliveryId(lane, 0), new DeliveryId(lane + 1, 0));
   }
 
-  /** What is settled once is held no more. */
+  /**
+   * Requeues the given deliveries and removes them from {@link #held}, so that none is settled
+   * twice.
+   */
   private void giveBack(SortedMap<DeliveryId, StreamEntry> which) {
     List<byte[]> ids = which.values().stream().map(StreamEntry::id).toList();
     which.clear();

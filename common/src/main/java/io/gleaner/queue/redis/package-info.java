@@ -1,4 +1,4 @@
-/** The queue in Redis, for Jobs without a broker of their own: scripts on one stream. */
+/** Implements the queue with Redis streams and a Lua script, for Jobs that run without a broker. */
 @NullMarked
 package io.gleaner.queue.redis;
 
