@@ -6,17 +6,20 @@ import io.gleaner.retry.FailureAction;
 import java.util.List;
 
 /**
- * How one attempt ended.
+ * Describes how one attempt at an item ended.
  *
- * @param exitCode a command's exit code, 128 + the signal's number when a signal ended it; 0 or 1
- *     for Java code, 127 and 126 when a command was not found or could not be executed
- * @param output the item's result, or what there was of it by then
- * @param error a sentence that says what went wrong, empty when done
- * @param errorTail the end of its standard error, at most 4 KiB of it
- * @param startedAt milliseconds since the epoch, on the worker's clock, for reports only
- * @param durationMillis how long it ran, on the monotonic clock
- * @param found items that it has found, which become the Job's with its commit; none unless done
- * @param file the file that it has written; of one that failed, where it would have been
+ * @param exitCode the command's exit code: 128 plus the signal number if a signal ended it, 127 if
+ *     it was not found, and 126 if it could not be executed. Java handlers report 0 or 1.
+ * @param output the item's result, or the partial output of a failed attempt
+ * @param error a sentence that says what went wrong; empty on success
+ * @param errorTail the end of the attempt's standard error, at most 4 KiB
+ * @param startedAt the start time in milliseconds since the epoch, on the worker's clock; used only
+ *     in reports
+ * @param durationMillis how long the attempt ran, measured on the monotonic clock
+ * @param found new items that the handler discovered, which the commit adds to the Job; empty
+ *     unless the attempt succeeded
+ * @param file the output file that the attempt wrote; after a failure, only the name that the file
+ *     would have had
  */
 public record AttemptOutcome(
     Kind kind,
@@ -28,20 +31,20 @@ public record AttemptOutcome(
     long durationMillis,
     List<Bytes> found,
     OutputFile file) {
-  /** What the attempt means for its item. */
+  /** Says whether an attempt succeeded and, if not, what happens to its item next. */
   public enum Kind {
-    /** The item is done. */
+    /** The attempt succeeded, so the item is done. */
     DONE,
-    /** Worth another attempt, if any is left. */
+    /** The attempt failed. The item is retried if it has attempts left. */
     FAILED,
-    /** Not worth another attempt. */
+    /** The attempt failed permanently. The item is not retried. */
     FAILED_FOR_GOOD,
-    /** Worth another attempt, and this one does not count. */
+    /** The attempt failed but does not count towards the limit on attempts. The item is retried. */
     IGNORED,
-    /** Not worth another attempt, and the Job fails with it. */
+    /** The attempt failed permanently, and the whole Job fails too. */
     FAILED_THE_JOB;
 
-    /** What a failed attempt means by the policy. */
+    /** Returns the kind of a failed attempt for which the failure policy chose this action. */
     public static Kind of(FailureAction action) {
       return switch (action) {
         case COUNT -> FAILED;
@@ -52,25 +55,28 @@ public record AttemptOutcome(
     }
   }
 
-  /** The same outcome, meaning something else. */
+  /** Returns a copy of this outcome with a different kind. */
   public AttemptOutcome as(Kind other) {
     return new AttemptOutcome(
         other, exitCode, output, error, errorTail, startedAt, durationMillis, found, file);
   }
 
-  /** The same outcome of one that has found these items. */
+  /** Returns a copy of this outcome with the given found items. */
   public AttemptOutcome finding(List<Bytes> items) {
     return new AttemptOutcome(
         kind, exitCode, output, error, errorTail, startedAt, durationMillis, items, file);
   }
 
-  /** The same outcome of one that has written a file. */
+  /** Returns a copy of this outcome with the given output file. */
   public AttemptOutcome with(OutputFile written) {
     return new AttemptOutcome(
         kind, exitCode, output, error, errorTail, startedAt, durationMillis, found, written);
   }
 
-  /** How many bytes it brings to the ledger, but for its sentences. */
+  /**
+   * Returns the total size in bytes of the output, the output file and the found items. Error texts
+   * are not counted.
+   */
   public long size() {
     long size = (long) output.size() + file.size();
     return found.isEmpty() ? size : size + found.stream().mapToLong(Bytes::size).sum();

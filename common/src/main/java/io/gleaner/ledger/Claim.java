@@ -4,13 +4,15 @@ import io.gleaner.item.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for one item.
+ * A worker's request for the right to run one item.
  *
- * @param jitter from 0 to {@link io.gleaner.retry.RetryPolicy#JITTER_SCALE}, for the delay of an
- *     item that turns out to be lost
- * @param body the item's body, given only after {@link ClaimOutcome.BodyWanted}
- * @param batch whether it will wait behind others; false: it is started as soon as it is granted
- * @param isolated whether the worker promises to run nothing beside it, as {@link
+ * @param jitter a random number from 0 to {@link io.gleaner.retry.RetryPolicy#JITTER_SCALE}. It
+ *     varies the retry delay if the claim finds that the item's previous lease has expired.
+ * @param body the item's body; null unless the ledger asked for it with {@link
+ *     ClaimOutcome.BodyWanted}
+ * @param batch true if the item may wait at the worker behind other items, false if it starts as
+ *     soon as it is granted
+ * @param isolated true if the worker promises to run no other item at the same time, as {@link
  *     ClaimOutcome.Isolate} demands
  */
 public record Claim(long index, int jitter, @Nullable Bytes body, boolean batch, boolean isolated) {

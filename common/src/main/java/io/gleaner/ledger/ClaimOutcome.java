@@ -3,21 +3,33 @@ package io.gleaner.ledger;
 import io.gleaner.item.WorkItem;
 import java.util.List;
 
-/** What the ledger says to a claim. Times are spans: no worker compares its clock with Redis'. */
+/**
+ * The ledger's answer to a {@link Claim}. Times are durations, so that a worker never has to
+ * compare its clock with that of Redis.
+ */
 public sealed interface ClaimOutcome {
-  /** The item is the claimant's. A claim repeated by the holder is answered with the same grant. */
+  /**
+   * The worker may run the item, under this fencing token. If the holder of the lease claims the
+   * item again, it gets the same grant.
+   */
   record Granted(long token, int attempt) implements ClaimOutcome {}
 
-  /** Not due yet (retry delay, or Redis has just restarted). */
+  /**
+   * The item can be claimed after the wait, because its retry delay is not over or Redis has just
+   * restarted.
+   */
   record NotYet(long waitMillis) implements ClaimOutcome {}
 
   /**
-   * Nothing of the Job starts now: its rate does not let it, or an exit code has asked for a pause.
-   * The worker's turn comes after the wait, whichever item it claims then.
+   * No item may start now, because of the Job's rate limit or a pause that an exit code requested.
+   * After the wait it is this worker's turn, for any item.
    */
   record TooSoon(long waitMillis) implements ClaimOutcome {}
 
-  /** Only for who starts it at once: it was in a batch that was lost, or this would be a backup. */
+  /**
+   * The item is granted only to a worker that starts it at once, outside a batch. Either an earlier
+   * grant of it was lost with its worker, or this would be a backup attempt.
+   */
   record Suspect() implements ClaimOutcome {}
 
   /**
@@ -25,36 +37,52 @@ public sealed interface ClaimOutcome {
    */
   record Isolate() implements ClaimOutcome {}
 
-  /** A chunk that is granted no more, and not done: its items are single ones from now on. */
+  /**
+   * The chunk is unfinished and will not be granted again. The worker must publish its items as
+   * individual messages.
+   */
   record Loose() implements ClaimOutcome {}
 
-  /** Another worker holds it, for so long unless it renews. */
+  /** Another worker holds the lease, which expires after the wait unless it is renewed. */
   record HeldByAnother(long waitMillis) implements ClaimOutcome {}
 
-  /** Done or a dead letter: the delivery may be acknowledged behind a barrier. */
+  /**
+   * The item is already done or a dead letter. The worker may acknowledge the delivery after a
+   * durability barrier.
+   */
   record Terminal() implements ClaimOutcome {}
 
   /**
-   * Done, and has found these items, which have not ended. Whoever committed it may have died over
-   * it: so they are published, perhaps once more, before the delivery is acknowledged.
+   * The item is done, but it found new items that are still unfinished. The worker that committed
+   * it may have died before publishing them, so the claiming worker publishes them, possibly as
+   * duplicates, before it acknowledges the delivery.
    */
   record Finder(List<WorkItem> items) implements ClaimOutcome {}
 
-  /** Out of attempts, and no dead letter without its body: claim again with that. */
+  /**
+   * The item has no attempts left, and the ledger needs its body to store a dead letter. The worker
+   * must claim it again with the body.
+   */
   record BodyWanted() implements ClaimOutcome {}
 
-  /** This very claim made it a dead letter. */
+  /** The item has no attempts left, and this claim has turned it into a dead letter. */
   record OutOfAttempts() implements ClaimOutcome {}
 
   /** The Job is suspended. */
   record Suspended() implements ClaimOutcome {}
 
-  /** Too many bytes of results wait to be collected; nothing is granted until they are. */
+  /**
+   * The uncollected results have reached their size limit. Nothing is granted until some are
+   * collected.
+   */
   record ResultsFull(long waitingBytes) implements ClaimOutcome {}
 
   /** The Job has ended. */
   record Ended() implements ClaimOutcome {}
 
-  /** No item of this Job has such an index: the message is to be set aside. */
+  /**
+   * The Job has no item with this index. The worker must move the message to the queue for foreign
+   * messages.
+   */
   record NotAnItem() implements ClaimOutcome {}
 }

@@ -3,15 +3,17 @@ package io.gleaner.ledger;
 import io.gleaner.item.Bytes;
 
 /**
- * Brings one attempt's outcome to the ledger.
+ * Reports the outcome of one attempt to the ledger.
  *
- * @param item the item's body, for the result and for a dead letter
- * @param jitter for a retry's delay, from 0 to {@link io.gleaner.retry.RetryPolicy#JITTER_SCALE}
- * @param pauseMillis for how long nothing of the Job starts: an ignored attempt may ask for it
+ * @param item the item's body, which is stored with the result and in a dead letter
+ * @param jitter a random number from 0 to {@link io.gleaner.retry.RetryPolicy#JITTER_SCALE} that
+ *     varies the retry delay
+ * @param pauseMillis how long no item of the Job may start, as requested by a {@code Wait} failure
+ *     rule; 0 for no pause
  */
 public record Commit(
     Grant grant, int attempt, Bytes item, AttemptOutcome outcome, int jitter, long pauseMillis) {
-  /** Without a pause. */
+  /** Creates a commit that does not pause the Job. */
   public Commit(Grant grant, int attempt, Bytes item, AttemptOutcome outcome, int jitter) {
     this(grant, attempt, item, outcome, jitter, 0);
   }

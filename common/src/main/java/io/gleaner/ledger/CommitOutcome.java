@@ -1,25 +1,32 @@
 package io.gleaner.ledger;
 
-/** What the ledger says to a commit. */
+/** The ledger's answer to a {@link Commit}. */
 public sealed interface CommitOutcome {
-  /** The item is terminal by this commit: done, or a dead letter. */
+  /** The commit was accepted, and the item is now done or a dead letter. */
   record Committed() implements CommitOutcome {}
 
-  /** Done; what it has found, from {@code first} on, is published before it is acknowledged. */
+  /**
+   * The item is done, and the new items that it found have the indexes from {@code first} on. The
+   * worker must publish them before it acknowledges the delivery.
+   */
   record Found(long first) implements CommitOutcome {}
 
   /**
-   * Nothing was changed, and the lease goes on: until the Job is sealed, the next indexes are the
-   * input's, and none are left for what was found.
+   * The item found new items, but they cannot be given indexes until all input has been read and
+   * the Job is sealed. Nothing was changed, and the worker keeps its lease.
    */
   record NotSealed() implements CommitOutcome {}
 
   /**
-   * The failure is recorded; the item may be claimed again after the wait. Where its other attempt
-   * runs, that one decides, and the wait is until its lease would end.
+   * The failure was recorded, and the item may be claimed again after the wait. If a second attempt
+   * at the item is still running, that attempt decides the item, and the wait lasts until its lease
+   * would expire.
    */
   record RetryAfter(long waitMillis) implements CommitOutcome {}
 
-  /** Nothing was changed: it is not the lease's token, or the Job has ended. The grant is gone. */
+  /**
+   * The outcome was not recorded, because the token does not match the current lease or the Job has
+   * ended. The worker no longer has the grant.
+   */
   record Refused() implements CommitOutcome {}
 }

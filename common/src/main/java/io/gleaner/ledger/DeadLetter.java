@@ -4,12 +4,12 @@ import io.gleaner.item.Bytes;
 import java.util.List;
 
 /**
- * An item out of attempts.
+ * An item that has failed permanently or used up its attempts.
  *
- * @param body the item itself, kept so that {@code retry} can publish it again
- * @param exitCode the last attempt's exit code, −1 where there was none (its worker was lost)
+ * @param body the item itself, kept so that {@code gleaner retry} can publish it again
+ * @param exitCode the last attempt's exit code, or -1 if its worker was lost
  * @param errorTail the end of the last attempt's standard error
- * @param failures the last attempts that failed, in their order
+ * @param failures the most recent failed attempts, oldest first
  */
 public record DeadLetter(
     Bytes body,
@@ -18,7 +18,7 @@ public record DeadLetter(
     String error,
     String errorTail,
     List<FailedAttempt> failures) {
-  /** Copies the failures. */
+  /** Makes an immutable copy of the list of failures. */
   public DeadLetter {
     failures = List.copyOf(failures);
   }

@@ -1,12 +1,13 @@
 package io.gleaner.ledger;
 
 /**
- * An attempt that did not get its item done, for reports.
+ * An attempt that did not complete its item, as shown in reports.
  *
- * @param exitCode the handler's, −1 where it did not end by itself: its worker was lost, or the
- *     item's other attempt was done first
- * @param endedAtMillis when the ledger took note of it, on Redis' clock, since 1970
- * @param durationMillis how long it ran; where it did not end by itself, since it was granted
+ * @param exitCode the handler's exit code, or -1 if the attempt was cut short because its worker
+ *     was lost or a concurrent attempt at the item finished first
+ * @param endedAtMillis when the ledger recorded the failure, in milliseconds since the epoch on the
+ *     Redis clock
+ * @param durationMillis how long the attempt ran; measured from the grant if it was cut short
  */
 public record FailedAttempt(
     int attempt,
@@ -15,9 +16,12 @@ public record FailedAttempt(
     long endedAtMillis,
     long durationMillis,
     String error) {
-  /** The error of an attempt that ended with its worker, as the scripts write it. */
+  /** The error text that the Lua scripts record for an attempt whose worker was lost. */
   public static final String LOST = "lost with its worker";
 
-  /** That of an attempt whose item was done by another one that ran beside it. */
+  /**
+   * The error text of an attempt that was cut short because a concurrent attempt completed the item
+   * first.
+   */
   public static final String OUTRUN = "another attempt was done first";
 }

@@ -3,11 +3,13 @@ package io.gleaner.ledger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The right to run one item, or one {@link io.gleaner.item.Chunk}, as its holder names it: by the
- * fencing token, which grows with every grant, whichever the item.
+ * The right to run one item or one {@link io.gleaner.item.Chunk}. The fencing token identifies the
+ * grant: every new grant in a Job has a higher token than all earlier ones, whichever item it is
+ * for.
  */
 public record Grant(long index, long token) implements Comparable<Grant> {
-  // By hand: the first generated one of any record costs a worker's start 20 ms.
+  // Written by hand, because the first call of any generated record method adds 20 ms to a worker's
+  // start-up.
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Grant grant && compareTo(grant) == 0;

@@ -5,17 +5,18 @@ import io.gleaner.item.OutputFile;
 import java.util.List;
 
 /**
- * What waits in the ledger to be collected, one for each item that became terminal.
+ * The final result of an item that is done or has become a dead letter. It stays in the ledger
+ * until it is collected.
  *
- * @param number its place in the order in which the Job's items ended, from 0: each is given once.
- *     An item that failed and was put back has another result later; the one with the highest
- *     number counts
- * @param attempt the attempt that decided, from 1
- * @param done false for a dead letter
- * @param exitCode of the deciding attempt, -1 if it ended without one
- * @param error why it failed, empty when done
- * @param file the file that it has written; once it was collected, with its own name
- * @param earlier the last attempts before or beside that one, which did not get the item done
+ * @param number the result's unique position, from 0, in the order in which the Job's items ended.
+ *     A dead letter that is retried gets another result later, and the one with the highest number
+ *     counts.
+ * @param attempt the number of the final attempt, from 1
+ * @param done true if the item succeeded, false for a dead letter
+ * @param exitCode the final attempt's exit code, or -1 if it ended without one
+ * @param error why the item failed; empty on success
+ * @param file the output file that the item wrote; after collection it has its final name
+ * @param earlier the most recent failed attempts that ran before or concurrently with the final one
  */
 public record ItemResult(
     long number,
@@ -31,12 +32,12 @@ public record ItemResult(
     String error,
     OutputFile file,
     List<FailedAttempt> earlier) {
-  /** The same result with another file. */
+  /** Returns a copy of this result with a different output file. */
   public ItemResult with(OutputFile other) {
     return copy(0, other);
   }
 
-  /** The same with its number and its index so much higher. */
+  /** Returns a copy of this result with {@code by} added to both its number and its index. */
   public ItemResult moved(long by) {
     return by == 0 ? this : copy(by, file);
   }

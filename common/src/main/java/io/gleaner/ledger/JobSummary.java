@@ -3,20 +3,22 @@ package io.gleaner.ledger;
 import java.util.List;
 
 /**
- * A Job in figures, in the order in which {@code summary.lua} gives them.
+ * A snapshot of a Job's state and counters. The components follow the order of the reply of {@code
+ * summary.lua}.
  *
- * @param generation raised by every reopening
- * @param told whether the one who was to hear of its end has heard of it
- * @param openedAt on Redis' clock, milliseconds since the epoch
- * @param mark items of the input that the broker has confirmed
- * @param total −1 until sealed, then what the input has and what was found since
- * @param failed dead letters
- * @param leased items under a lease, also one that has run out unnoticed, or taken ahead
- * @param retries attempts that failed or were lost
- * @param resultsFrom position of the first of them
- * @param waitingResultBytes their size
- * @param pausedMillis for how long nothing starts yet, since an exit code has asked for a pause
- * @param leader who leads now, empty for nobody
+ * @param generation increases each time the Job is reopened
+ * @param told true if the {@code --on-end} notification of this generation has been delivered
+ * @param openedAt when the Job was opened, in milliseconds since the epoch on the Redis clock
+ * @param mark the number of input items that the broker has confirmed
+ * @param total the number of input items plus found items, or -1 until the Job is sealed
+ * @param failed the number of dead letters
+ * @param leased the number of leases, including those of prefetched items and those whose expiry
+ *     has not been noticed yet
+ * @param retries the number of attempts that failed or were lost
+ * @param resultsFrom the position of the first uncollected result
+ * @param waitingResultBytes the total size of the uncollected results
+ * @param pausedMillis the time left of a pause that an exit code requested; 0 if there is none
+ * @param leader the process that holds the lead; empty if there is none
  */
 public record JobSummary(
     String job,
@@ -39,38 +41,46 @@ public record JobSummary(
     String leader,
     long now,
     List<RegisteredWorker> workers) {
-  /** Whether a worker was heard of within a lease time: after that it has lost all that it held. */
+  /**
+   * Returns true if the worker's last heartbeat is less than one lease duration old. After that
+   * time all its leases have expired.
+   */
   public boolean isLive(RegisteredWorker worker) {
     return now - worker.seenAt() < spec.leaseMillis();
   }
 
   /**
-   * How many items run. The ledger does not know which of the granted ones wait at their workers
-   * for a slot; more than the live workers have slots cannot run.
+   * Estimates how many items are running. The ledger cannot tell a running item from one that waits
+   * for a slot at its worker, so this is the number of leases, capped at the total slots of the
+   * live workers.
    */
   public long running() {
     long slots = workers.stream().filter(this::isLive).mapToLong(it -> it.info().slots()).sum();
     return Math.min(leased, slots);
   }
 
-  /** Whether it is complete or has failed; workers may still be finishing. */
+  /** Returns true if the Job is complete or has failed. Workers may still be shutting down. */
   public boolean ended() {
     return view.phase().terminal();
   }
 
-  /** How many items there are by now, from the input and found. */
+  /** Returns the number of items known so far, counting both input items and found items. */
   public long filled() {
     return Math.max(mark, total);
   }
 
   /**
-   * How many items are filled and have neither ended nor run now: what more workers could work on.
-   * The queue knows only its messages, each of which may have many items.
+   * Returns the number of items that have neither finished nor started, which is the work available
+   * to additional workers. The queue's depth cannot give this number, because one message may hold
+   * many items.
    */
   public long waiting() {
     return Math.max(0, filled() - done - failed - running());
   }
 
-  /** A worker, since when, and when it was last heard of: on Redis' clock, in milliseconds. */
+  /**
+   * A worker with the times of its registration and of its last heartbeat, in milliseconds on the
+   * Redis clock.
+   */
   public record RegisteredWorker(WorkerInfo info, long registeredAt, long seenAt) {}
 }

@@ -1,19 +1,20 @@
 package io.gleaner.ledger;
 
 /**
- * The Job as every reply shows it to a worker.
+ * The state of the Job, as included in the ledger's replies to workers.
  *
- * @param phase where it stands; only a hint until the reader's own barrier has passed
- * @param reason why it failed (FailedItems, MaxFailedItemsExceeded, DeadlineExceeded,
- *     BackoffLimitExceeded …), else empty
- * @param quiescent the Job is terminal and no live registered worker has a grant that it has not
- *     given back
- * @param suspended nothing is granted until the Job is resumed
- * @param epoch grows with every restart of Redis that was recovered from, and every reopening
+ * @param phase the Job's phase. A Redis crash could still undo it until the reader has passed a
+ *     durability barrier.
+ * @param reason why the Job failed, such as FailedItems, MaxFailedItemsExceeded, DeadlineExceeded
+ *     or BackoffLimitExceeded; otherwise empty
+ * @param quiescent true if the Job has ended and every live worker has returned all its grants
+ * @param suspended true if nothing is granted until the Job is resumed
+ * @param epoch increases with every recovery from a Redis restart, and each time the Job is
+ *     reopened
  */
 public record JobView(
     Phase phase, String reason, boolean quiescent, boolean suspended, long epoch) {
-  /** Whether the Job has ended, and nothing of it is in anybody's hands any more. */
+  /** Returns true if the Job has ended and no live worker holds any of its items. */
   public boolean isOver() {
     return phase.terminal() && quiescent;
   }

@@ -10,46 +10,56 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Ledger extends AutoCloseable {
   /**
-   * Sends a request.
+   * Sends a request to the ledger.
    *
-   * @return the answer; completes with a {@link io.gleaner.failure.GleanerException} of kind
-   *     transient when the connection failed before there was one (the request may or may not have
-   *     been carried out: send it again), of kind configuration when the server refuses the caller
+   * @return the reply. It fails with a transient {@link io.gleaner.failure.GleanerException} if the
+   *     connection broke first; the request may or may not have been executed, so the caller should
+   *     send it again. It fails with a configuration error if the server refuses the caller.
    */
   CompletionStage<LedgerReply> send(LedgerRequest request);
 
   /**
-   * The durability barrier: completes when everything that was answered on this connection before
-   * the call survives a crash of Redis. When it fails it is void: ask the ledger again.
+   * Starts a durability barrier, which completes once every change that was confirmed on this
+   * connection before the call would survive a Redis crash. If the barrier fails, those changes may
+   * be lost, and the caller must ask the ledger again.
    */
   CompletionStage<@Nullable Void> barrier();
 
-  /** Tells what others publish. Hints may be lost: read again after {@link Hints#connected}. */
+  /**
+   * Registers a listener for notifications of changes to the Job. Notifications can be lost, so the
+   * listener should read the state again after {@link Hints#connected}.
+   */
   void subscribe(Hints listener);
 
   /** Closes the connection. */
   @Override
   void close();
 
-  /** What a ledger tells without being asked; called from the adapter's threads. */
+  /**
+   * Receives best-effort notifications from the ledger. The methods are called on the adapter's
+   * threads.
+   */
   interface Hints {
-    /** The connection stands (again): whatever was published before may have been missed. */
+    /** Called after connecting or reconnecting. Earlier notifications may have been missed. */
     default void connected() {
       changed();
     }
 
-    /** The connection is lost; the sentence says why. It is being made again. */
+    /** Called with the reason when the connection is lost. The ledger reconnects automatically. */
     default void disconnected(String why) {}
 
-    /** The Job was opened, ended, suspended, resumed or became quiescent. */
+    /** Called when the Job was opened, has ended, was suspended or resumed, or became quiescent. */
     default void changed() {}
 
-    /** Who has this item parked may claim it: it was given back, lost, or decided. */
+    /**
+     * Called when an item was released, lost its lease or finished. A worker that is waiting to
+     * claim the item can do so now.
+     */
     default void freed(long index) {}
 
     /**
-     * An idle worker would start this item a second time: who runs it gives its delivery back, who
-     * has it parked claims it.
+     * Called when an idle worker wants to start a backup attempt of a slow item. The worker that
+     * runs the item requeues its delivery, and a worker that has a parked delivery of it claims it.
      */
     default void straggler(long index) {}
   }

@@ -6,46 +6,67 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a Job's ledger without changing it, for reports and for the collector. Calls block; they
- * throw a {@link io.gleaner.failure.GleanerException} as {@link Ledger#send} fails.
+ * Reads a Job's ledger without changing it, for reports and for the collector. The methods block,
+ * and throw a {@link io.gleaner.failure.GleanerException} in the cases in which {@link Ledger#send}
+ * fails.
  */
 public interface LedgerReading {
-  /** The Job in figures; empty when there is none. */
+  /** Returns the Job's state and counters, or empty if the Job does not exist. */
   Optional<JobSummary> summary();
 
   /**
-   * Results that wait, in the order of finishing and from a number on: so many bytes, but at least
-   * one. They are only shown, and only discarded, behind a barrier passed after this call.
+   * Returns uncollected results in the order in which they finished, starting at result number
+   * {@code from}. The page holds up to {@code maxBytes}, but always has room for the first result.
+   * The caller must pass a durability barrier after this call before it shows or discards them.
    */
   ResultPage results(long from, long maxBytes);
 
-  /** What workers hold now, in no order; nothing if that is more than {@code most}. */
+  /**
+   * Returns the items and chunks that workers hold now, in no particular order. Returns an empty
+   * list if there are more than {@code most} leases.
+   */
   List<ItemInHand> inHand(int most);
 
-  /** Dead letters by index, from {@code from} on, at most {@code max}; fewer of large ones. */
+  /**
+   * Returns up to {@code max} dead letters in index order, starting at index {@code from}. Returns
+   * fewer if they are large.
+   */
   List<NumberedDeadLetter> deadLetters(long from, int max);
 
-  /** Former dead letters that must be published again; of large ones only the first. */
+  /**
+   * Returns the dead letters that were selected for a retry and still have to be published. If they
+   * are large, returns only the first ones.
+   */
   List<WorkItem> toRepublish();
 
-  /** The indexes of all of them, ascending. */
+  /**
+   * Returns, in ascending order, the indexes of all retried dead letters that still have to be
+   * published.
+   */
   List<Long> indexesToRepublish();
 
-  /** The first found items in a range that are not done: nobody but the ledger has their bodies. */
+  /**
+   * Returns the first unfinished found items with an index from {@code from} up to, but not
+   * including, {@code to}. Found items are not in the input, so only the ledger can supply their
+   * bodies.
+   */
   List<WorkItem> found(long from, long to);
 
-  /** Which items are done, dead, or on their way back from there: no filler need publish them. */
+  /**
+   * Returns the indexes of the items that the filler need not publish: those that are done, are
+   * dead letters, or are about to be republished by a retry.
+   */
   BitSet settled();
 
   /** A dead letter and its item's index. */
   record NumberedDeadLetter(long index, DeadLetter letter) {}
 
   /**
-   * What a worker holds, for reports.
+   * An item or chunk that a worker holds, as shown in reports.
    *
-   * @param index the item's, or that of a {@link io.gleaner.item.Chunk}
-   * @param grantedAt since when, on the ledger's clock in milliseconds
-   * @param backup whether it is a second attempt, beside one that still runs
+   * @param index the index of the item or of the {@link io.gleaner.item.Chunk}
+   * @param grantedAt when it was granted, in milliseconds on the ledger's clock
+   * @param backup true for a backup attempt, which runs while the first attempt is still running
    */
   record ItemInHand(long index, String worker, int attempt, long grantedAt, boolean backup) {}
 }

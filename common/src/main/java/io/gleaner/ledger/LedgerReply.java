@@ -3,9 +3,15 @@ package io.gleaner.ledger;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The ledger's answers. {@link Restarted} and {@link Absent} may be to any: nothing changed. */
+/**
+ * A reply from the ledger. Any request can be answered with {@link Restarted} or {@link Absent}, in
+ * which case it had no effect.
+ */
 public sealed interface LedgerReply {
-  /** The Job is open; {@code created} if this request has opened it. */
+  /**
+   * The Job is open. {@code created} is true if this request created it, and false if it already
+   * existed.
+   */
   record Opened(
       String uid,
       long generation,
@@ -16,73 +22,106 @@ public sealed interface LedgerReply {
       JobView view)
       implements LedgerReply {}
 
-  /** The name is taken by a Job with another spec. */
+  /** A Job with this name already exists and has a different spec, which the reply carries. */
   record Taken(LedgerSpec spec) implements LedgerReply {}
 
-  /** The caller leads, under this token. */
+  /** The caller is the leader, and must send this token with its leader-only requests. */
   record Leading(long token) implements LedgerReply {}
 
-  /** Somebody else leads, for so long unless renewed: nothing was changed. */
+  /**
+   * The request had no effect because the caller is not the leader. The current leader's term
+   * expires after the wait unless it is renewed.
+   */
   record NotLeader(String holder, long waitMillis) implements LedgerReply {}
 
-  /** Done as asked. */
+  /** The request was carried out. */
   record Accepted() implements LedgerReply {}
 
-  /** The mark is not the total; or another is sealed already, and {@code total} is not −1. */
+  /**
+   * The Job was not sealed, because the requested total differs from {@code mark}, the number of
+   * confirmed items. {@code total} is -1 unless the Job was already sealed with another total.
+   */
   record SealRefused(long mark, long total) implements LedgerReply {}
 
   /** The worker is registered. */
   record Registered(String uid, LedgerSpec spec, JobView view) implements LedgerReply {}
 
-  /** Outcomes in the order of the request; of a chunk's commit one. */
+  /**
+   * The outcomes of the commits and claims, in the order of the request. The reply to a {@link
+   * LedgerRequest.CommitChunk} has exactly one commit outcome.
+   */
   record Exchanged(List<CommitOutcome> commits, List<ClaimOutcome> claims, JobView view)
       implements LedgerReply {}
 
-  /** Whether each grant is still held, in the order of the request. */
+  /**
+   * The reply to a heartbeat. For each grant, in the order of the request, it says whether the
+   * worker still holds the lease.
+   */
   record Renewed(List<Boolean> held, JobView view) implements LedgerReply {}
 
-  /** The grants are crossed off. */
+  /** The ledger has removed the released grants. */
   record Released(JobView view) implements LedgerReply {}
 
   /**
-   * What became of a search for a straggler.
+   * The reply to {@link LedgerRequest.SeekStraggler}.
    *
-   * @param index the item, whose holder was told to hand its delivery on; {@link #NONE} for none
-   * @param waitMillis for none: until one may be worth it, 0 if there is nothing to wait for
+   * @param index the item chosen for a backup attempt, whose holder has been asked to requeue its
+   *     delivery; {@link #NONE} if no item was chosen
+   * @param waitMillis if no item was chosen, the time until one will have run long enough; 0 if
+   *     there is no candidate
    */
   record Sought(long index, long waitMillis, JobView view) implements LedgerReply {
-    /** No item. */
+    /** The index that means that no item was chosen. */
     public static final long NONE = -1;
 
-    /** Whether there is one. */
+    /** Returns true if an item was chosen for a backup attempt. */
     public boolean found() {
       return index != NONE;
     }
   }
 
   /**
-   * The dead worker's leases have ended; these are the items and chunks that it held, ascending.
+   * The dead worker's leases have been ended. {@code held} lists the indexes of the items and
+   * chunks that it held, in ascending order.
    */
   record Revoked(List<Long> held) implements LedgerReply {}
 
-  /** The worker is gone, and this is the verdict. */
+  /**
+   * The worker is no longer registered. The view gives the state of the Job, from which the worker
+   * takes its exit code.
+   */
   record Left(JobView view) implements LedgerReply {}
 
-  /** The Job has ended but is not quiescent: the worker is still registered. */
+  /**
+   * The worker cannot leave yet and stays registered, because the Job has ended but is not
+   * quiescent.
+   */
   record NotQuiescent(JobView view) implements LedgerReply {}
 
-  /** The ledger has taken note of the restart. */
+  /** The ledger has recovered from the Redis restart and accepts requests again, in this epoch. */
   record Recovered(long epoch) implements LedgerReply {}
 
-  /** The dead letters to be published again; {@code reopened} when the Job had ended. */
+  /**
+   * Lists the dead letters that must now be published again. {@code reopened} is true if the Job
+   * had ended and is active again.
+   */
   record Retrying(List<Long> indexes, boolean reopened) implements LedgerReply {}
 
-  /** An ended Job with registered workers or unfinished grants cannot be reopened yet. */
+  /**
+   * The ended Job cannot be reopened yet, because it still has registered workers or unreturned
+   * grants.
+   */
   record Busy(int workers) implements LedgerReply {}
 
-  /** Redis is not the process that the ledger was last used in: recover first. */
+  /**
+   * Redis has restarted since the ledger was last used. The caller must send {@link
+   * LedgerRequest.Recover} first.
+   */
   record Restarted() implements LedgerReply {}
 
-  /** No such Job, or another uid; the verdict of a deleted one if its tombstone is there. */
+  /**
+   * The Job does not exist, or a Job with a different uid has its name. {@code verdict} is the
+   * Job's final state if it was deleted and its tombstone remains, and otherwise null.
+   */
   record Absent(@Nullable JobView verdict) implements LedgerReply {}
 }

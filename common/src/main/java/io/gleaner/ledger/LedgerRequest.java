@@ -3,35 +3,48 @@ package io.gleaner.ledger;
 import java.util.List;
 
 /**
- * Every operation on a Job's ledger. Each is atomic (one Lua script, on Redis' clock) and may be
- * sent again when its answer was lost: repeating it changes nothing more.
+ * An operation on a Job's ledger. Each request runs atomically as one Lua script, using the Redis
+ * clock. Requests are idempotent, so one whose reply was lost can be sent again.
  */
 public sealed interface LedgerRequest {
-  /** What only who leads may ask for, by the token of {@link LedgerReply.Leading}. */
+  /**
+   * A request that only the leader may send. It carries the token from {@link LedgerReply.Leading}.
+   */
   sealed interface OfLeader extends LedgerRequest {
-    /** The token. */
+    /** Returns the token that proves that the sender is the leader. */
     long leader();
   }
 
-  /** Opens the Job, or finds it open. {@code uid} becomes the Job's unless it is open already. */
+  /**
+   * Creates the Job with the given {@code uid}, or opens the existing Job, which keeps its own uid.
+   */
   record Open(String uid, LedgerSpec spec) implements LedgerRequest {}
 
-  /** Changes the spec, but for lease, chunks and backup attempts: workers go by these. */
+  /**
+   * Changes the Job's spec. The lease duration, the chunk size and the setting for backup attempts
+   * cannot change, because running workers depend on them.
+   */
   record Amend(long leader, LedgerSpec spec) implements OfLeader {}
 
-  /** Asks for, or renews, the lead over filling and coordinating, for {@code ttlMillis}. */
+  /**
+   * Acquires or renews the lead for {@code ttlMillis}. Only the leader may fill and coordinate the
+   * Job.
+   */
   record Lead(String holder, long ttlMillis) implements LedgerRequest {}
 
-  /** Gives the lead back. */
+  /** Gives up the lead, so that another process can take it at once. */
   record StepDown(long leader) implements OfLeader {}
 
-  /** The broker has confirmed every item below {@code mark}; {@code digest} is of their bodies. */
+  /**
+   * Records that the broker has confirmed every item with an index below {@code mark}. {@code
+   * digest} covers the bodies of those items.
+   */
   record Filled(long leader, long mark, String digest) implements OfLeader {}
 
-  /** No more items will come. */
+  /** Records that the input has ended after {@code total} items. */
   record Seal(long leader, long total) implements OfLeader {}
 
-  /** Announces a worker before its first claim. */
+  /** Registers a worker before its first claim. */
   record Register(WorkerInfo worker) implements LedgerRequest {}
 
   /** Commits outcomes, then claims items, in one call. */
@@ -39,80 +52,109 @@ public sealed interface LedgerRequest {
       implements LedgerRequest {}
 
   /**
-   * Commits what was done of a {@link io.gleaner.item.Chunk}, and ends its lease: nobody is granted
-   * it again. What is left of it are single items from then on.
+   * Commits the finished items of a {@link io.gleaner.item.Chunk} and ends its lease. The chunk is
+   * never granted again, and its remaining items are handled individually.
    *
-   * @param kept those that failed or still run: each goes on under its own lease and this token
+   * @param kept the indexes of the items that the worker will commit individually, such as failed
+   *     or still running ones. Each gets its own lease with the chunk's token.
    */
   record CommitChunk(String worker, Grant chunk, int size, List<Commit> done, List<Long> kept)
       implements LedgerRequest {}
 
   /**
-   * A worker's heartbeat: renews all that it holds, and registers it again if need be.
+   * A worker's heartbeat, which renews all its leases and registers it again if necessary.
    *
-   * @param complete the worker awaits no grant: what is not listed, it does not hold
-   * @param epoch the last one that the worker has heard of: only who knows of a restart may take up
-   *     its leases after it, for an older request may be of a frozen worker that was superseded
+   * @param complete true if the worker has no claim in flight, so that the ledger can remove every
+   *     grant of this worker that is not listed
+   * @param epoch the latest epoch that the worker knows. After a Redis restart only a heartbeat
+   *     with the new epoch regains leases, because an older one may come from a frozen worker whose
+   *     items have since been granted to others.
    */
   record Renew(WorkerInfo worker, List<Held> held, boolean complete, long epoch)
       implements LedgerRequest {}
 
   /**
-   * Gives grants back unfinished; not an attempt, up to the third in a row, and never where their
-   * handlers were not {@code started}. A superseded grant is only crossed off.
+   * Returns grants without an outcome. The first two consecutive releases of an item do not count
+   * as attempts, and a release never counts if the handlers were not {@code started}. A grant that
+   * a newer one has superseded is only removed from the worker's list.
    */
   record Release(String worker, List<Grant> grants, boolean started) implements LedgerRequest {}
 
   /**
-   * An idle worker of a Job with backup attempts ({@link LedgerSpec#speculate}) has nothing left to
-   * claim: it would start another worker's longest-running item, of so long or more, once more.
+   * Asks for a backup attempt of the longest-running item of another worker, provided that it has
+   * run for at least {@code longMillis}. An idle worker sends this if the Job allows backup
+   * attempts ({@link LedgerSpec#speculate}).
    */
   record SeekStraggler(String worker, long longMillis) implements LedgerRequest {}
 
-  /** A worker's last act; the reply is its verdict. Refused in an ended, not quiescent Job. */
+  /**
+   * Deregisters a worker that is about to exit; the reply carries the Job's state. The request is
+   * refused while the Job has ended but is not yet quiescent.
+   */
   record Leave(String worker) implements LedgerRequest {}
 
-  /** Declares a worker dead, after its handlers were killed: its leases are lost now. */
+  /**
+   * Declares a worker dead and ends its leases at once. The leader sends this after it has killed
+   * the worker's handlers.
+   */
   record Revoke(long leader, String worker) implements OfLeader {}
 
   /**
-   * Takes note of a restarted Redis. Nothing need settle if the caller is {@code alone}: it has
-   * just started the servers, under a new password, and every worker of an earlier run is dead.
+   * Makes the ledger usable again after a Redis restart. Normally nothing is granted for one lease
+   * duration afterwards, because forgotten lease holders may still be running.
+   *
+   * @param alone true to skip that wait, because the caller has just started the servers with a new
+   *     password and every worker of an earlier run is dead
    */
   record Recover(boolean alone) implements LedgerRequest {}
 
-  /** Fails the Job if its deadline has passed, as every request does, and nothing else. */
+  /**
+   * Fails the Job if its deadline has passed. Every request makes this check, and this one does
+   * nothing else.
+   */
   record CheckDeadline(long leader) implements OfLeader {}
 
   /** Ends the Job as failed. */
   record Fail(long leader, String reason) implements OfLeader {}
 
-  /** Who was to hear of the Job's end has: until it is opened again, nobody need be told. */
+  /**
+   * Records that the {@code --on-end} notification was delivered. It is not sent again unless the
+   * Job is reopened.
+   */
   record Told(long leader) implements OfLeader {}
 
   /** Suspends or resumes the Job. */
   record Suspend(long leader, boolean suspended) implements OfLeader {}
 
-  /** Deletes the results before position {@code through}; they are safe elsewhere. */
+  /**
+   * Deletes the results before position {@code through}, which the caller has stored safely
+   * elsewhere.
+   */
   record Discard(long leader, long through) implements OfLeader {}
 
-  /** Moves dead letters (all when empty) to the list to publish again; reopens an ended Job. */
+  /**
+   * Moves the given dead letters, or all of them if {@code indexes} is empty, to the list of items
+   * to republish. Reopens the Job if it has ended.
+   */
   record Retry(long leader, List<Long> indexes) implements OfLeader {}
 
-  /** These items of that list are confirmed by the broker. */
+  /**
+   * Removes retried items from the list of items to republish, because the broker has confirmed
+   * them.
+   */
   record Republished(long leader, List<Long> indexes) implements OfLeader {}
 
-  /** Deletes the Job; a tombstone stays for late workers. */
+  /** Deletes the Job. A tombstone with its final state remains for workers that reconnect later. */
   record Delete(long leader) implements OfLeader {}
 
   /**
-   * A grant that a worker believes it has.
+   * A grant that a worker lists in its heartbeat because it believes that it holds it.
    *
-   * @param attempt its attempt, so that a ledger that has lost it counts right
-   * @param batch it was granted in a batch
-   * @param live false when its lease has run out by the worker's own clock: its handler is being
-   *     killed, so it is still listed, but never renewed or taken up again, since another may have
-   *     been granted the item and the ledger may have lost that
+   * @param attempt the attempt number, so that the ledger can restore it after a Redis restart
+   * @param batch true if the item was granted in a batch
+   * @param live false if the lease has expired by the worker's own clock. The grant is still listed
+   *     while its handler is being killed, but the lease is never renewed or regained, because the
+   *     item may have gone to another worker in a grant that Redis has lost.
    */
   record Held(Grant grant, int attempt, boolean batch, boolean live) {}
 }

@@ -5,22 +5,26 @@ import io.gleaner.retry.RetryPolicy;
 import java.time.Duration;
 
 /**
- * What the ledger must know of a Job to apply its rules; fixed when the Job is opened.
+ * The settings of a Job that the ledger needs to apply its rules. They are stored when the Job is
+ * opened.
  *
- * @param parameters everything else that makes this Job this Job (command, handler), in one
- *     canonical text: opening the same name with another text is refused
+ * @param parameters the rest of the Job's identity, such as its command or handler, as one
+ *     canonical text. Opening an existing Job with a different text is refused.
  * @param leaseMillis how long a lease lasts without a heartbeat
- * @param retry attempts and delays of an item
- * @param maxFailedItems one more dead letter than this ends the Job at once, unless {@link #UNSET}
- * @param tolerateFailedItems with so many dead letters the Job is still complete; {@link #UNSET} is
- *     0
- * @param activeDeadlineMillis the Job fails so long after its opening, unless {@link #UNSET}
- * @param maxWaitingResultBytes above so many bytes of uncollected results nothing is granted,
- *     unless {@link #UNSET}
- * @param speculate whether idle workers start what runs longest once more; the first outcome counts
- * @param chunk how many items a {@link Chunk} has; 0 where each item has a message of its own
- * @param stepMicros the time from one start of an attempt to the next, in microseconds, for all
- *     workers together; 0 where there is no such rate
+ * @param retry how often and after what delay a failed item is retried
+ * @param maxFailedItems the Job fails as soon as it has more dead letters than this; {@link #UNSET}
+ *     for no limit
+ * @param tolerateFailedItems the maximum number of dead letters with which the Job still counts as
+ *     complete; {@link #UNSET} means 0
+ * @param activeDeadlineMillis the Job fails if it is still active this long after it was opened;
+ *     {@link #UNSET} for no deadline
+ * @param maxWaitingResultBytes nothing is granted while the uncollected results have this size or
+ *     more; {@link #UNSET} for no limit
+ * @param speculate true if idle workers start backup attempts of the longest-running items. The
+ *     first attempt to decide an item wins.
+ * @param chunk the number of items in a {@link Chunk}, or 0 if every item has its own message
+ * @param stepMicros the interval between the starts of attempts across all workers, in
+ *     microseconds; 0 for no rate limit
  */
 public record LedgerSpec(
     String parameters,
@@ -33,19 +37,22 @@ public record LedgerSpec(
     boolean speculate,
     int chunk,
     long stepMicros) {
-  /** A limit that was not set. */
+  /** The value of a limit that was not set. */
   public static final long UNSET = -1;
 
   /**
-   * Items have smaller indexes than this: the ledger has one bit for each, and whoever asks which
-   * of them have ended reads them as one {@link java.util.BitSet}, which has no more.
+   * The maximum number of items in a Job. The ledger keeps one bit for each item, and readers load
+   * those bits into one {@link java.util.BitSet}, which cannot hold more.
    */
   public static final long MAX_ITEMS = Integer.MAX_VALUE;
 
-  /** The default lease. */
+  /** The default lease duration, in milliseconds. */
   public static final long DEFAULT_LEASE_MILLIS = 15_000;
 
-  /** AMQP counts heartbeats in whole seconds, and three must fit into a lease. */
+  /**
+   * The minimum lease duration. AMQP heartbeat intervals are whole seconds, and three of them must
+   * fit into one lease.
+   */
   public static final Duration SHORTEST_LEASE = Duration.ofSeconds(3);
 
   /** The default limit on uncollected results: 64 MiB. */
@@ -67,8 +74,8 @@ public record LedgerSpec(
   }
 
   /**
-   * Whether there may be a time at which nothing is to start: then items are published and taken
-   * one by one, so that each start can be asked for.
+   * Returns true if the Job has a rate limit or a failure rule that pauses it. The items of such a
+   * Job are published and claimed one at a time, so that the ledger controls every start.
    */
   public boolean paced() {
     return stepMicros > 0 || retry.failures().pauses();

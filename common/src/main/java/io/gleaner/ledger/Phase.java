@@ -2,16 +2,22 @@ package io.gleaner.ledger;
 
 import io.gleaner.item.KubernetesWord;
 
-/** Where a Job stands. */
+/** Says whether a Job is still active, has completed or has failed. */
 public enum Phase implements KubernetesWord {
   /** Items may be filled, claimed and committed. */
   ACTIVE,
-  /** Every item is terminal within the failure allowance (Kubernetes' condition Complete). */
+  /**
+   * Every item has finished, and no more have failed than the Job tolerates. This corresponds to
+   * the Kubernetes condition Complete.
+   */
   COMPLETE,
-  /** Ended otherwise (condition Failed); the reason says why. */
+  /**
+   * The Job ended without completing; {@link JobView#reason} says why. This corresponds to the
+   * Kubernetes condition Failed.
+   */
   FAILED;
 
-  /** Whether the Job has ended. */
+  /** Returns true if the Job has ended. */
   public boolean terminal() {
     return this != ACTIVE;
   }

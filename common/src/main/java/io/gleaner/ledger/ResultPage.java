@@ -4,9 +4,11 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * Some of the results that wait in the ledger.
+ * One page of the uncollected results in the ledger.
  *
- * @param stream can be read once; the ledger is not asked again for that
- * @param rest the number of the next one, if there were more than had room
+ * @param stream the results. The stream can be consumed once, and does so without further calls to
+ *     the ledger.
+ * @param rest the number of the first result that did not fit on this page; empty if there are no
+ *     more
  */
 public record ResultPage(Stream<ItemResult> stream, OptionalLong rest) {}

@@ -3,14 +3,15 @@ package io.gleaner.ledger;
 import java.util.SortedMap;
 
 /**
- * A worker as it describes itself with every heartbeat.
+ * The description of itself that a worker sends with every heartbeat.
  *
- * @param id new at every process start
- * @param state what it is doing, one word
- * @param done how many items it has committed as done
- * @param running how many handlers it runs now
- * @param slots how many it can run at once
- * @param items the beginnings of those that it runs, by their indexes; not where they are short
+ * @param id an identifier that is unique to the worker's process
+ * @param state one word that says what the worker is doing
+ * @param done the number of items that the worker has committed as done
+ * @param running the number of handlers that are running now
+ * @param slots the maximum number of handlers that the worker runs at once
+ * @param items the start of the text of each running item, by index. Items in a batch or chunk,
+ *     which finish quickly, are left out.
  */
 public record WorkerInfo(
     String id,

@@ -1,6 +1,7 @@
 /**
- * The ledger of a Job: requests, replies, and the port to where it is kept. Its rules are the
- * scripts in {@code io.gleaner.ledger.redis}.
+ * Defines the interface to a Job's ledger, with its requests and replies. The ledger records which
+ * items are leased, done or failed. The Lua scripts in {@code io.gleaner.ledger.redis} implement
+ * its rules.
  */
 @NullMarked
 package io.gleaner.ledger;

@@ -17,11 +17,18 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * One figure of each thing, NaN where it has none; _total ends the name of what only grows. No
- * signature names Prometheus' client, so that it is not loaded before somebody asks.
+ * A Prometheus metric that has one value for each object of type {@code T}. It is a counter if its
+ * name ends in {@code _total}, and otherwise a gauge. A gauge leaves out objects whose value is
+ * NaN.
+ *
+ * <p>The public signatures avoid the types of the Prometheus client library, so that the library is
+ * not loaded until metrics are requested.
  */
 public record MetricFamily<T>(String name, String help, ToDoubleFunction<T> value) {
-  /** The figures in Prometheus' text format; a thing's key is its value of the label. */
+  /**
+   * Renders the metrics of all the objects in the Prometheus text format. Each object's key in the
+   * map becomes the value of {@code label}.
+   */
   public static <T> String text(
       List<MetricFamily<T>> families, String label, Map<String, T> things) {
     List<MetricSnapshot> all = families.stream().map(one -> one.snapshot(label, things)).toList();

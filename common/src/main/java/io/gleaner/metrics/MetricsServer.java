@@ -13,12 +13,23 @@ import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
-/** Answers whoever asks for {@code /metrics}; one who is slow holds up nobody. */
+/**
+ * Serves {@code /metrics} over HTTP. Each request has its own thread, so a slow client does not
+ * delay others.
+ */
 public record MetricsServer(HttpServer server) implements AutoCloseable {
-  /** In how many seconds a request must have come; without it, one who stalls keeps a thread. */
+  /**
+   * The JDK property that limits how many seconds a client may take to send its request. Without a
+   * limit, a stalled client would occupy a thread forever.
+   */
   private static final String PATIENCE = "sun.net.httpserver.maxReqTime";
 
-  /** Answers with a text that must not wait, at port 0 for any; or a configuration error. */
+  /**
+   * Starts a server at the given address. Port 0 selects any free port.
+   *
+   * @param text supplies the body of each response, and must not block
+   * @throws GleanerException a configuration error if the address cannot be bound
+   */
   public static MetricsServer start(Authority.Host place, Supplier<String> text) {
     try {
       HttpServer server = listen(new InetSocketAddress(place.name(), place.port()));
@@ -33,7 +44,10 @@ public record MetricsServer(HttpServer server) implements AutoCloseable {
     }
   }
 
-  /** A server, not started, that sends away who does not say soon what he wants. */
+  /**
+   * Creates an HTTP server, without starting it, that disconnects clients that are too slow to send
+   * their request.
+   */
   public static HttpServer listen(InetSocketAddress address) throws IOException {
     System.setProperty(PATIENCE, System.getProperty(PATIENCE, "10"));
     return HttpServer.create(address, 0);

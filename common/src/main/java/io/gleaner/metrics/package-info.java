@@ -1,4 +1,4 @@
-/** Figures for Prometheus. */
+/** Formats metrics for Prometheus and serves them over HTTP. */
 @NullMarked
 package io.gleaner.metrics;
 

@@ -4,20 +4,26 @@ import io.gleaner.item.KubernetesWord;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What a failed attempt means for its item, in the words of a Job's podFailurePolicy. */
+/**
+ * What happens to an item after a failed attempt. The names follow the podFailurePolicy of a
+ * Kubernetes Job.
+ */
 public enum FailureAction implements KubernetesWord {
-  /** The attempt counts, and another is made if any is left. */
+  /** The attempt counts towards the limit, and the item is retried if it has attempts left. */
   COUNT,
-  /** The item fails at once, whatever attempts are left. */
+  /** The item fails at once, even if it has attempts left. */
   FAIL_INDEX,
-  /** The attempt does not count, and another is made. */
+  /** The attempt does not count towards the limit, and the item is retried. */
   IGNORE,
-  /** The same, and nothing of the Job starts for a while: "too many requests". */
+  /**
+   * The item is retried without counting the attempt, and no item of the Job starts for a given
+   * time. This suits errors such as "too many requests".
+   */
   WAIT,
-  /** The item fails, and the Job with it. */
+  /** The item fails at once, and so does the whole Job. */
   FAIL_JOB;
 
-  /** The word for it, in any case. */
+  /** Returns the action with this name, ignoring case, or empty if there is none. */
   public static Optional<FailureAction> of(String word) {
     return Arrays.stream(values())
         .filter(action -> action.text().equalsIgnoreCase(word))

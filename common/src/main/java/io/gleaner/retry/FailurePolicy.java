@@ -5,29 +5,35 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Rules by exit code; the first that matches decides, and where none does, the attempt counts. */
+/**
+ * Decides from its exit code what happens after a failed attempt. The first matching rule applies.
+ * If no rule matches, the action is {@link FailureAction#COUNT}.
+ */
 public record FailurePolicy(List<FailureRule> rules) {
-  /** No rules. */
+  /** The policy without rules, under which every failed attempt counts. */
   public static final FailurePolicy NONE = new FailurePolicy(List.of());
 
-  /** Reads what {@link #toString} has written. */
+  /** Parses the format that {@link #toString} produces. */
   public static FailurePolicy parse(String text) {
     return text.isEmpty()
         ? NONE
         : new FailurePolicy(Arrays.stream(text.split(" ")).map(FailureRule::parse).toList());
   }
 
-  /** What an attempt that failed with this exit code means. */
+  /** Returns the action for an attempt that failed with this exit code. */
   public FailureAction of(int exitCode) {
     return rule(exitCode).map(FailureRule::action).orElse(FailureAction.COUNT);
   }
 
-  /** For how long nothing of the Job starts after an attempt that failed with this exit code. */
+  /**
+   * Returns how long the Job pauses after an attempt that failed with this exit code, or 0 for no
+   * pause.
+   */
   public long pauseMillis(int exitCode) {
     return rule(exitCode).map(rule -> rule.pause().toMillis()).orElse(0L);
   }
 
-  /** Whether an exit code may ask for a pause. */
+  /** Returns true if any rule can pause the Job. */
   public boolean pauses() {
     return rules.stream().anyMatch(rule -> rule.action() == FailureAction.WAIT);
   }
@@ -36,7 +42,7 @@ public record FailurePolicy(List<FailureRule> rules) {
     return rules.stream().filter(rule -> rule.matches(exitCode)).findFirst();
   }
 
-  /** The rules with blanks between them; empty for none. */
+  /** Returns the rules separated by spaces, or an empty string if there are none. */
   @Override
   public String toString() {
     return rules.stream().map(FailureRule::toString).collect(Collectors.joining(" "));

@@ -13,10 +13,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a failure means by its exit code, as a rule of a Kubernetes Job's podFailurePolicy.
+ * Maps a set of exit codes to an action, like a rule in the podFailurePolicy of a Kubernetes Job.
  *
- * @param within true for the operator In, false for NotIn
- * @param pause for how long nothing of the Job starts: zero but for {@link FailureAction#WAIT}
+ * @param within true if the rule matches the listed codes (operator In), false if it matches all
+ *     other codes (operator NotIn)
+ * @param pause how long no item of the Job may start; zero unless the action is {@link
+ *     FailureAction#WAIT}
  */
 public record FailureRule(boolean within, List<Range> codes, FailureAction action, Duration pause) {
   private static final Pattern TEXT = Pattern.compile("(!?)([0-9,-]+)=([A-Za-z]+)(?::(.*))?");
@@ -24,8 +26,10 @@ public record FailureRule(boolean within, List<Range> codes, FailureAction actio
   private static final int LARGEST_CODE = 255;
 
   /**
-   * Reads a rule: {@code 75=Ignore}, {@code 2,64-78=FailIndex}, {@code !0,1=FailJob} (NotIn),
-   * {@code 75=Wait:30s}. Anything else is a configuration error that says what is wrong.
+   * Parses a rule such as {@code 75=Ignore}, {@code 2,64-78=FailIndex}, {@code 75=Wait:30s} or, for
+   * all codes except the listed ones, {@code !0,1=FailJob}.
+   *
+   * @throws GleanerException a configuration error that says what is wrong with the text
    */
   public static FailureRule parse(String text) {
     try {
@@ -68,13 +72,13 @@ public record FailureRule(boolean within, List<Range> codes, FailureAction actio
     return new Range(first, last);
   }
 
-  /** Whether the rule is about this exit code. */
+  /** Returns true if the rule applies to this exit code. */
   public boolean matches(int exitCode) {
     return codes.stream().anyMatch(range -> range.first <= exitCode && exitCode <= range.last)
         == within;
   }
 
-  /** The rule as {@link #parse} reads it. */
+  /** Returns the rule in the format that {@link #parse} reads. */
   @Override
   public String toString() {
     return (within ? "" : "!")
@@ -84,14 +88,17 @@ public record FailureRule(boolean within, List<Range> codes, FailureAction actio
         + (action == FailureAction.WAIT ? ":" + text(pause) : "");
   }
 
-  /** In minutes and milliseconds, of which no time has too many digits. */
+  /**
+   * Formats a duration as minutes plus milliseconds, so that neither number has too many digits to
+   * be parsed again.
+   */
   private static String text(Duration time) {
     long minutes = time.toMinutes();
     long millis = time.minusMinutes(minutes).toMillis();
     return (minutes == 0 ? "" : minutes + "m") + (millis == 0 ? "" : millis + "ms");
   }
 
-  /** Exit codes from one to another. */
+  /** An inclusive range of exit codes. */
   public record Range(int first, int last) {
 
     @Override

@@ -3,11 +3,16 @@ package io.gleaner.retry;
 import java.time.Duration;
 
 /**
- * Delays that double from {@code first} up to {@code most}, each shortened by up to a half at
- * random, so that a fleet that lost its server at one moment does not come back at one moment.
+ * Exponential backoff with jitter. The delay doubles from {@code first} up to {@code most}, and
+ * each delay is shortened by a random amount of up to half, so that clients that lost their server
+ * together do not all reconnect at the same moment.
  */
 public record ReconnectDelay(Duration first, Duration most) {
-  /** The delay after so many failures in a row; {@code chance} is from 0 to 1, exclusive. */
+  /**
+   * Returns the delay after this number of consecutive failures.
+   *
+   * @param chance a random number from 0 (inclusive) to 1 (exclusive)
+   */
   public Duration after(int failures, double chance) {
     long doubled = first.toMillis() << Math.min(Math.max(failures, 1) - 1, 30);
     long whole = Math.min(doubled, most.toMillis());

@@ -1,4 +1,4 @@
-/** How long a failed item waits for its next attempt, and a client for its lost server. */
+/** Policies for retrying failed items and for reconnecting to servers. */
 @NullMarked
 package io.gleaner.retry;
 

@@ -2,18 +2,23 @@ package io.gleaner.ledger.redis;
 
 import java.util.concurrent.TimeUnit;
 
-/** Notices by our own monotonic clock that Redis' clock was set. Safe for several threads. */
+/**
+ * Detects jumps of the Redis clock by comparing it with this process's monotonic clock.
+ * Thread-safe.
+ */
 final class ClockWatch {
   private static final long TOLERATED_MILLIS = 5_000;
 
-  // By how many milliseconds Redis' clock was ahead of ours at the last answer.
+  // The lower and upper bounds, in milliseconds, of how far the Redis clock was ahead of the local
+  // one at the last reply.
   private long atLeast = Long.MIN_VALUE / 2;
   private long atMost = Long.MAX_VALUE / 2;
 
   /**
-   * By how many milliseconds Redis' clock was set since the answer before: negative if back, 0 if
-   * it was not. It was read at some time between question and answer, by {@link System#nanoTime}:
-   * so a slow answer is never taken for a clock that was set.
+   * Returns how many milliseconds the Redis clock has jumped since the previous reply: positive for
+   * forward, negative for back, and 0 for less than five seconds. Redis read its clock at some
+   * point between {@code askedAt} and {@code answeredAt} ({@link System#nanoTime}). Allowing for
+   * that whole interval ensures that a slow reply is never mistaken for a jump.
    */
   synchronized long set(long redisMicros, long askedAt, long answeredAt) {
     long redis = TimeUnit.MICROSECONDS.toMillis(redisMicros);

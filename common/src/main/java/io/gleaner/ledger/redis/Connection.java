@@ -28,25 +28,31 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to Redis, for commands and, as RESP3 allows, for what others publish. It is never
- * made again: see {@link SessionKeeper}.
+ * One connection to Redis, which carries both commands and subscriptions, as RESP3 allows. It never
+ * reconnects; {@link SessionKeeper} replaces it when it is lost.
  */
 final class Connection {
   private static final ProtocolKeyword WAITAOF = Bytes.utf8("WAITAOF")::array;
 
-  /** What Redis calls the scripts: the same on every server, and slow to compute at a start. */
+  /**
+   * The SHA-1 digests of the scripts, as Redis returned them. They are the same on every server,
+   * and computing them here would slow down start-up.
+   */
   private static final Map<LuaScript, String> SHA = new ConcurrentHashMap<>();
 
   private final StatefulRedisPubSubConnection<byte[], byte[]> wire;
 
-  /** When the calls that have no answer yet were made (System.nanoTime), in order. */
+  /**
+   * The send times ({@link System#nanoTime}) of the commands that are waiting for a reply, oldest
+   * first.
+   */
   private final Queue<Long> sentAt = new ConcurrentLinkedQueue<>();
 
   Connection(StatefulRedisPubSubConnection<byte[], byte[]> wire) {
     this.wire = wire;
   }
 
-  /** Sends scripts; none can be called before this has completed once. */
+  /** Loads the scripts into Redis. A script cannot be called until it has been loaded once. */
   CompletableFuture<@Nullable Void> load(List<LuaScript> scripts) {
     return CompletableFuture.allOf(
         scripts.stream()
@@ -79,18 +85,22 @@ final class Connection {
             (value, error) -> {
               sentAt.poll();
               if (RedisErrors.isSpent(error)) {
-                // The next connection is made to the node that is the right one now.
+                // Closing forces a reconnect, which finds the current primary and loads the scripts
+                // again.
                 close();
               }
             });
   }
 
-  /** Fails with Redis' own error where a Job's keys are kept by another node of a cluster. */
+  /**
+   * Checks that this node holds the Job's keys. Fails with the MOVED error of Redis if another node
+   * of a cluster holds them.
+   */
   CompletableFuture<?> keeps(JobKeys keys) {
     return command(redis -> redis.hget(keys.named("job"), Bytes.utf8("uid").array()));
   }
 
-  /** Asks a sentinel where the primary is that the sentinels call so. */
+  /** Asks the sentinel on this connection for the address of the primary with the given name. */
   CompletableFuture<Host> primary(String name) {
     CommandArgs<byte[], byte[]> arguments =
         new CommandArgs<>(ByteArrayCodec.INSTANCE).add("GET-MASTER-ADDR-BY-NAME").add(name);
@@ -118,17 +128,25 @@ final class Connection {
     return command(redis -> redis.info()).thenApply(Connection::fields);
   }
 
-  /** The settings that matter; none where the server does not let this user read them. */
+  /**
+   * Returns the server's append-only file settings, or an empty map if this user may not read them.
+   */
   CompletableFuture<Map<String, String>> config() {
     return command(redis -> redis.configGet("*append*")).exceptionally(refused -> Map.of());
   }
 
-  /** Completes with how many local syncs (0 or 1) cover this connection's last write. */
+  /**
+   * Waits for this connection's last write to be synced to disk. Completes with 1 if it was, or
+   * with 0 after the timeout.
+   */
   CompletableFuture<Long> waitForSync(long timeoutMillis) {
     return waitForSyncs(1, timeoutMillis);
   }
 
-  /** Sends WAITAOF, which returns at once when no sync is asked for. */
+  /**
+   * Sends WAITAOF and completes with the number of local syncs. If {@code syncs} is 0, Redis
+   * replies at once.
+   */
   CompletableFuture<Long> waitForSyncs(int syncs, long timeoutMillis) {
     CommandArgs<byte[], byte[]> arguments =
         new CommandArgs<>(ByteArrayCodec.INSTANCE).add(syncs).add(0).add(timeoutMillis);
@@ -163,7 +181,10 @@ final class Connection {
     }
   }
 
-  /** Whether a call has waited for its answer since before that time (System.nanoTime). */
+  /**
+   * Returns true if a command that was sent before the given {@link System#nanoTime} is still
+   * waiting for its reply.
+   */
   boolean stuckSince(long nanos) {
     Long first = sentAt.peek();
     return first != null && first - nanos < 0;

@@ -5,24 +5,42 @@ import io.gleaner.failure.GleanerException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What makes a barrier durable on a given server. */
+/**
+ * The method by which a barrier makes sure that earlier writes would survive a crash. It depends on
+ * the server's version and settings.
+ */
 enum Durability {
-  /** The answer to a write is enough: the server syncs before it, or replicas are waited for. */
+  /**
+   * The barrier does not wait for the disk, because the server syncs every write before it replies,
+   * or because the barrier waits for replicas instead.
+   */
   ANSWER,
-  /** A write, then WAITAOF behind it, which returns at once: the server syncs before it answers. */
+  /**
+   * The barrier writes and then sends WAITAOF, which returns at once because the server syncs every
+   * write before it replies.
+   */
   WAITAOF,
-  /** The same on a connection of its own: it takes up to a second, and holds up what follows. */
+  /**
+   * The barrier writes and then sends WAITAOF on a separate connection, because the wait takes up
+   * to a second and would block other commands.
+   */
   WAITAOF_APART,
-  /** A write, then two intervals of the server's own sync, watched through INFO. */
+  /**
+   * The barrier writes and then waits for two of the server's one-second sync intervals, checking
+   * through INFO that no sync was delayed.
+   */
   TWO_INTERVALS,
-  /** Nothing is durable, and the user said that this is all right. */
+  /** The barrier guarantees nothing, because the user has chosen {@code durability=none}. */
   VOLATILE;
 
   private static final String SAY_SO =
       ". Where something else makes its writes safe, say so at the end of its URI:"
           + " ?durability=replicas:1, or appendonly (docs/servers.md)";
 
-  /** How a barrier is passed on a server; a configuration error if it cannot keep a ledger. */
+  /**
+   * Chooses the barrier method for a server. Throws a configuration error if the server is not safe
+   * for a ledger.
+   */
   static Durability of(ServerFacts facts, DurabilityPolicy policy) {
     List<Finding> objections = objections(facts, policy);
     if (!objections.isEmpty()) {
@@ -65,7 +83,8 @@ enum Durability {
               "it is version " + facts.version() + "; the ledger needs 6.2 or newer",
               "install a newer one"));
     }
-    // volatile-* only evicts keys that expire, and nothing that a running Job needs does.
+    // The volatile-* policies are safe: they evict only keys that expire, and a running Job depends
+    // on no such key.
     if (facts.maxMemory() > 0 && facts.evictionPolicy().startsWith("allkeys")) {
       found.add(
           new Finding(

@@ -3,28 +3,37 @@ package io.gleaner.ledger.redis;
 import io.gleaner.failure.GleanerException;
 
 /**
- * What makes a write to the ledger durable, as the parameter {@code durability} of its URI says it,
- * and how many replicas must have it: {@link #ANY} for one where the server has any.
+ * The user's choice of what makes a ledger write durable, from the {@code durability} parameter of
+ * the ledger's URI.
+ *
+ * @param replicas the number of replicas that must have each write, or {@link #ANY} for one replica
+ *     if the server has any online
  */
 record DurabilityPolicy(By by, int replicas) {
   private static final int ANY = -1;
 
-  /** What is relied on. */
+  /** The mechanism that protects writes from a crash. */
   enum By {
-    /** An append-only file that the server shows. */
+    /** An append-only file, which the server must report as enabled. */
     SHOWN_FILE,
-    /** Such a file; where the server shows none, its operator says that it syncs each write. */
+    /**
+     * An append-only file. If the server does not report its settings, the user vouches that it
+     * syncs every write.
+     */
     FILE,
-    /** The memory of so many replicas. */
+    /** Copies in the memory of the required number of replicas. */
     REPLICAS,
-    /** Nothing. */
+    /** No mechanism: the user accepts that a crash loses writes. */
     NOTHING
   }
 
-  /** Nothing was said. */
+  /** The policy for a URI without a {@code durability} parameter. */
   static final DurabilityPolicy FOUND_OUT = new DurabilityPolicy(By.SHOWN_FILE, ANY);
 
-  /** Reads the parameter; a configuration error if it is none of the three. */
+  /**
+   * Parses {@code appendonly}, {@code replicas:N} or {@code none}. Throws a configuration error for
+   * any other text.
+   */
   static DurabilityPolicy parse(String text) {
     if (text.matches("replicas:[1-9]")) {
       return new DurabilityPolicy(By.REPLICAS, text.charAt(text.length() - 1) - '0');
@@ -39,7 +48,7 @@ record DurabilityPolicy(By by, int replicas) {
     };
   }
 
-  /** How many replicas must have a write, if the server has so many online. */
+  /** Returns how many replicas must have a write, given the number of replicas that are online. */
   int wanted(int online) {
     return replicas == ANY ? Math.min(online, 1) : replicas;
   }

@@ -9,9 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** What is wrong with a Redis, all of it at once. */
+/**
+ * Checks a Redis server for {@code gleaner doctor}, and reports all its problems instead of only
+ * the first.
+ */
 final class Examination {
-  /** Times of results and of what was applied are compared with one another. */
+  /**
+   * The tolerated difference between the Redis clock and the local one. It matters because
+   * timestamps of results and of applied objects are compared with each other.
+   */
   private static final Duration CLOCKS_MAY_DIFFER = Duration.ofSeconds(10);
 
   private static final double NEARLY_FULL = 0.9;
@@ -38,7 +44,10 @@ final class Examination {
             });
   }
 
-  /** What the server's settings do not tell, from INFO. */
+  /**
+   * Returns the problems that INFO shows in the server's current state: nearly full memory, or an
+   * append-only file that cannot be written.
+   */
   static List<Finding> state(Map<String, String> info) {
     List<Finding> found = new ArrayList<>();
     long most = Long.parseLong(info.getOrDefault("maxmemory", "0"));
@@ -59,7 +68,10 @@ final class Examination {
     return found;
   }
 
-  /** Compares two clocks, of which Redis' is so many seconds ahead. */
+  /**
+   * Returns a finding if the Redis clock differs too much from the local one. {@code ahead} is the
+   * Redis time minus the local time, in seconds.
+   */
   static List<Finding> clock(long ahead) {
     return Math.abs(ahead) <= CLOCKS_MAY_DIFFER.toSeconds()
         ? List.of()

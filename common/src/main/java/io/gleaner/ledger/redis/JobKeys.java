@@ -5,7 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The names of a Job's keys, all with the hash tag {JOB}: they lie in one slot of a cluster. */
+/**
+ * Builds the names of a Job's Redis keys. They all have the hash tag {JOB}, so that they are in the
+ * same slot of a Redis Cluster.
+ */
 final class JobKeys {
   private static final String OF_SCRIPTS =
       "job done leases histories dead republish workers grants results tombstone backups loose found heads";
@@ -24,12 +27,18 @@ final class JobKeys {
     ofScripts = Stream.of(OF_SCRIPTS.split(" ")).map(this::named).toArray(byte[][]::new);
   }
 
-  /** The keys of every script but the barrier's, in the order that the prelude documents. */
+  /**
+   * Returns the keys that every script except the barrier receives, in the order that {@code
+   * prelude.lua} documents.
+   */
   byte[][] ofScripts() {
     return ofScripts;
   }
 
-  /** What is run on them. A {@link RedisKeyspace} has a colon in its name, and its own scripts. */
+  /**
+   * Returns the scripts to load for these keys. A {@link RedisKeyspace}, recognized by the colon in
+   * its name, brings its own scripts and needs only the barrier.
+   */
   List<LuaScript> scripts() {
     return space ? List.of(LuaScript.BARRIER) : List.of(LuaScript.values());
   }

@@ -18,12 +18,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** What lies in the ledger in one piece; {@code items.lua} has the same formats. */
+/**
+ * Encodes and decodes the binary values in the ledger. The Lua scripts, mainly {@code items.lua},
+ * use the same formats.
+ */
 final class LedgerBlobs {
-  /** More than the numbers and lengths of anything here take. */
+  /**
+   * An upper bound on the bytes that the fixed-width numbers and length prefixes of one value take.
+   */
   private static final int NUMBERS = 128;
 
-  /** A Job's spec. Equal specs have equal bytes: the script that opens a Job compares those. */
+  /**
+   * Encodes a Job's spec. Equal specs must give equal bytes, because {@code open.lua} compares the
+   * bytes.
+   */
   static byte[] of(LedgerSpec spec) {
     RetryPolicy retry = spec.retry();
     Bytes parameters = Bytes.utf8(spec.parameters());
@@ -64,7 +72,7 @@ final class LedgerBlobs {
                 in.getLong()));
   }
 
-  /** A worker's own description. */
+  /** Encodes the description of itself that a worker sends with its heartbeats. */
   static byte[] of(WorkerInfo info) {
     Bytes host = Bytes.utf8(info.host());
     Bytes state = Bytes.utf8(info.state());
@@ -77,7 +85,10 @@ final class LedgerBlobs {
     return written(out);
   }
 
-  /** A worker's record: {@code registeredAt seenAt } as text, and its description behind it. */
+  /**
+   * Decodes a worker's record, which is the text {@code "registeredAt seenAt "} followed by the
+   * worker's binary description.
+   */
   static RegisteredWorker worker(String id, byte[] record) {
     String[] parts = Bytes.wrap(record).latin1().split(" ", 3);
     return read(
@@ -99,7 +110,10 @@ final class LedgerBlobs {
         });
   }
 
-  /** Body, attempts, exit code, error, error tail, and the failed attempts. */
+  /**
+   * Decodes a dead letter: body, number of attempts, exit code, error, end of standard error, and
+   * failed attempts.
+   */
   static DeadLetter deadLetter(byte[] blob) {
     return read(
         "dead letter",
@@ -108,7 +122,10 @@ final class LedgerBlobs {
             new DeadLetter(bytes(in), in.getInt(), in.getInt(), text(in), text(in), failures(in)));
   }
 
-  /** Up to the end: attempt, worker, exit code, time, duration and error of each. */
+  /**
+   * Decodes failed attempts until the buffer ends. Each has an attempt number, worker, exit code,
+   * end time, duration and error.
+   */
   static List<FailedAttempt> failures(ByteBuffer in) {
     List<FailedAttempt> failures = new ArrayList<>();
     while (in.hasRemaining()) {
@@ -119,7 +136,10 @@ final class LedgerBlobs {
     return failures;
   }
 
-  /** Reads all of a blob; one that ends early, or does not end, is refused by name. */
+  /**
+   * Decodes a whole value with {@code fields}. If the value is too short or has bytes left over,
+   * throws an error that calls it {@code what}.
+   */
   static <T> T read(String what, byte[] blob, Function<ByteBuffer, T> fields) {
     ByteBuffer in = ByteBuffer.wrap(blob);
     try {
@@ -128,13 +148,13 @@ final class LedgerBlobs {
         return value;
       }
     } catch (BufferUnderflowException e) {
-      // Told below.
+      // The exception below reports this case too.
     }
     throw new GleanerException(
         ErrorKind.INVARIANT_BROKEN, "the ledger holds a " + what + " that cannot be read");
   }
 
-  /** Writes bytes behind their length. */
+  /** Writes a four-byte length followed by the bytes. */
   static ByteBuffer put(ByteBuffer out, Bytes value) {
     return out.putInt(value.size()).put(value.array());
   }
@@ -145,7 +165,7 @@ final class LedgerBlobs {
     return blob;
   }
 
-  /** Bytes behind their length. */
+  /** Reads a four-byte length followed by that many bytes. */
   private static Bytes bytes(ByteBuffer in) {
     return bytes(in, in.getInt());
   }

@@ -19,18 +19,25 @@ import java.util.stream.Stream;
  * prelude.lua}, and add a script to {@link #STEPS}.
  */
 final class LedgerUpgrade {
-  /** The script that upgrades each layout that a release has written. */
+  /** Maps each older layout that a release has written to the script that upgrades it. */
   private static final Map<Long, String> STEPS = Map.of(0L, "upgrade-from-0.lua");
 
   private static final String KEYS =
       "job dead histories results heads workers grants upgrade hints upgraders";
 
-  /** Covers a process that is exiting, or one of this version that has only just connected. */
+  /**
+   * How many times to check for connections of an older version before refusing the Job. Repeating
+   * the check allows for a process that is exiting, or one of this version that has only just
+   * connected.
+   */
   private static final int CONNECTION_CHECKS = 10;
 
   private static final Duration CONNECTION_CHECK_INTERVAL = Duration.ofMillis(200);
 
-  /** Longer than the default lease, so that a killed worker normally causes no refusal. */
+  /**
+   * The maximum time to wait for an old worker's lease to expire. It is longer than the default
+   * lease, so that a killed worker normally does not prevent the upgrade.
+   */
   private static final Duration MAX_HEARTBEAT_WAIT = Duration.ofSeconds(20);
 
   private static final String SEE_DOCS = " See docs/compatibility.md.";

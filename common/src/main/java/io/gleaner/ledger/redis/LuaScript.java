@@ -5,7 +5,10 @@ import io.gleaner.item.Bytes;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The Lua scripts, one an operation; each file documents its arguments and what it returns. */
+/**
+ * The ledger's Lua scripts. Each is the concatenation of the listed files, the last of which
+ * documents the script's arguments and result.
+ */
 enum LuaScript {
   OPEN("prelude", "spec", "open"),
   LEAD("prelude", "request", "lead"),
@@ -34,7 +37,8 @@ enum LuaScript {
   }
 
   byte[] text() {
-    // Scripts are ASCII: this way they are copied without a look at each character.
+    // The scripts are ASCII, and encoding them as Latin-1 is a plain copy that does not inspect
+    // each character.
     return Bytes.latin1(text).array();
   }
 

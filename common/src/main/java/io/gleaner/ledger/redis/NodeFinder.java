@@ -18,13 +18,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the node that keeps a Job's keys and takes writes: one of several, the one that a sentinel
- * names, or the one to which a cluster sends us on. All keys of a Job lie in one slot, so one node
- * is all that is needed of a cluster. Nothing is remembered: after a failover it may be another
- * one.
+ * Finds the Redis node that holds a Job's keys and accepts writes. It tries the configured nodes in
+ * turn, asks sentinels, and follows cluster redirects. All keys of a Job are in one slot, so one
+ * node of a cluster is enough. The result is not cached, because a failover can change it.
  */
 record NodeFinder(RedisClient client, RedisOptions options) {
-  /** A busy machine loses the driver's races again and again; all pauses: 1.55 s at most. */
+  /**
+   * The maximum number of attempts when connecting hits a race condition in the Redis client, which
+   * can happen repeatedly on a busy machine. The pauses add up to at most 1.55 s.
+   */
   private static final int MOST_TRIES = 6;
 
   private static final ReconnectDelay PAUSES =
@@ -33,10 +35,16 @@ record NodeFinder(RedisClient client, RedisOptions options) {
   private static final Pattern LOST_RACE =
       Pattern.compile("Connection closed prematurely$|Currently not connected");
 
-  /** A cluster that is just being arranged anew may send us on more than once. */
+  /**
+   * The maximum number of MOVED redirects to follow. A cluster that is being resharded may redirect
+   * more than once.
+   */
   private static final int MOST_MOVES = 5;
 
-  /** Uses the right node; {@code use} fails with Redis' own error where a node is not. */
+  /**
+   * Applies {@code use} to candidate nodes until it succeeds. On a wrong node, {@code use} must
+   * fail with the error from Redis, so that a redirect can be followed.
+   */
   <T> CompletableFuture<T> follow(Function<Host, CompletableFuture<T>> use) {
     return follow(options.nodes(), use);
   }
@@ -69,7 +77,10 @@ record NodeFinder(RedisClient client, RedisOptions options) {
             });
   }
 
-  /** Whom a sentinel takes for the primary. Most sentinels know no users, so none is named. */
+  /**
+   * Asks a sentinel for the address of the primary. Most sentinels have no users, so credentials
+   * are sent only if the sentinel demands them.
+   */
   private CompletableFuture<Host> primary(Host sentinel) {
     return open(options.uri(sentinel, false))
         .exceptionallyCompose(
@@ -102,14 +113,20 @@ record NodeFinder(RedisClient client, RedisOptions options) {
         named ? "Redis at " + node + " (named by " + options + ")" : "Redis at " + node);
   }
 
-  /** What a node says tells more than that another one is down. */
+  /**
+   * Chooses which of two nodes' errors to report. A refusal from a node that answered is more
+   * informative than a node being down.
+   */
   private GleanerException telling(Throwable one, Throwable other) {
     RedisErrors errors = new RedisErrors(options.toString());
     GleanerException first = errors.translate(one);
     return first.kind() == ErrorKind.TRANSIENT ? errors.translate(other) : first;
   }
 
-  /** Does it again, after growing pauses, as long as the driver loses a race. */
+  /**
+   * Runs the attempt, and retries it with growing pauses while it fails because of a race condition
+   * in the Redis client.
+   */
   private static <T> CompletableFuture<T> winning(
       Supplier<CompletableFuture<T>> attempt, int number) {
     return attempt
@@ -119,7 +136,8 @@ record NodeFinder(RedisClient client, RedisOptions options) {
               if (number == MOST_TRIES || !lostRace(error)) {
                 return CompletableFuture.failedFuture(error);
               }
-              // Not on the ledger's timer: shut down, it would leave the caller waiting for ever.
+              // The ledger's timer is not used, because after its shutdown the caller would wait
+              // forever.
               Duration pause = PAUSES.after(number, ThreadLocalRandom.current().nextDouble());
               return new CompletableFuture<Boolean>()
                   .completeOnTimeout(true, pause.toMillis(), TimeUnit.MILLISECONDS)
@@ -128,10 +146,10 @@ record NodeFinder(RedisClient client, RedisOptions options) {
   }
 
   /**
-   * The driver loses two races now and then. When the server refuses the greeting (a wrong
-   * password) before the driver looks for it, it fails with an error of its own that does not say
-   * why. And it may hand out a connection before its own handler has heard that it stands; it
-   * rejects commands then. Asked again, it answers as it should.
+   * Returns true if the error comes from one of two race conditions in the Redis client, which a
+   * retry resolves. If the server rejects the handshake (for example, a wrong password) before the
+   * client waits for it, the client throws an error that hides the reason. The client may also hand
+   * out a connection before its own handler knows that it is open, and then rejects commands.
    */
   private static boolean lostRace(@Nullable Throwable error) {
     return error != null

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
- * A client whose connections know asynchronous commands only. The driver makes two more faces for
- * every connection, one of them a proxy of some thousand methods: together they were a fifth of all
- * classes of a worker's start.
+ * A Redis client whose connections offer only the asynchronous API. Lettuce normally also builds a
+ * synchronous and a reactive API for every connection, one of them a proxy with about a thousand
+ * methods. Those two made up a fifth of the classes that a worker loaded at start-up.
  */
 final class PubSubClient extends RedisClient {
   /**
-   * The driver's events, for nobody: {@link SessionKeeper} hears of a connection from the
-   * connection itself. The driver's own bus would load some two hundred classes of Reactor.
+   * An event bus that discards all events, because Lettuce's own bus would load about two hundred
+   * Reactor classes. {@link SessionKeeper} listens to each connection directly instead.
    */
   static final EventBus NO_EVENTS =
       new EventBus() {
@@ -52,7 +52,10 @@ final class PubSubClient extends RedisClient {
       private final AtomicBoolean closing = new AtomicBoolean();
       private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
 
-      /** Once: a client that ends closes what is being closed, and would complain of it. */
+      /**
+       * Closes the connection only once. A client that shuts down also closes connections that are
+       * already closing, and Lettuce would log a warning about that.
+       */
       @Override
       public CompletableFuture<@Nullable Void> closeAsync() {
         if (!closing.getAndSet(true)) {

@@ -21,19 +21,28 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the driver's errors into the project's own. No message repeats what may be a password. */
+/**
+ * Translates the Redis client's exceptions into {@link GleanerException}s. The messages never
+ * include text that could be a password.
+ */
 record RedisErrors(String where) {
-  /** What a script's command may not do comes without a code of its own. */
+  /** Matches an ACL denial inside a script, which Redis reports without the NOPERM code. */
   private static final Pattern NOT_PERMITTED_IN_SCRIPT =
       Pattern.compile("^ERR (ACL failure in script: |The user executing the script can't )");
 
-  /** Below 7.0 an error inside a script is wrapped in a text of its own. */
+  /**
+   * Extracts the error code from a reply. Redis before 7.0 puts extra text in front of an error
+   * that occurs inside a script.
+   */
   private static final Pattern CODE =
       Pattern.compile("^(?:ERR Error running script.* -)?([A-Z]+)\\b");
 
   private static final Pattern MOVED = Pattern.compile("MOVED \\d+ \\??(.*):(\\d+)");
 
-  /** How a server says that scripts may not call a command, or that it has no such command. */
+  /**
+   * Matches the errors for a command that scripts may not call, or that a script calls but the
+   * server does not have.
+   */
   private static final Pattern NOT_IN_SCRIPTS =
       Pattern.compile("(?i)not allowed from script|unknown (\\w+ )?command called from");
 
@@ -42,7 +51,7 @@ record RedisErrors(String where) {
 
   private static final Set<String> SPENT = Set.of("MOVED", "READONLY", "UNBLOCKED", "NOSCRIPT");
 
-  /** So WAIT and WAITAOF say it, without a code. */
+  /** The text with which a replica rejects WAIT and WAITAOF. This error has no code of its own. */
   private static final String OF_NO_REPLICA = "cannot be used with replica instances";
 
   GleanerException translate(Throwable thrown) {
@@ -72,7 +81,10 @@ record RedisErrors(String where) {
     return GleanerException.permanent("the call of " + where + " failed: " + cause, cause);
   }
 
-  /** As a server does that is stopped in the middle of a handshake: no certificate is to blame. */
+  /**
+   * Returns true if a TLS handshake failed because the connection closed, as when the server stops.
+   * The certificate is not at fault then.
+   */
   private static boolean hungUp(Throwable handshake) {
     return behind(handshake, EOFException.class) != null
         || behind(handshake, SocketException.class) != null;
@@ -170,13 +182,13 @@ record RedisErrors(String where) {
     return UNKNOWN_COMMAND.matcher(message).find() || NOT_IN_SCRIPTS.matcher(message).find();
   }
 
-  /** Where a node of a cluster says that the keys are; null if that is not what it says. */
+  /** Returns the node to which a MOVED error redirects, or null for any other error. */
   static @Nullable Host movedTo(Throwable thrown, Host asked) {
     Matcher moved = MOVED.matcher(String.valueOf(unwrapped(thrown).getMessage()));
     if (!moved.matches()) {
       return null;
     }
-    // A node that does not know its own name leaves it away.
+    // A node that does not know its own host name leaves it out of the redirect.
     String name = moved.group(1).isEmpty() ? asked.name() : moved.group(1);
     return new Host(name, Integer.parseInt(moved.group(2)));
   }
@@ -187,8 +199,9 @@ record RedisErrors(String where) {
   }
 
   /**
-   * Whether this connection is of no use any more: the node is no longer the one that takes writes
-   * to the Job's keys, or somebody has flushed the scripts, which each connection sends at first.
+   * Returns true if the error means that the connection must be replaced. Either the node no longer
+   * accepts writes to the Job's keys, or the scripts were flushed and a new connection must load
+   * them again.
    */
   static boolean isSpent(@Nullable Throwable thrown) {
     return thrown != null

@@ -8,15 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Keys of one's own beside the ledgers, on the same kind of connection and behind the same barrier:
- * for whoever keeps something else in that Redis. All keys share one hash tag. For several threads;
- * every method throws {@link io.gleaner.failure.GleanerException}, transient if there was no
- * answer.
+ * A named group of keys for storing data other than a ledger in the ledger's Redis, with the same
+ * connection handling and durability barrier. All its keys share one hash tag.
+ *
+ * <p>This class is thread-safe. Its methods throw {@link io.gleaner.failure.GleanerException},
+ * which is transient if Redis did not reply.
  */
 public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements AutoCloseable {
   /**
-   * Connects, or fails, as {@link RedisLedgers#connect(URI, String, String)} does. No Job can have
-   * the name of a space: there is a colon in it.
+   * Connects to a keyspace, with the same errors as {@link RedisLedgers#connect(URI, String,
+   * String)}. A keyspace's name contains a colon, so that it cannot be the name of a Job.
    */
   public static RedisKeyspace connect(URI uri, String name, String clientName) {
     RedisLedgers owner = new RedisLedgers(RedisOptions.of(uri, clientName));
@@ -28,7 +29,10 @@ public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements
     }
   }
 
-  /** Runs a script on keys of the space. Returns its list as texts, with numbers in digits. */
+  /**
+   * Runs a script on keys of this keyspace and waits for its reply. Returns the elements of the
+   * reply as strings, with numbers in decimal.
+   */
   public List<String> run(String script, List<String> keys, String... arguments) {
     byte[][] words =
         Stream.of(arguments).map(word -> Bytes.utf8(word).array()).toArray(byte[][]::new);
@@ -38,26 +42,30 @@ public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements
   }
 
   /**
-   * Sends a script, which runs after all that was sent before. Its list has numbers, bytes and
-   * lists; it fails with what {@link #run} would throw.
+   * Sends a script without waiting; it runs after all commands sent earlier. The reply holds
+   * numbers, byte arrays and nested lists. The future fails with the exception that {@link #run}
+   * would throw.
    */
   public CompletableFuture<List<?>> send(String script, List<String> keys, byte[]... arguments) {
     byte[][] names = keys.stream().map(keeper.keys::named).toArray(byte[][]::new);
     return keeper.call(session -> session.connection().eval(script, names, arguments));
   }
 
-  /** Listens on a channel while connected, so that scripts see its owner (PUBSUB NUMSUB). */
+  /**
+   * Subscribes to a channel for the life of the current connection, so that scripts can tell with
+   * PUBSUB NUMSUB that this process is connected.
+   */
   public void appear(String channel) {
     byte[] name = keeper.keys.named(channel);
     var unused = keeper.call(session -> session.connection().subscribe(name, message -> {}));
   }
 
-  /** Returns when everything that was answered before is safe from a crash of Redis. */
+  /** Blocks until every write that Redis has confirmed so far would survive a Redis crash. */
   public void barrier() {
     keeper.await(keeper.call(RedisSession::pass));
   }
 
-  /** Tells from now on what becomes of the connection, and of hints that somebody publishes. */
+  /** Registers a listener for connects, disconnects, and the hints published in this keyspace. */
   public void subscribe(Ledger.Hints listener) {
     keeper.subscribe(listener);
   }

@@ -30,15 +30,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One Job's ledger in Redis. It connects again by itself; what was under way when a connection
- * broke fails as transient and is never repeated behind the caller's back. What can be large is
- * read by plain commands, so that no script holds up the workers.
+ * One Job's ledger in Redis. It reconnects automatically. Requests that were in flight when a
+ * connection broke fail with a transient error, and only the caller resends them. Data that can be
+ * large is read with plain commands, so that no long script blocks the workers.
  */
 public final class RedisLedger implements Ledger, LedgerReading {
   private static final Logger LOG = LoggerFactory.getLogger(RedisLedger.class);
   private static final int MOST_BODIES = 1_000;
 
-  /** Ten of the largest items. */
+  /**
+   * Limits the bytes of dead letters that one call returns. It is enough for ten items of the
+   * maximum size.
+   */
   private static final long LETTERS_BYTES = 80L << 20;
 
   private static final long FOUND_BYTES = 16L << 20;
@@ -63,7 +66,7 @@ public final class RedisLedger implements Ledger, LedgerReading {
     return ask(request).thenApply(Answer::reply);
   }
 
-  /** As {@link #send}, with the server's clock. */
+  /** Sends a request like {@link #send}, and also returns the server's time. */
   CompletableFuture<Answer> ask(LedgerRequest request) {
     long askedAt = System.nanoTime();
     return send(RequestEncoder.encode(uid, request)).thenApply(raw -> decoded(raw, askedAt));
@@ -154,7 +157,7 @@ public final class RedisLedger implements Ledger, LedgerReading {
     }
     List<byte[]> blobs = in.array().all(ReplyFields::blob);
     return new ResultPage(
-        // Of a chunk some may be known already.
+        // A chunk's results are stored as one value, which may begin before the requested position.
         ResultBlob.results(first, blobs).filter(result -> result.number() >= from),
         kind.equals("some")
             ? OptionalLong.of(first + blobs.stream().mapToLong(ResultBlob::count).sum())
@@ -171,7 +174,8 @@ public final class RedisLedger implements Ledger, LedgerReading {
 
   private Stream<ItemInHand> held(byte[] hash, boolean backup) {
     return command(redis -> redis.hgetall(hash)).entrySet().stream()
-        // "token attempt expiresAt batch worker"; but a backup may only be "wanted", or "spent".
+        // A lease is "token attempt expiresAt batch worker". The length check skips the backup
+        // markers "wanted" and "spent".
         .filter(each -> each.getValue().length > "wanted".length())
         .map(each -> held(index(each.getKey()), Bytes.wrap(each.getValue()).text(), backup));
   }
@@ -214,12 +218,18 @@ public final class RedisLedger implements Ledger, LedgerReading {
     return some;
   }
 
-  /** In front of its body stands, in digits, who has found it. */
+  /**
+   * Decodes a found item, which is stored as its finder's index in decimal, a space, and the body.
+   */
   private static WorkItem foundItem(long index, byte[] value) {
     return new WorkItem(index, Bytes.latin1(Bytes.wrap(value).latin1().split(" ", 2)[1]));
   }
 
-  /** One that was taken out between the two reads is not there any more. */
+  /**
+   * Reads and decodes the values of the given indexes from one of the hashes of {@code bodies.lua},
+   * stopping once about {@code mostBytes} are read. Skips entries that were removed after the
+   * caller listed the indexes.
+   */
   private <T> List<T> bodies(
       String which, List<Long> indexes, long mostBytes, BiFunction<Long, byte[], T> decode) {
     List<T> bodies = new ArrayList<>();
@@ -241,7 +251,8 @@ public final class RedisLedger implements Ledger, LedgerReading {
 
   @Override
   public BitSet settled() {
-    // Read in the direction in which items move, so that one on its way back is not missed.
+    // A retried item moves from "dead" to "republish" and later to "done". Reading in that order
+    // avoids missing one that moves between two reads.
     BitSet settled = new BitSet();
     Stream.of("dead", "republish")
         .flatMap(this::indexes)
@@ -250,7 +261,10 @@ public final class RedisLedger implements Ledger, LedgerReading {
     return settled;
   }
 
-  /** Redis counts bits from the highest of each byte, Java from the lowest. */
+  /**
+   * Converts a Redis bitmap, or null for a missing key, to a bit set. Redis numbers the bits of
+   * each byte from the highest, and Java from the lowest.
+   */
   private static BitSet bits(byte @Nullable [] bitmap) {
     if (bitmap == null) {
       return new BitSet();

@@ -25,14 +25,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
-/** Opens ledgers in one Redis, all with the same two daemon threads: for network and timers. */
+/**
+ * Opens ledgers in one Redis server. They share two daemon threads, one for network I/O and one for
+ * timers.
+ */
 public final class RedisLedgers implements AutoCloseable {
   private final EventExecutorGroup timers;
   private final ClientResources resources;
   private final NodeFinder nodes;
   private final Set<SessionKeeper> open = ConcurrentHashMap.newKeySet();
 
-  /** Prepares for a server; nothing is connected yet. */
+  /** Creates a client for the server, without connecting yet. */
   public RedisLedgers(RedisOptions options) {
     timers = new DefaultEventExecutorGroup(1, new DefaultThreadFactory("gleaner-ledger", true));
     resources =
@@ -47,12 +50,12 @@ public final class RedisLedgers implements AutoCloseable {
   }
 
   /**
-   * Connects to one Job's ledger, with all defaults. Closing it frees everything. A Job that an
-   * older version stored is upgraded first.
+   * Connects to one Job's ledger with the default options. Closing the ledger also closes its
+   * client and threads. A Job that an older version stored is upgraded first.
    *
-   * @throws io.gleaner.failure.GleanerException of kind transient when Redis cannot be reached, of
-   *     kind configuration when it refuses the caller or cannot keep a ledger, or when the Job is a
-   *     newer version's or still in use by an older one
+   * @throws io.gleaner.failure.GleanerException a transient error if Redis cannot be reached; a
+   *     configuration error if Redis refuses the caller or is not safe for a ledger, or if the Job
+   *     was stored by a newer version or is still in use by an older one
    */
   public static RedisLedger connect(URI uri, String job, String clientName) {
     return connect(uri, job, clientName, false, UpgradeListener.NONE);
@@ -89,8 +92,9 @@ public final class RedisLedgers implements AutoCloseable {
   }
 
   /**
-   * All that keeps a server from keeping ledgers, or soon will; who connects is told only the
-   * first. Throws a {@link io.gleaner.failure.GleanerException} if it cannot be asked.
+   * Returns every problem that makes the server unfit for ledgers, now or soon. Connecting reports
+   * only the first such problem. Throws a {@link io.gleaner.failure.GleanerException} if the server
+   * cannot be queried.
    */
   public static List<Finding> examine(URI uri, InstantSource clock) {
     RedisOptions options = RedisOptions.of(uri, "gleaner-doctor");
@@ -122,7 +126,7 @@ public final class RedisLedgers implements AutoCloseable {
   @Override
   public void close() {
     open.forEach(SessionKeeper::close);
-    // Its other method would throw on a thread that was interrupted.
+    // The blocking shutdown method would throw on an interrupted thread.
     nodes.client().shutdownAsync(0, 0, TimeUnit.SECONDS).join();
     var unusedResources = resources.shutdown(0, 0, TimeUnit.SECONDS);
     var unusedTimers = timers.shutdownGracefully(0, 0, TimeUnit.SECONDS);
@@ -132,17 +136,17 @@ public final class RedisLedgers implements AutoCloseable {
     TlsFiles files = options.files();
     ClientOptions.Builder builder = ClientOptions.builder();
     if (!files.isEmpty()) {
-      // An unusable file is told now, not when something is connected.
+      // Loading the TLS files here reports an unusable file at once, instead of when connecting.
       SSLContext unused = files.context("The ledger");
       builder.sslOptions(SslOptions.builder().jdkSslProvider().sslContext(files::applyTo).build());
     }
     return builder
-        // The driver's own reconnection would repeat what was under way; a repeated barrier or a
-        // late renewal is wrong.
+        // Lettuce's reconnect would resend commands that were in flight, and a repeated barrier or
+        // a late lease renewal would be wrong.
         .autoReconnect(false)
         .disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS)
-        // SessionKeeper gives up the whole connection instead: an answer that is overdue must never
-        // come.
+        // Instead of timing out single commands, SessionKeeper drops the whole connection, so that
+        // an overdue reply can never arrive.
         .timeoutOptions(TimeoutOptions.builder().timeoutCommands(false).build())
         .protocolVersion(ProtocolVersion.RESP3)
         .maintNotificationsConfig(MaintNotificationsConfig.disabled())

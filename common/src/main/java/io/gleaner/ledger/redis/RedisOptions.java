@@ -14,18 +14,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where Redis is and how it is used, as the ledger's URI says: {@code
- * redis://[[user:]password@]host[:port][,host[:port]]…[/database]}, {@code rediss://} for TLS, and
- * {@code redis-sentinel://} or {@code rediss-sentinel://} where the hosts are sentinels. Which node
- * it comes to is found out anew for every connection.
+ * The address and connection settings of Redis, parsed from the ledger's URI. The URI has the form
+ * {@code redis://[[user:]password@]host[:port][,host[:port]]…[/database]}. The scheme is {@code
+ * rediss} for TLS, and {@code redis-sentinel} or {@code rediss-sentinel} if the hosts are
+ * sentinels. The node to use is determined again for every connection.
  *
- * @param sentinels whether the nodes are sentinels, which know where the primary is
- * @param nodes whom to ask, one after the other
- * @param user null for Redis' default user
- * @param password null for none
- * @param primary what the sentinels call it
- * @param clientName how the server lists the connections (CLIENT LIST)
- * @param timeout how long an answer may take before the connection counts as broken
+ * @param sentinels true if the nodes are sentinels, which supply the primary's address
+ * @param nodes the hosts to try, in order
+ * @param user the user name, or null for the default user of Redis
+ * @param password the password, or null for none
+ * @param primary the name under which the sentinels know the primary
+ * @param clientName the name of the connections in CLIENT LIST
+ * @param timeout how long a reply may take before the connection counts as broken
  */
 public record RedisOptions(
     boolean tls,
@@ -43,15 +43,18 @@ public record RedisOptions(
   private static final String PRIMARY = "sentinelMasterId=";
   private static final String DURABILITY = "durability=";
 
-  /** As in the configuration that comes with Redis. */
+  /** The primary's name in the sample Sentinel configuration that ships with Redis. */
   private static final String USUAL_PRIMARY = "mymaster";
 
-  /** All defaults; a configuration error, which quotes no secret, if the URI is none of these. */
+  /**
+   * Parses a ledger URI, using the default timeout. An invalid URI causes a configuration error
+   * whose message contains no secret.
+   */
   public static RedisOptions of(URI uri, String clientName) {
     return of(uri, clientName, DEFAULT_TIMEOUT);
   }
 
-  /** The same with another time-out. */
+  /** Parses a ledger URI, using the given reply timeout. */
   static RedisOptions of(URI uri, String clientName, Duration timeout) {
     String scheme = Objects.requireNonNullElse(uri.getScheme(), "").toLowerCase(Locale.ROOT);
     boolean sentinels = scheme.endsWith("-sentinel");
@@ -72,7 +75,7 @@ public record RedisOptions(
         others.add(parameter);
       }
     }
-    // A login without a colon is a password alone, as all clients of Redis read it.
+    // Like other Redis clients, treat user information without a colon as a password.
     boolean alone = authority.password() == null;
     String user = alone || Objects.equals(authority.user(), "") ? null : authority.user();
     return new RedisOptions(
@@ -99,7 +102,10 @@ public record RedisOptions(
     return path.length() < 2 ? 0 : Integer.parseInt(path.substring(1));
   }
 
-  /** A node, for the driver; most sentinels know no users, and want no {@code login}. */
+  /**
+   * Returns the Redis client's URI for a node. It includes the credentials only if {@code login} is
+   * true, because most sentinels have no users.
+   */
   RedisURI uri(Authority.Host node, boolean login) {
     RedisURI uri = RedisURI.create(node.name(), node.port());
     uri.setSsl(tls);
@@ -111,7 +117,7 @@ public record RedisOptions(
     return uri;
   }
 
-  /** The server as a person may see it: without user and password. */
+  /** Describes the server for messages, without the user name and password. */
   @Override
   public String toString() {
     return (sentinels ? "Redis behind the sentinels at " : "Redis at ") + Authority.place(nodes);

@@ -9,17 +9,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection whose server is known, and the durability barrier behind what it answers. One pass
- * is under way at a time; whoever asks meanwhile shares the next one, since only a write that
- * starts after the question covers what was answered before it.
+ * A connection to one known Redis process, together with its durability barrier. Only one barrier
+ * runs at a time. Callers that arrive meanwhile share the next one, because a barrier covers only
+ * the replies received before it started.
  */
 final class RedisSession {
-  /** Two of the server's intervals of a second, and some more for its timer's own delay. */
+  /** Two of the server's one-second sync intervals, plus a margin for the delay of its timer. */
   private static final int TWO_INTERVALS_MILLIS = 2_200;
 
   private static final int LOOK_AGAIN_MILLIS = 100;
 
-  /** A disk that is so slow for so long is an error worth telling. */
+  /** The maximum number of INFO polls before a barrier fails because the disk is too slow. */
   private static final int MAX_LOOKS = 300;
 
   private static final String SYNCED = "synced its append-only file";
@@ -32,10 +32,16 @@ final class RedisSession {
 
   private CompletableFuture<@Nullable Void> last = CompletableFuture.completedFuture(null);
 
-  /** Whether the last pass has not begun, and can be shared. */
+  /**
+   * True while the most recently requested barrier has not started, so that further callers can
+   * share it.
+   */
   private boolean waiting;
 
-  /** A session whose barrier has a connection {@code apart}, which may be the same. */
+  /**
+   * Creates a session. Barriers run on {@code apart}, which may be the same object as {@code
+   * connection}.
+   */
   RedisSession(
       Connection connection,
       Connection apart,
@@ -49,7 +55,10 @@ final class RedisSession {
     this.keeper = keeper;
   }
 
-  /** This session, unless a barrier was seen to pass and the server has an older state. */
+  /**
+   * Completes with this session after checking that the server has not lost writes that an earlier
+   * barrier confirmed. Fails if it has.
+   */
   CompletableFuture<RedisSession> checked() {
     Begun seen = keeper.newest.get();
     return seen == null || seen.uid.isEmpty()
@@ -73,12 +82,15 @@ final class RedisSession {
     connections().forEach(Connection::close);
   }
 
-  /** As {@link Connection#stuckSince}, on either connection. */
+  /**
+   * Returns true if either connection still awaits the reply to a command that was sent before the
+   * given {@link System#nanoTime}.
+   */
   boolean stuckSince(long nanos) {
     return connections().anyMatch(each -> each.stuckSince(nanos));
   }
 
-  /** Passes the barrier. */
+  /** Requests a barrier, and completes when all writes confirmed before this call are durable. */
   CompletableFuture<@Nullable Void> pass() {
     CompletableFuture<@Nullable Void> turn = new CompletableFuture<>();
     CompletableFuture<@Nullable Void> before;
@@ -111,11 +123,13 @@ final class RedisSession {
   }
 
   /**
-   * Writes, without waiting for the disk; fails if the server is another, and for good if it has an
-   * older state. Where the Job's barriers count from less than one that has passed, an older copy
-   * was put back, another server without the last writes has taken over, or a disk does not keep
-   * what it syncs. What was acknowledged since then is in neither place, so nobody may go on as if
-   * nothing had happened.
+   * Runs the barrier's write without waiting for the disk. Fails with a transient error if Redis
+   * has restarted.
+   *
+   * <p>Fails permanently if the Job's barrier counter is behind that of a barrier that has already
+   * passed. In that case an old backup was restored, a replica without the latest writes took over,
+   * or the disk lost synced data. Items acknowledged since then are neither in the queue nor in the
+   * ledger, so continuing would silently lose them.
    */
   private CompletableFuture<Begun> begin() {
     Begun before = keeper.newest.get();
@@ -142,10 +156,13 @@ final class RedisSession {
             });
   }
 
-  /** Waits until the write survives a crash, on a server with so many replicas online. */
+  /**
+   * Waits until the barrier's write would survive a crash. {@code replicas} is the number of
+   * replicas that are online.
+   */
   private CompletableFuture<@Nullable Void> sync(int replicas) {
-    // A little less than the time-out of the connection, so that a slow disk or replica does not
-    // cost the connection.
+    // Slightly below the connection's timeout, so that a slow disk or replica fails only the
+    // barrier and not the connection.
     long patience = Math.max(1, keeper.options.timeout().toMillis() * 9 / 10);
     CompletableFuture<@Nullable Void> local =
         switch (durability) {
@@ -163,7 +180,10 @@ final class RedisSession {
             .thenAccept(count -> inTime(count, wanted, brought));
   }
 
-  /** Watches INFO until the server's own sync must have covered the write. */
+  /**
+   * Polls INFO until the server's periodic sync must have covered the barrier's write. {@code
+   * delayed} is the value of aof_delayed_fsync at the previous poll, or null before the first.
+   */
   private CompletableFuture<@Nullable Void> watch(@Nullable String delayed, int pause, int looks) {
     Executor later = CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS);
     return CompletableFuture.runAsync(() -> {}, later)
@@ -172,7 +192,8 @@ final class RedisSession {
             info -> {
               String now = info.getOrDefault("aof_delayed_fsync", "");
               if (!now.equals(delayed)) {
-                // The first look, or a sync that took too long: the two intervals begin anew.
+                // This is the first poll, or a sync was delayed, so the wait of two intervals
+                // starts again.
                 return watch(now, TWO_INTERVALS_MILLIS, looks + 1);
               } else if (Objects.equals(info.get("aof_last_write_status"), "ok")
                   && Objects.equals(info.get("aof_pending_bio_fsync"), "0")) {
@@ -190,9 +211,16 @@ final class RedisSession {
     }
   }
 
-  /** What {@code barrier.lua} returns: a barrier that has not passed yet. */
+  /**
+   * The reply of {@code barrier.lua}: a barrier whose write is done but not yet known to be
+   * durable.
+   */
   record Begun(String runId, String uid, long number, long inherited, int replicas) {
-    /** Another server is judged by what it began with: every barrier since has raised its count. */
+    /**
+     * Returns true unless this barrier shows that the writes of {@code other} were lost. A
+     * different Redis process is judged by the counter value that it started with, because its own
+     * barriers have raised the counter since.
+     */
     boolean follows(@Nullable Begun other) {
       return other == null
           || !uid.equals(other.uid)

@@ -8,9 +8,9 @@ import io.gleaner.ledger.ClaimOutcome;
 import io.gleaner.ledger.CommitOutcome;
 import io.gleaner.ledger.LedgerReply;
 
-/** Replies of scripts as the ledger's replies. */
+/** Converts the raw replies of the Lua scripts to {@link LedgerReply} objects. */
 final class ReplyDecoder {
-  /** A script's whole reply, with the server's clock when the script ran. */
+  /** A decoded reply, with the server's time when the script ran. */
   record Answer(long nowMicros, LedgerReply reply) {}
 
   static Answer decode(Object raw) {

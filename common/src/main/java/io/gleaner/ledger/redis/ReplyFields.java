@@ -44,7 +44,9 @@ final class ReplyFields {
     return new ReplyFields(fields.get(at++));
   }
 
-  /** All that is left, each read by the same function. */
+  /**
+   * Calls {@code read} repeatedly until all remaining fields are consumed, and returns the values.
+   */
   <T> List<T> all(Function<ReplyFields, T> read) {
     List<T> values = new ArrayList<>(fields.size() - at);
     while (more()) {

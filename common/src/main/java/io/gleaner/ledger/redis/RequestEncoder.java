@@ -9,7 +9,7 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.WorkerInfo;
 import java.util.List;
 
-/** Requests as calls of scripts. */
+/** Converts each {@link LedgerRequest} to a call of a Lua script. */
 final class RequestEncoder {
   static ScriptCall encode(String uid, LedgerRequest request) {
     if (request instanceof LedgerRequest.Exchange exchange) {
@@ -40,7 +40,10 @@ final class RequestEncoder {
     throw new IllegalStateException("no script for " + request);
   }
 
-  /** The script has a function for each, by the request's name. */
+  /**
+   * Encodes a leader-only request. {@code leading.lua} has a function for each one, named after the
+   * request's class.
+   */
   private static ScriptCall leading(String uid, LedgerRequest.OfLeader request) {
     ScriptCall call =
         new ScriptCall(LuaScript.LEADING, uid)
@@ -96,7 +99,7 @@ final class RequestEncoder {
     long first = Chunk.first(commit.chunk().index(), commit.size());
     for (Commit done : commit.done()) {
       int bit = (int) (done.grant().index() - first);
-      // Redis counts bits from the highest of each byte.
+      // Redis numbers the bits of each byte from the highest.
       bits[bit / Byte.SIZE] |= (byte) (0x80 >>> bit % Byte.SIZE);
     }
     return grant(
@@ -133,7 +136,10 @@ final class RequestEncoder {
     return call.text(id(worker.id())).blob(LedgerBlobs.of(worker));
   }
 
-  /** The scripts find a worker's grants, "worker index token", by the space behind its id. */
+  /**
+   * Validates and returns a worker's id. It must not contain white space, because the scripts store
+   * grants as "worker index token" and find a worker's grants by that prefix.
+   */
   private static String id(String worker) {
     if (worker.isEmpty() || worker.chars().anyMatch(c -> c <= ' ')) {
       throw new IllegalArgumentException(

@@ -20,7 +20,7 @@ final class RequiredCommands {
     boolean needsWaitAof =
         durability == Durability.WAITAOF || durability == Durability.WAITAOF_APART;
     boolean needsWait = policy.wanted(facts.replicas()) > 0;
-    // Asked for no sync and no replica, both commands return at once.
+    // With zero syncs and zero replicas requested, both commands return at once.
     return CompletableFuture.allOf(
         supported(needsWaitAof ? connection.waitForSyncs(0, 1) : nothing),
         supported(

@@ -12,16 +12,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Results in the ledger, one of an item or all of a chunk: how many, what they count towards the
- * limit on waiting ones, the worker's id; then of each index, item, attempt, done, exit code,
- * start, duration, output, error, and a file's name and content. Index and start count from those
- * before.
+ * Encodes and decodes a stored result value, which holds the result of one item or all results of a
+ * chunk.
  *
- * @param packed whether there are several: then numbers are varints, since Redis' time goes by the
- *     byte. One alone has fixed widths, for the scripts, which add the item's earlier attempts
+ * <p>The header has the number of results, the bytes that they count towards the limit on
+ * uncollected results, and the worker's id. Each result then has its index, item, attempt, done
+ * flag, exit code, start time, duration, output, error, and the output file's name and content. The
+ * index and the start time are stored as differences from the previous result.
+ *
+ * @param packed true if the value has several results. Numbers are then varints, because Redis
+ *     takes time in proportion to the size. A single result has fixed-width numbers, so that the
+ *     scripts can read it and append the item's earlier attempts.
  */
 record ResultBlob(ByteBuffer buffer, boolean packed) {
-  /** What a result counts beside its item, output, error and file: more than its numbers take. */
+  /**
+   * The bytes counted for each result in addition to its item, output, error and file. This is more
+   * than its numeric fields take.
+   */
   private static final int OVERHEAD = 64;
 
   static byte[] of(String worker, List<Commit> commits) {
@@ -53,12 +60,19 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
     return LedgerBlobs.written(buffer);
   }
 
-  /** How many results a value holds; one that is spoilt is refused when it is read. */
+  /**
+   * Returns the number of results in a value, without validating it. A corrupt value is rejected
+   * later, when it is decoded.
+   */
   static int count(byte[] blob) {
     return blob.length < Integer.BYTES ? 0 : ByteBuffer.wrap(blob).getInt();
   }
 
-  /** Of neighbours, each read in its turn: all at once would outlive the young generation. */
+  /**
+   * Decodes consecutive values, numbering their results from {@code first}. Each value is decoded
+   * only when the stream reaches it, because results that were all decoded at once would outlive
+   * the garbage collector's young generation.
+   */
   static Stream<ItemResult> results(long first, List<byte[]> blobs) {
     AtomicLong next = new AtomicLong(first);
     return blobs.stream()
@@ -70,7 +84,10 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
             });
   }
 
-  /** The results of one value; the first one's number, its place among all, is not in there. */
+  /**
+   * Decodes the results in one value. The caller supplies the first result's number, because the
+   * value does not store it.
+   */
   static List<ItemResult> results(long number, byte[] blob) {
     return LedgerBlobs.read("result", blob, buffer -> results(number, buffer));
   }

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What a server says of itself, as far as durability depends on it.
+ * The properties of a Redis server on which durability depends.
  *
- * @param fsync its appendfsync; empty when it does not let its clients read the configuration
- * @param pausesFsync its no-appendfsync-on-rewrite
- * @param maxMemory in bytes, 0 for no limit
- * @param replicas how many are online
+ * @param fsync the appendfsync setting; empty if this user may not read the configuration
+ * @param pausesFsync the no-appendfsync-on-rewrite setting
+ * @param maxMemory the memory limit in bytes, or 0 for no limit
+ * @param replicas the number of replicas that are online
  */
 record ServerFacts(
     String runId,
@@ -23,8 +23,9 @@ record ServerFacts(
     String evictionPolicy,
     int replicas) {
   /**
-   * From INFO and CONFIG GET, which may be empty. Fails as transient while the server is a replica,
-   * or loads its data: as long as it does, it says that it keeps no append-only file.
+   * Reads the facts from the replies to INFO and CONFIG GET; {@code config} may be empty. Throws a
+   * transient error if the server is a replica or is still loading its data. While loading, Redis
+   * reports that it has no append-only file even if it has one.
    */
   static ServerFacts of(Map<String, String> info, Map<String, String> config) {
     if (Objects.equals(info.get("loading"), "1")) {

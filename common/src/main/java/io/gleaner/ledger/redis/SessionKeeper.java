@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a session alive: when it is lost, makes another, with growing pauses. Nothing is carried
- * over from one session to the next; calls under way fail with their session. The listeners hear of
- * a loss before anything comes from the next session.
+ * Maintains a {@link RedisSession}, and reconnects with exponential backoff when it is lost. Calls
+ * in flight fail with their session and are not resent. Listeners are notified of the loss before
+ * they receive anything from the next session.
  */
 final class SessionKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SessionKeeper.class);
@@ -35,7 +35,10 @@ final class SessionKeeper implements AutoCloseable {
   final JobKeys keys;
   final RedisOptions options;
 
-  /** The newest barrier of the Job that was seen to pass, in whichever session. */
+  /**
+   * The Job's most recent successful barrier in any session, used to detect that Redis has lost
+   * writes.
+   */
   final AtomicReference<@Nullable Begun> newest = new AtomicReference<>();
 
   private final NodeFinder nodes;
@@ -43,7 +46,10 @@ final class SessionKeeper implements AutoCloseable {
   private final ScheduledExecutorService timer;
   private final List<Ledger.Hints> listeners = new CopyOnWriteArrayList<>();
 
-  /** The session that the last barrier, or before the first one the first answer, belongs to. */
+  /**
+   * The session in which the last barrier was requested or, before any barrier, in which the first
+   * reply arrived. A barrier in a different session is void.
+   */
   private final AtomicReference<@Nullable RedisSession> trusted = new AtomicReference<>();
 
   private @Nullable RedisSession session;
@@ -60,7 +66,10 @@ final class SessionKeeper implements AutoCloseable {
     this.why = GleanerException.unreachable(options + " is not connected yet", null);
   }
 
-  /** Connects, asks what the server is, sends scripts, subscribes; a failure is the caller's. */
+  /**
+   * Connects, checks the server, loads the scripts and subscribes to hints. A failure is returned
+   * to the caller and not retried here.
+   */
   CompletableFuture<@Nullable Void> start() {
     return nodes
         .follow(node -> opened(node, connection -> greet(node, connection)))
@@ -74,7 +83,7 @@ final class SessionKeeper implements AutoCloseable {
     CompletableFuture<@Nullable Void> loaded = connection.load(keys.scripts());
     CompletableFuture<@Nullable Void> subscribed =
         connection.subscribe(keys.named("hints"), this::heard);
-    // What the server is comes first: it may explain why the rest failed.
+    // Check the server's facts first, because they may explain why the other commands failed.
     return info.thenCombine(config, ServerFacts::of)
         .thenCompose(
             facts ->
@@ -89,13 +98,14 @@ final class SessionKeeper implements AutoCloseable {
     Durability durability = Durability.of(facts, policy);
     Function<Connection, CompletableFuture<RedisSession>> session =
         second -> new RedisSession(connection, second, facts.runId(), durability, this).checked();
-    // A replica that stands still holds up whatever is behind the question for it.
+    // A slow sync or a stalled replica blocks all later commands on the waiting connection, so such
+    // barriers get their own.
     boolean apart = durability == Durability.WAITAOF_APART || policy.wanted(facts.replicas()) > 0;
     return RequiredCommands.checkBarrier(connection, facts, policy)
         .thenCompose(checked -> apart ? opened(node, session) : session.apply(connection));
   }
 
-  /** Opens a connection, and closes it again where what is to be done with it fails. */
+  /** Opens a connection and passes it to {@code use}. Closes the connection if that fails. */
   private CompletableFuture<RedisSession> opened(
       Host node, Function<Connection, CompletableFuture<RedisSession>> use) {
     return nodes
@@ -111,7 +121,10 @@ final class SessionKeeper implements AutoCloseable {
                         }));
   }
 
-  /** Makes a call; every failure reaches the caller as the project's own exception. */
+  /**
+   * Makes a call on the current session, or fails at once if there is none. Every failure is
+   * translated to a {@link GleanerException}.
+   */
   <T> CompletableFuture<T> call(Function<RedisSession, CompletableFuture<T>> call) {
     RedisSession current;
     synchronized (this) {
@@ -135,7 +148,10 @@ final class SessionKeeper implements AutoCloseable {
     return ServerUnavailableException.ifTransient(options.toString(), errors.translate(error));
   }
 
-  /** Waits for an answer, which comes: a connection on which one is overdue is given up. */
+  /**
+   * Blocks until the reply arrives or the call fails. No timeout is needed here, because a
+   * connection with an overdue reply is closed.
+   */
   <T> T await(CompletableFuture<T> answer) {
     try {
       return answer.get();
@@ -148,9 +164,9 @@ final class SessionKeeper implements AutoCloseable {
   }
 
   /**
-   * Passes the durability barrier. What was answered before a loss may be gone, and the caller may
-   * have heard more since: the first barrier after it is void, so that it asks for everything
-   * again.
+   * Runs a durability barrier. The first barrier after a reconnect always fails, because changes
+   * confirmed on the old connection may have been lost. The failure makes the caller repeat its
+   * requests.
    */
   CompletableFuture<@Nullable Void> barrier() {
     return call(
@@ -172,7 +188,7 @@ final class SessionKeeper implements AutoCloseable {
     }
   }
 
-  /** Closes the connection, without waiting for it; nothing more is told to the listeners. */
+  /** Closes the connection without waiting. The listeners receive no further notifications. */
   @Override
   public void close() {
     RedisSession last;
@@ -199,7 +215,10 @@ final class SessionKeeper implements AutoCloseable {
     watch(made);
   }
 
-  /** Gives up a connection on which an answer is overdue: nothing late can arrive on a new one. */
+  /**
+   * Checks periodically for an overdue reply, and drops the connection if there is one. The late
+   * reply can then never arrive.
+   */
   private synchronized void watch(RedisSession watched) {
     long patience = options.timeout().toMillis();
     if (watched.stuckSince(System.nanoTime() - options.timeout().toNanos())) {
@@ -227,7 +246,9 @@ final class SessionKeeper implements AutoCloseable {
     var unused = timer.schedule(this::connect, pause, TimeUnit.MILLISECONDS);
   }
 
-  /** Not while this is closed: the driver cannot be asked for anything any more then. */
+  /**
+   * Reconnects unless this keeper is closed, in which case the Redis client can no longer be used.
+   */
   private synchronized void connect() {
     if (!closed) {
       var unused = start().exceptionally(this::failed);

@@ -1,8 +1,10 @@
 package io.gleaner.ledger.redis;
 
-/** Hears what was found in a Job's ledger while connecting to it. */
+/**
+ * Receives reports on a Job's stored layout and its upgrade while a process connects to the ledger.
+ */
 public interface UpgradeListener {
-  /** Ignores everything. */
+  /** A listener that ignores all reports. */
   UpgradeListener NONE = new UpgradeListener() {};
 
   /** Receives a sentence for the user before the upgrade waits for an old worker's lease. */

@@ -1,6 +1,7 @@
 /**
- * The ledger in Redis: one Lua script an operation, one connection a process, and the durability
- * barrier. Each script does what {@code LedgerRules} in the tests says, and is tested against it.
+ * Implements the ledger in Redis. Every operation is one Lua script, a process sends its requests
+ * over one connection, and a durability barrier tells when writes would survive a crash. The
+ * scripts are tested against a Java model of the same rules, {@code LedgerRules}.
  */
 @NullMarked
 package io.gleaner.ledger.redis;
