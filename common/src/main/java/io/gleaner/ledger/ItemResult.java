@@ -37,15 +37,15 @@ public record ItemResult(
     return copy(0, other);
   }
 
-  /** Returns a copy of this result with {@code by} added to both its number and its index. */
-  public ItemResult moved(long by) {
-    return by == 0 ? this : copy(by, file);
+  /** Returns a copy of this result with {@code offset} added to both its number and its index. */
+  public ItemResult moved(long offset) {
+    return offset == 0 ? this : copy(offset, file);
   }
 
-  private ItemResult copy(long higher, OutputFile other) {
+  private ItemResult copy(long offset, OutputFile other) {
     return new ItemResult(
-        number + higher,
-        index + higher,
+        number + offset,
+        index + offset,
         item,
         attempt,
         worker,

@@ -23,9 +23,9 @@ public interface LedgerReading {
 
   /**
    * Returns the items and chunks that workers hold now, in no particular order. Returns an empty
-   * list if there are more than {@code most} leases.
+   * list if there are more than {@code maxLeases} leases.
    */
-  List<ItemInHand> inHand(int most);
+  List<ItemInHand> inHand(int maxLeases);
 
   /**
    * Returns up to {@code max} dead letters in index order, starting at index {@code from}. Returns

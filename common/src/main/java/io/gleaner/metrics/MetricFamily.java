@@ -30,8 +30,8 @@ public record MetricFamily<T>(String name, String help, ToDoubleFunction<T> valu
    * map becomes the value of {@code label}.
    */
   public static <T> String text(
-      List<MetricFamily<T>> families, String label, Map<String, T> things) {
-    List<MetricSnapshot> all = families.stream().map(one -> one.snapshot(label, things)).toList();
+      List<MetricFamily<T>> families, String label, Map<String, T> sources) {
+    List<MetricSnapshot> all = families.stream().map(one -> one.snapshot(label, sources)).toList();
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try {
       PrometheusTextFormatWriter.create().write(text, new MetricSnapshots(all));
@@ -41,19 +41,19 @@ public record MetricFamily<T>(String name, String help, ToDoubleFunction<T> valu
     return text.toString(StandardCharsets.UTF_8);
   }
 
-  private MetricSnapshot snapshot(String label, Map<String, T> things) {
+  private MetricSnapshot snapshot(String label, Map<String, T> sources) {
     CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help);
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
-    boolean grows = name.endsWith("_total");
-    things.forEach(
-        (key, thing) -> {
-          double figure = value.applyAsDouble(thing);
-          if (grows) {
-            counter.dataPoint(new CounterDataPointSnapshot(figure, Labels.of(label, key), null, 0));
-          } else if (!Double.isNaN(figure)) {
-            gauge.dataPoint(new GaugeDataPointSnapshot(figure, Labels.of(label, key), null));
+    boolean isCounter = name.endsWith("_total");
+    sources.forEach(
+        (key, source) -> {
+          double sample = value.applyAsDouble(source);
+          if (isCounter) {
+            counter.dataPoint(new CounterDataPointSnapshot(sample, Labels.of(label, key), null, 0));
+          } else if (!Double.isNaN(sample)) {
+            gauge.dataPoint(new GaugeDataPointSnapshot(sample, Labels.of(label, key), null));
           }
         });
-    return grows ? counter.build() : gauge.build();
+    return isCounter ? counter.build() : gauge.build();
   }
 }

@@ -22,7 +22,7 @@ public record MetricsServer(HttpServer server) implements AutoCloseable {
    * The JDK property that limits how many seconds a client may take to send its request. Without a
    * limit, a stalled client would occupy a thread forever.
    */
-  private static final String PATIENCE = "sun.net.httpserver.maxReqTime";
+  private static final String MAX_REQUEST_TIME_PROPERTY = "sun.net.httpserver.maxReqTime";
 
   /**
    * Starts a server at the given address. Port 0 selects any free port.
@@ -30,9 +30,9 @@ public record MetricsServer(HttpServer server) implements AutoCloseable {
    * @param text supplies the body of each response, and must not block
    * @throws GleanerException a configuration error if the address cannot be bound
    */
-  public static MetricsServer start(Authority.Host place, Supplier<String> text) {
+  public static MetricsServer start(Authority.Host address, Supplier<String> text) {
     try {
-      HttpServer server = listen(new InetSocketAddress(place.name(), place.port()));
+      HttpServer server = listen(new InetSocketAddress(address.name(), address.port()));
       server.createContext("/metrics", exchange -> answer(exchange, text));
       server.setExecutor(Executors.newCachedThreadPool(DaemonThreads.named("metrics")));
       server.start();
@@ -40,7 +40,7 @@ public record MetricsServer(HttpServer server) implements AutoCloseable {
     } catch (IOException | IllegalArgumentException e) {
       throw GleanerException.configuration(
           "Nobody can listen for Prometheus at %s (%s): give --metrics another port."
-              .formatted(place, Objects.requireNonNullElse(e.getMessage(), "no such host")));
+              .formatted(address, Objects.requireNonNullElse(e.getMessage(), "no such host")));
     }
   }
 
@@ -49,7 +49,8 @@ public record MetricsServer(HttpServer server) implements AutoCloseable {
    * their request.
    */
   public static HttpServer listen(InetSocketAddress address) throws IOException {
-    System.setProperty(PATIENCE, System.getProperty(PATIENCE, "10"));
+    System.setProperty(
+        MAX_REQUEST_TIME_PROPERTY, System.getProperty(MAX_REQUEST_TIME_PROPERTY, "10"));
     return HttpServer.create(address, 0);
   }
 

@@ -11,11 +11,11 @@ public record ReconnectDelay(Duration first, Duration most) {
   /**
    * Returns the delay after this number of consecutive failures.
    *
-   * @param chance a random number from 0 (inclusive) to 1 (exclusive)
+   * @param random a random number from 0 (inclusive) to 1 (exclusive)
    */
-  public Duration after(int failures, double chance) {
+  public Duration after(int failures, double random) {
     long doubled = first.toMillis() << Math.min(Math.max(failures, 1) - 1, 30);
-    long whole = Math.min(doubled, most.toMillis());
-    return Duration.ofMillis(whole - (long) (chance * (whole / 2 + 1)));
+    long capped = Math.min(doubled, most.toMillis());
+    return Duration.ofMillis(capped - (long) (random * (capped / 2 + 1)));
   }
 }

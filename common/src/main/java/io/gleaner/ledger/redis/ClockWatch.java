@@ -11,8 +11,8 @@ final class ClockWatch {
 
   // The lower and upper bounds, in milliseconds, of how far the Redis clock was ahead of the local
   // one at the last reply.
-  private long atLeast = Long.MIN_VALUE / 2;
-  private long atMost = Long.MAX_VALUE / 2;
+  private long minOffset = Long.MIN_VALUE / 2;
+  private long maxOffset = Long.MAX_VALUE / 2;
 
   /**
    * Returns how many milliseconds the Redis clock has jumped since the previous reply: positive for
@@ -20,13 +20,13 @@ final class ClockWatch {
    * point between {@code askedAt} and {@code answeredAt} ({@link System#nanoTime}). Allowing for
    * that whole interval ensures that a slow reply is never mistaken for a jump.
    */
-  synchronized long set(long redisMicros, long askedAt, long answeredAt) {
+  synchronized long jumpMillis(long redisMicros, long askedAt, long answeredAt) {
     long redis = TimeUnit.MICROSECONDS.toMillis(redisMicros);
-    long least = redis - TimeUnit.NANOSECONDS.toMillis(answeredAt);
-    long most = redis - TimeUnit.NANOSECONDS.toMillis(askedAt);
-    long by = least > atMost ? least - atMost : Math.min(0, most - atLeast);
-    atLeast = least;
-    atMost = most;
-    return Math.abs(by) >= TOLERATED_MILLIS ? by : 0;
+    long min = redis - TimeUnit.NANOSECONDS.toMillis(answeredAt);
+    long max = redis - TimeUnit.NANOSECONDS.toMillis(askedAt);
+    long jump = min > maxOffset ? min - maxOffset : Math.min(0, max - minOffset);
+    minOffset = min;
+    maxOffset = max;
+    return Math.abs(jump) >= TOLERATED_MILLIS ? jump : 0;
   }
 }

@@ -40,7 +40,7 @@ final class Connection {
    */
   private static final Map<LuaScript, String> SHA = new ConcurrentHashMap<>();
 
-  private final StatefulRedisPubSubConnection<byte[], byte[]> wire;
+  private final StatefulRedisPubSubConnection<byte[], byte[]> delegate;
 
   /**
    * The send times ({@link System#nanoTime}) of the commands that are waiting for a reply, oldest
@@ -48,8 +48,8 @@ final class Connection {
    */
   private final Queue<Long> sentAt = new ConcurrentLinkedQueue<>();
 
-  Connection(StatefulRedisPubSubConnection<byte[], byte[]> wire) {
-    this.wire = wire;
+  Connection(StatefulRedisPubSubConnection<byte[], byte[]> delegate) {
+    this.delegate = delegate;
   }
 
   /** Loads the scripts into Redis. A script cannot be called until it has been loaded once. */
@@ -58,7 +58,8 @@ final class Connection {
         scripts.stream()
             .map(
                 script ->
-                    wire.async()
+                    delegate
+                        .async()
                         .scriptLoad(script.text())
                         .toCompletableFuture()
                         .thenAccept(sha -> SHA.put(script, sha)))
@@ -79,12 +80,12 @@ final class Connection {
       Function<RedisPubSubAsyncCommands<byte[], byte[]>, ? extends CompletionStage<T>> command) {
     sentAt.add(System.nanoTime());
     return command
-        .apply(wire.async())
+        .apply(delegate.async())
         .toCompletableFuture()
         .whenComplete(
             (value, error) -> {
               sentAt.poll();
-              if (RedisErrors.isSpent(error)) {
+              if (RedisErrors.needsReconnect(error)) {
                 // Closing forces a reconnect, which finds the current primary and loads the scripts
                 // again.
                 close();
@@ -96,7 +97,7 @@ final class Connection {
    * Checks that this node holds the Job's keys. Fails with the MOVED error of Redis if another node
    * of a cluster holds them.
    */
-  CompletableFuture<?> keeps(JobKeys keys) {
+  CompletableFuture<?> checkHoldsKeys(JobKeys keys) {
     return command(redis -> redis.hget(keys.named("job"), Bytes.utf8("uid").array()));
   }
 
@@ -157,26 +158,26 @@ final class Connection {
         .thenApply(counts -> (Long) counts.get(0));
   }
 
-  CompletableFuture<@Nullable Void> subscribe(byte[] channel, Consumer<String> heard) {
-    wire.addListener(
+  CompletableFuture<@Nullable Void> subscribe(byte[] channel, Consumer<String> onHint) {
+    delegate.addListener(
         new RedisPubSubAdapter<>() {
           @Override
           public void message(byte[] from, byte[] message) {
-            heard.accept(Bytes.wrap(message).text());
+            onHint.accept(Bytes.wrap(message).text());
           }
         });
-    return wire.async().subscribe(channel).toCompletableFuture();
+    return delegate.async().subscribe(channel).toCompletableFuture();
   }
 
   void whenLost(Runnable lost) {
-    wire.addListener(
+    delegate.addListener(
         new RedisConnectionStateListener() {
           @Override
           public void onRedisDisconnected(RedisChannelHandler<?, ?> connection) {
             lost.run();
           }
         });
-    if (!wire.isOpen()) {
+    if (!delegate.isOpen()) {
       lost.run();
     }
   }
@@ -191,7 +192,7 @@ final class Connection {
   }
 
   void close() {
-    var unused = wire.closeAsync();
+    var unused = delegate.closeAsync();
   }
 
   private static Map<String, String> fields(String info) {

@@ -24,7 +24,7 @@ enum Durability {
    * The barrier writes and then sends WAITAOF on a separate connection, because the wait takes up
    * to a second and would block other commands.
    */
-  WAITAOF_APART,
+  WAITAOF_SEPARATE_CONNECTION,
   /**
    * The barrier writes and then waits for two of the server's one-second sync intervals, checking
    * through INFO that no sync was delayed.
@@ -33,7 +33,7 @@ enum Durability {
   /** The barrier guarantees nothing, because the user has chosen {@code durability=none}. */
   VOLATILE;
 
-  private static final String SAY_SO =
+  private static final String OVERRIDE_ADVICE =
       ". Where something else makes its writes safe, say so at the end of its URI:"
           + " ?durability=replicas:1, or appendonly (docs/servers.md)";
 
@@ -42,27 +42,27 @@ enum Durability {
    * for a ledger.
    */
   static Durability of(ServerFacts facts, DurabilityPolicy policy) {
-    List<Finding> objections = objections(facts, policy);
-    if (!objections.isEmpty()) {
-      throw GleanerException.configuration("this Redis cannot keep a ledger: " + objections.get(0));
+    List<Finding> problems = problems(facts, policy);
+    if (!problems.isEmpty()) {
+      throw GleanerException.configuration("this Redis cannot keep a ledger: " + problems.get(0));
     }
     return switch (policy.by()) {
       case NOTHING -> VOLATILE;
       case REPLICAS -> ANSWER;
-      case FILE, SHOWN_FILE -> showsFile(facts, policy) ? ofFile(facts) : ANSWER;
+      case FILE, REPORTED_FILE -> usesReportedFile(facts, policy) ? ofFile(facts) : ANSWER;
     };
   }
 
   private static Durability ofFile(ServerFacts facts) {
     boolean always = facts.fsync().equals("always");
     if (facts.atLeast("7.2")) {
-      return always ? WAITAOF : WAITAOF_APART;
+      return always ? WAITAOF : WAITAOF_SEPARATE_CONNECTION;
     }
     return always ? ANSWER : TWO_INTERVALS;
   }
 
-  private static boolean showsFile(ServerFacts facts, DurabilityPolicy policy) {
-    return policy.by() == DurabilityPolicy.By.SHOWN_FILE
+  private static boolean usesReportedFile(ServerFacts facts, DurabilityPolicy policy) {
+    return policy.by() == DurabilityPolicy.By.REPORTED_FILE
         || (policy.by() == DurabilityPolicy.By.FILE
             && facts.appendOnly()
             && !facts.fsync().isEmpty());
@@ -75,7 +75,7 @@ enum Durability {
         + " start-up options too)";
   }
 
-  static List<Finding> objections(ServerFacts facts, DurabilityPolicy policy) {
+  static List<Finding> problems(ServerFacts facts, DurabilityPolicy policy) {
     List<Finding> found = new ArrayList<>();
     if (!facts.atLeast("6.2")) {
       found.add(
@@ -93,13 +93,13 @@ enum Durability {
                   + " would throw away parts of the ledger when memory is short",
               setting("maxmemory-policy noeviction")));
     }
-    if (!showsFile(facts, policy)) {
+    if (!usesReportedFile(facts, policy)) {
       return found;
     }
     if (!facts.appendOnly()) {
       found.add(
           new Finding(
-              "it keeps no append-only file, so a crash would lose the Job" + SAY_SO,
+              "it keeps no append-only file, so a crash would lose the Job" + OVERRIDE_ADVICE,
               setting("appendonly yes")));
     }
     if (facts.fsync().equals("no")) {
@@ -120,7 +120,7 @@ enum Durability {
           new Finding(
               "it does not let this user read its configuration (CONFIG GET), so nobody can tell when a"
                   + " write is safe"
-                  + SAY_SO,
+                  + OVERRIDE_ADVICE,
               "ACL SETUSER … +config|get, then ACL SAVE (or CONFIG REWRITE, without an ACL file)"));
     }
     return found;

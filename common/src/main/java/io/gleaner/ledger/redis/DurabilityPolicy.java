@@ -15,7 +15,7 @@ record DurabilityPolicy(By by, int replicas) {
   /** The mechanism that protects writes from a crash. */
   enum By {
     /** An append-only file, which the server must report as enabled. */
-    SHOWN_FILE,
+    REPORTED_FILE,
     /**
      * An append-only file. If the server does not report its settings, the user vouches that it
      * syncs every write.
@@ -28,7 +28,7 @@ record DurabilityPolicy(By by, int replicas) {
   }
 
   /** The policy for a URI without a {@code durability} parameter. */
-  static final DurabilityPolicy FOUND_OUT = new DurabilityPolicy(By.SHOWN_FILE, ANY);
+  static final DurabilityPolicy DEFAULT = new DurabilityPolicy(By.REPORTED_FILE, ANY);
 
   /**
    * Parses {@code appendonly}, {@code replicas:N} or {@code none}. Throws a configuration error for

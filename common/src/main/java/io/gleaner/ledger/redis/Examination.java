@@ -18,7 +18,7 @@ final class Examination {
    * The tolerated difference between the Redis clock and the local one. It matters because
    * timestamps of results and of applied objects are compared with each other.
    */
-  private static final Duration CLOCKS_MAY_DIFFER = Duration.ofSeconds(10);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(10);
 
   private static final double NEARLY_FULL = 0.9;
 
@@ -36,7 +36,7 @@ final class Examination {
         .thenApply(
             done -> {
               ServerFacts facts = ServerFacts.of(info.join(), config.join());
-              List<Finding> found = new ArrayList<>(Durability.objections(facts, policy));
+              List<Finding> found = new ArrayList<>(Durability.problems(facts, policy));
               found.addAll(state(info.join()));
               long seconds = Long.parseLong(Bytes.wrap(time.join().get(0)).text());
               found.addAll(clock(seconds - clock.instant().getEpochSecond()));
@@ -50,14 +50,14 @@ final class Examination {
    */
   static List<Finding> state(Map<String, String> info) {
     List<Finding> found = new ArrayList<>();
-    long most = Long.parseLong(info.getOrDefault("maxmemory", "0"));
+    long maxMemory = Long.parseLong(info.getOrDefault("maxmemory", "0"));
     long used = Long.parseLong(info.getOrDefault("used_memory", "0"));
-    if (most > 0 && used > NEARLY_FULL * most) {
+    if (maxMemory > 0 && used > NEARLY_FULL * maxMemory) {
       found.add(
           new Finding(
               "%s of the %s bytes of its maxmemory are used, and when all are, jobs stand still"
-                  .formatted(used, most),
-              Durability.setting("maxmemory " + 2 * Math.max(most, used))));
+                  .formatted(used, maxMemory),
+              Durability.setting("maxmemory " + 2 * Math.max(maxMemory, used))));
     }
     if (!info.getOrDefault("aof_last_write_status", "ok").equals("ok")) {
       found.add(
@@ -73,7 +73,7 @@ final class Examination {
    * Redis time minus the local time, in seconds.
    */
   static List<Finding> clock(long ahead) {
-    return Math.abs(ahead) <= CLOCKS_MAY_DIFFER.toSeconds()
+    return Math.abs(ahead) <= MAX_CLOCK_SKEW.toSeconds()
         ? List.of()
         : List.of(
             new Finding(

@@ -10,11 +10,11 @@ import java.util.stream.Stream;
  * same slot of a Redis Cluster.
  */
 final class JobKeys {
-  private static final String OF_SCRIPTS =
+  private static final String SCRIPT_KEYS =
       "job done leases histories dead republish workers grants results tombstone backups loose found heads";
 
   private final String prefix;
-  private final boolean space;
+  private final boolean isKeyspace;
   private final byte[][] ofScripts;
 
   JobKeys(String job) {
@@ -22,9 +22,9 @@ final class JobKeys {
       throw GleanerException.configuration(
           "a Job's name must not be empty or contain { or }: \"" + job + "\"");
     }
-    space = job.contains(":");
+    isKeyspace = job.contains(":");
     prefix = "gleaner:{" + job + "}:";
-    ofScripts = Stream.of(OF_SCRIPTS.split(" ")).map(this::named).toArray(byte[][]::new);
+    ofScripts = Stream.of(SCRIPT_KEYS.split(" ")).map(this::named).toArray(byte[][]::new);
   }
 
   /**
@@ -40,7 +40,7 @@ final class JobKeys {
    * its name, brings its own scripts and needs only the barrier.
    */
   List<LuaScript> scripts() {
-    return space ? List.of(LuaScript.BARRIER) : List.of(LuaScript.values());
+    return isKeyspace ? List.of(LuaScript.BARRIER) : List.of(LuaScript.values());
   }
 
   byte[][] ofBarrier() {

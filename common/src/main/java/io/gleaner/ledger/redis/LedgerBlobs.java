@@ -26,7 +26,7 @@ final class LedgerBlobs {
   /**
    * An upper bound on the bytes that the fixed-width numbers and length prefixes of one value take.
    */
-  private static final int NUMBERS = 128;
+  private static final int MAX_FIXED_BYTES = 128;
 
   /**
    * Encodes a Job's spec. Equal specs must give equal bytes, because {@code open.lua} compares the
@@ -36,7 +36,7 @@ final class LedgerBlobs {
     RetryPolicy retry = spec.retry();
     Bytes parameters = Bytes.utf8(spec.parameters());
     Bytes failures = Bytes.utf8(retry.failures().toString());
-    ByteBuffer out = ByteBuffer.allocate(NUMBERS + parameters.size() + failures.size());
+    ByteBuffer out = ByteBuffer.allocate(MAX_FIXED_BYTES + parameters.size() + failures.size());
     put(out, parameters)
         .putLong(spec.leaseMillis())
         .putInt(retry.maxAttempts())
@@ -77,8 +77,10 @@ final class LedgerBlobs {
     Bytes host = Bytes.utf8(info.host());
     Bytes state = Bytes.utf8(info.state());
     int items =
-        info.items().values().stream().mapToInt(it -> NUMBERS + Bytes.utf8(it).size()).sum();
-    ByteBuffer out = ByteBuffer.allocate(NUMBERS + host.size() + state.size() + items);
+        info.items().values().stream()
+            .mapToInt(it -> MAX_FIXED_BYTES + Bytes.utf8(it).size())
+            .sum();
+    ByteBuffer out = ByteBuffer.allocate(MAX_FIXED_BYTES + host.size() + state.size() + items);
     out.putLong(info.pid()).putLong(info.done()).putInt(info.running()).putInt(info.slots());
     put(put(out, host), state);
     info.items().forEach((index, item) -> put(out.putLong(index), Bytes.utf8(item)));

@@ -27,19 +27,19 @@ record NodeFinder(RedisClient client, RedisOptions options) {
    * The maximum number of attempts when connecting hits a race condition in the Redis client, which
    * can happen repeatedly on a busy machine. The pauses add up to at most 1.55 s.
    */
-  private static final int MOST_TRIES = 6;
+  private static final int MAX_ATTEMPTS = 6;
 
   private static final ReconnectDelay PAUSES =
       new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(1));
 
-  private static final Pattern LOST_RACE =
+  private static final Pattern CLIENT_RACE =
       Pattern.compile("Connection closed prematurely$|Currently not connected");
 
   /**
    * The maximum number of MOVED redirects to follow. A cluster that is being resharded may redirect
    * more than once.
    */
-  private static final int MOST_MOVES = 5;
+  private static final int MAX_REDIRECTS = 5;
 
   /**
    * Applies {@code use} to candidate nodes until it succeeds. On a wrong node, {@code use} must
@@ -54,7 +54,8 @@ record NodeFinder(RedisClient client, RedisOptions options) {
     Host node = nodes.get(0);
     CompletableFuture<T> used =
         options.sentinels()
-            ? winning(() -> primary(node), 1).thenCompose(named -> follow(named, true, 0, use))
+            ? retryOnClientRace(() -> primary(node), 1)
+                .thenCompose(named -> follow(named, true, 0, use))
             : follow(node, false, 0, use);
     return nodes.size() == 1
         ? used
@@ -62,17 +63,17 @@ record NodeFinder(RedisClient client, RedisOptions options) {
             error ->
                 follow(nodes.subList(1, nodes.size()), use)
                     .exceptionallyCompose(
-                        next -> CompletableFuture.failedFuture(telling(error, next))));
+                        next -> CompletableFuture.failedFuture(moreInformative(error, next))));
   }
 
   private <T> CompletableFuture<T> follow(
-      Host node, boolean named, int moves, Function<Host, CompletableFuture<T>> use) {
-    return winning(() -> use.apply(node), 1)
+      Host node, boolean named, int redirects, Function<Host, CompletableFuture<T>> use) {
+    return retryOnClientRace(() -> use.apply(node), 1)
         .exceptionallyCompose(
             error -> {
               Host there = RedisErrors.movedTo(error, node);
-              return there != null && moves < MOST_MOVES
-                  ? follow(there, true, moves + 1, use)
+              return there != null && redirects < MAX_REDIRECTS
+                  ? follow(there, true, redirects + 1, use)
                   : CompletableFuture.failedFuture(errors(node, named).translate(error));
             });
   }
@@ -85,7 +86,7 @@ record NodeFinder(RedisClient client, RedisOptions options) {
     return open(options.uri(sentinel, false))
         .exceptionallyCompose(
             error ->
-                RedisErrors.wantsLogin(error)
+                RedisErrors.requiresLogin(error)
                     ? open(options.uri(sentinel, true))
                     : CompletableFuture.failedFuture(error))
         .thenCompose(
@@ -117,7 +118,7 @@ record NodeFinder(RedisClient client, RedisOptions options) {
    * Chooses which of two nodes' errors to report. A refusal from a node that answered is more
    * informative than a node being down.
    */
-  private GleanerException telling(Throwable one, Throwable other) {
+  private GleanerException moreInformative(Throwable one, Throwable other) {
     RedisErrors errors = new RedisErrors(options.toString());
     GleanerException first = errors.translate(one);
     return first.kind() == ErrorKind.TRANSIENT ? errors.translate(other) : first;
@@ -127,13 +128,13 @@ record NodeFinder(RedisClient client, RedisOptions options) {
    * Runs the attempt, and retries it with growing pauses while it fails because of a race condition
    * in the Redis client.
    */
-  private static <T> CompletableFuture<T> winning(
+  private static <T> CompletableFuture<T> retryOnClientRace(
       Supplier<CompletableFuture<T>> attempt, int number) {
     return attempt
         .get()
         .exceptionallyCompose(
             error -> {
-              if (number == MOST_TRIES || !lostRace(error)) {
+              if (number == MAX_ATTEMPTS || !isClientRace(error)) {
                 return CompletableFuture.failedFuture(error);
               }
               // The ledger's timer is not used, because after its shutdown the caller would wait
@@ -141,7 +142,7 @@ record NodeFinder(RedisClient client, RedisOptions options) {
               Duration pause = PAUSES.after(number, ThreadLocalRandom.current().nextDouble());
               return new CompletableFuture<Boolean>()
                   .completeOnTimeout(true, pause.toMillis(), TimeUnit.MILLISECONDS)
-                  .thenComposeAsync(over -> winning(attempt, number + 1));
+                  .thenComposeAsync(over -> retryOnClientRace(attempt, number + 1));
             });
   }
 
@@ -151,10 +152,10 @@ record NodeFinder(RedisClient client, RedisOptions options) {
    * client waits for it, the client throws an error that hides the reason. The client may also hand
    * out a connection before its own handler knows that it is open, and then rejects commands.
    */
-  private static boolean lostRace(@Nullable Throwable error) {
+  private static boolean isClientRace(@Nullable Throwable error) {
     return error != null
         && (error instanceof IllegalStateException
-            || LOST_RACE.matcher(String.valueOf(error.getMessage())).lookingAt()
-            || lostRace(error.getCause()));
+            || CLIENT_RACE.matcher(String.valueOf(error.getMessage())).lookingAt()
+            || isClientRace(error.getCause()));
   }
 }

@@ -49,10 +49,11 @@ record RedisErrors(String where) {
   private static final Pattern UNKNOWN_COMMAND =
       Pattern.compile("(?i)^ERR (?:unknown |unsupported )?command ['`\"]?(\\w+)");
 
-  private static final Set<String> SPENT = Set.of("MOVED", "READONLY", "UNBLOCKED", "NOSCRIPT");
+  private static final Set<String> RECONNECT_CODES =
+      Set.of("MOVED", "READONLY", "UNBLOCKED", "NOSCRIPT");
 
   /** The text with which a replica rejects WAIT and WAITAOF. This error has no code of its own. */
-  private static final String OF_NO_REPLICA = "cannot be used with replica instances";
+  private static final String REJECTED_BY_REPLICA = "cannot be used with replica instances";
 
   GleanerException translate(Throwable thrown) {
     for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
@@ -60,7 +61,7 @@ record RedisErrors(String where) {
         return known;
       } else if (cause instanceof RedisCommandExecutionException refused) {
         return answered(refused);
-      } else if (cause instanceof SSLException && !hungUp(cause)) {
+      } else if (cause instanceof SSLException && !closedDuringHandshake(cause)) {
         return configuration(
             "does not speak TLS as asked (" + cause.getMessage() + "): check the certificate",
             cause);
@@ -85,7 +86,7 @@ record RedisErrors(String where) {
    * Returns true if a TLS handshake failed because the connection closed, as when the server stops.
    * The certificate is not at fault then.
    */
-  private static boolean hungUp(Throwable handshake) {
+  private static boolean closedDuringHandshake(Throwable handshake) {
     return behind(handshake, EOFException.class) != null
         || behind(handshake, SocketException.class) != null;
   }
@@ -145,7 +146,7 @@ record RedisErrors(String where) {
     if (message.equals("ERR max number of clients reached")) {
       return transientError("has no free connections", refused);
     }
-    if (message.contains(OF_NO_REPLICA)) {
+    if (message.contains(REJECTED_BY_REPLICA)) {
       return transientError("has become a replica", refused);
     }
     if (message.startsWith("ERR SELECT is not allowed")) {
@@ -193,7 +194,7 @@ record RedisErrors(String where) {
     return new Host(name, Integer.parseInt(moved.group(2)));
   }
 
-  static boolean wantsLogin(Throwable thrown) {
+  static boolean requiresLogin(Throwable thrown) {
     RedisCommandExecutionException refused = behind(thrown, RedisCommandExecutionException.class);
     return refused != null && code(refused).equals("NOAUTH");
   }
@@ -203,11 +204,11 @@ record RedisErrors(String where) {
    * accepts writes to the Job's keys, or the scripts were flushed and a new connection must load
    * them again.
    */
-  static boolean isSpent(@Nullable Throwable thrown) {
+  static boolean needsReconnect(@Nullable Throwable thrown) {
     return thrown != null
         && unwrapped(thrown) instanceof RedisCommandExecutionException refused
-        && (SPENT.contains(code(refused))
-            || String.valueOf(refused.getMessage()).contains(OF_NO_REPLICA));
+        && (RECONNECT_CODES.contains(code(refused))
+            || String.valueOf(refused.getMessage()).contains(REJECTED_BY_REPLICA));
   }
 
   private static String code(Throwable refused) {

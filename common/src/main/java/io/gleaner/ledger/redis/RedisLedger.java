@@ -36,29 +36,29 @@ import org.slf4j.LoggerFactory;
  */
 public final class RedisLedger implements Ledger, LedgerReading {
   private static final Logger LOG = LoggerFactory.getLogger(RedisLedger.class);
-  private static final int MOST_BODIES = 1_000;
+  private static final int MAX_INDEXES_PER_CALL = 1_000;
 
   /**
    * Limits the bytes of dead letters that one call returns. It is enough for ten items of the
    * maximum size.
    */
-  private static final long LETTERS_BYTES = 80L << 20;
+  private static final long MAX_DEAD_LETTER_BYTES = 80L << 20;
 
-  private static final long FOUND_BYTES = 16L << 20;
-  private static final int BYTES = 4 << 20;
+  private static final long MAX_FOUND_BYTES = 16L << 20;
+  private static final int MAX_REPLY_BYTES = 4 << 20;
 
   private final String job;
   private final JobKeys keys;
   private final SessionKeeper keeper;
-  private final Runnable closing;
+  private final Runnable onClose;
   private final ClockWatch clock = new ClockWatch();
   private volatile String uid = "";
 
-  RedisLedger(String job, SessionKeeper keeper, Runnable closing) {
+  RedisLedger(String job, SessionKeeper keeper, Runnable onClose) {
     this.job = job;
     this.keys = keeper.keys;
     this.keeper = keeper;
-    this.closing = closing;
+    this.onClose = onClose;
   }
 
   @Override
@@ -74,15 +74,16 @@ public final class RedisLedger implements Ledger, LedgerReading {
 
   private Answer decoded(Object raw, long askedAt) {
     Answer answer = ReplyDecoder.decode(raw);
-    long set = clock.set(answer.nowMicros(), askedAt, System.nanoTime()) / 1_000;
-    if (set > 0) {
+    long jumpSeconds = clock.jumpMillis(answer.nowMicros(), askedAt, System.nanoTime()) / 1_000;
+    if (jumpSeconds > 0) {
       LOG.warn(
           "Redis' clock was set ahead by {} s, or this machine stood still: leases, delays and"
               + " deadlines end earlier by that.",
-          set);
-    } else if (set < 0) {
+          jumpSeconds);
+    } else if (jumpSeconds < 0) {
       LOG.warn(
-          "Redis' clock was set back by {} s. The ledger's goes on: nothing lasts longer.", -set);
+          "Redis' clock was set back by {} s. The ledger's goes on: nothing lasts longer.",
+          -jumpSeconds);
     }
     if (answer.reply() instanceof LedgerReply.Opened opened) {
       uid = opened.uid();
@@ -104,7 +105,7 @@ public final class RedisLedger implements Ledger, LedgerReading {
 
   @Override
   public void close() {
-    closing.run();
+    onClose.run();
   }
 
   @Override
@@ -165,9 +166,9 @@ public final class RedisLedger implements Ledger, LedgerReading {
   }
 
   @Override
-  public List<ItemInHand> inHand(int most) {
+  public List<ItemInHand> inHand(int maxLeases) {
     byte[] leases = keys.named("leases");
-    return command(redis -> redis.hlen(leases)) > most
+    return command(redis -> redis.hlen(leases)) > maxLeases
         ? List.of()
         : Stream.concat(held(leases, false), held(keys.named("backups"), true)).toList();
   }
@@ -193,14 +194,15 @@ public final class RedisLedger implements Ledger, LedgerReading {
     return bodies(
         "d",
         wanted,
-        LETTERS_BYTES,
+        MAX_DEAD_LETTER_BYTES,
         (i, letter) -> new NumberedDeadLetter(i, LedgerBlobs.deadLetter(letter)));
   }
 
   @Override
   public List<WorkItem> toRepublish() {
     List<Long> all = indexesToRepublish();
-    return bodies("r", all, LETTERS_BYTES, (index, body) -> new WorkItem(index, Bytes.wrap(body)));
+    return bodies(
+        "r", all, MAX_DEAD_LETTER_BYTES, (index, body) -> new WorkItem(index, Bytes.wrap(body)));
   }
 
   @Override
@@ -211,9 +213,9 @@ public final class RedisLedger implements Ledger, LedgerReading {
   @Override
   public List<WorkItem> found(long from, long to) {
     List<WorkItem> some = List.of();
-    for (long at = from; at < to && some.isEmpty(); at += MOST_BODIES) {
-      List<Long> next = LongStream.range(at, to).limit(MOST_BODIES).boxed().toList();
-      some = bodies("f", next, FOUND_BYTES, RedisLedger::foundItem);
+    for (long at = from; at < to && some.isEmpty(); at += MAX_INDEXES_PER_CALL) {
+      List<Long> next = LongStream.range(at, to).limit(MAX_INDEXES_PER_CALL).boxed().toList();
+      some = bodies("f", next, MAX_FOUND_BYTES, RedisLedger::foundItem);
     }
     return some;
   }
@@ -227,17 +229,21 @@ public final class RedisLedger implements Ledger, LedgerReading {
 
   /**
    * Reads and decodes the values of the given indexes from one of the hashes of {@code bodies.lua},
-   * stopping once about {@code mostBytes} are read. Skips entries that were removed after the
-   * caller listed the indexes.
+   * stopping once about {@code maxBytes} are read. Skips entries that were removed after the caller
+   * listed the indexes.
    */
   private <T> List<T> bodies(
-      String which, List<Long> indexes, long mostBytes, BiFunction<Long, byte[], T> decode) {
+      String which, List<Long> indexes, long maxBytes, BiFunction<Long, byte[], T> decode) {
     List<T> bodies = new ArrayList<>();
     long bytes = 0;
-    for (int at = 0; at < indexes.size() && bytes < mostBytes; ) {
-      List<Long> next = indexes.subList(at, Math.min(indexes.size(), at + MOST_BODIES));
+    for (int at = 0; at < indexes.size() && bytes < maxBytes; ) {
+      List<Long> next = indexes.subList(at, Math.min(indexes.size(), at + MAX_INDEXES_PER_CALL));
       ReplyFields in =
-          read(new ScriptCall(LuaScript.BODIES, "").text(which).number(BYTES).numbers(next));
+          read(
+              new ScriptCall(LuaScript.BODIES, "")
+                  .text(which)
+                  .number(MAX_REPLY_BYTES)
+                  .numbers(next));
       in.number();
       in.text();
       at += in.integer();

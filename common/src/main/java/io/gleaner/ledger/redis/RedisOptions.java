@@ -44,7 +44,7 @@ public record RedisOptions(
   private static final String DURABILITY = "durability=";
 
   /** The primary's name in the sample Sentinel configuration that ships with Redis. */
-  private static final String USUAL_PRIMARY = "mymaster";
+  private static final String DEFAULT_PRIMARY = "mymaster";
 
   /**
    * Parses a ledger URI, using the default timeout. An invalid URI causes a configuration error
@@ -62,8 +62,8 @@ public record RedisOptions(
         Authority.parse(String.valueOf(uri.getRawAuthority()), sentinels ? 26379 : 6379)
             .orElseThrow(() -> GleanerException.configuration("the ledger's URI names no host"));
     boolean tls = scheme.startsWith("rediss");
-    String primary = Objects.requireNonNullElse(uri.getFragment(), USUAL_PRIMARY);
-    DurabilityPolicy durability = DurabilityPolicy.FOUND_OUT;
+    String primary = Objects.requireNonNullElse(uri.getFragment(), DEFAULT_PRIMARY);
+    DurabilityPolicy durability = DurabilityPolicy.DEFAULT;
     List<String> others = new ArrayList<>();
     for (String parameter : Objects.requireNonNullElse(uri.getRawQuery(), "").split("&", -1)) {
       if (sentinels && parameter.startsWith(PRIMARY)) {
@@ -76,14 +76,14 @@ public record RedisOptions(
       }
     }
     // Like other Redis clients, treat user information without a colon as a password.
-    boolean alone = authority.password() == null;
-    String user = alone || Objects.equals(authority.user(), "") ? null : authority.user();
+    boolean passwordOnly = authority.password() == null;
+    String user = passwordOnly || Objects.equals(authority.user(), "") ? null : authority.user();
     return new RedisOptions(
         tls,
         sentinels,
         authority.hosts(),
         user,
-        alone ? authority.user() : authority.password(),
+        passwordOnly ? authority.user() : authority.password(),
         database(uri.getRawPath()),
         primary,
         durability,

@@ -17,15 +17,15 @@ final class RedisSession {
   /** Two of the server's one-second sync intervals, plus a margin for the delay of its timer. */
   private static final int TWO_INTERVALS_MILLIS = 2_200;
 
-  private static final int LOOK_AGAIN_MILLIS = 100;
+  private static final int POLL_INTERVAL_MILLIS = 100;
 
   /** The maximum number of INFO polls before a barrier fails because the disk is too slow. */
-  private static final int MAX_LOOKS = 300;
+  private static final int MAX_POLLS = 300;
 
   private static final String SYNCED = "synced its append-only file";
 
   private final Connection connection;
-  private final Connection apart;
+  private final Connection barrierConnection;
   private final String runId;
   private final Durability durability;
   private final SessionKeeper keeper;
@@ -39,17 +39,17 @@ final class RedisSession {
   private boolean waiting;
 
   /**
-   * Creates a session. Barriers run on {@code apart}, which may be the same object as {@code
-   * connection}.
+   * Creates a session. Barriers run on {@code barrierConnection}, which may be the same object as
+   * {@code connection}.
    */
   RedisSession(
       Connection connection,
-      Connection apart,
+      Connection barrierConnection,
       String runId,
       Durability durability,
       SessionKeeper keeper) {
     this.connection = connection;
-    this.apart = apart;
+    this.barrierConnection = barrierConnection;
     this.runId = runId;
     this.durability = durability;
     this.keeper = keeper;
@@ -60,7 +60,7 @@ final class RedisSession {
    * barrier confirmed. Fails if it has.
    */
   CompletableFuture<RedisSession> checked() {
-    Begun seen = keeper.newest.get();
+    StartedBarrier seen = keeper.latestBarrier.get();
     return seen == null || seen.uid.isEmpty()
         ? CompletableFuture.completedFuture(this)
         : begin().thenApply(begun -> this);
@@ -71,7 +71,7 @@ final class RedisSession {
   }
 
   private Stream<Connection> connections() {
-    return Stream.of(connection, apart).distinct();
+    return Stream.of(connection, barrierConnection).distinct();
   }
 
   void whenLost(Runnable lost) {
@@ -115,9 +115,9 @@ final class RedisSession {
     return begin().thenCompose(begun -> sync(begun.replicas).thenAccept(done -> passed(begun)));
   }
 
-  private void passed(Begun barrier) {
+  private void passed(StartedBarrier barrier) {
     if (durability != Durability.VOLATILE) {
-      keeper.newest.accumulateAndGet(
+      keeper.latestBarrier.accumulateAndGet(
           barrier, (old, now) -> now != null && now.follows(old) ? now : old);
     }
   }
@@ -131,9 +131,9 @@ final class RedisSession {
    * or the disk lost synced data. Items acknowledged since then are neither in the queue nor in the
    * ledger, so continuing would silently lose them.
    */
-  private CompletableFuture<Begun> begin() {
-    Begun before = keeper.newest.get();
-    return apart
+  private CompletableFuture<StartedBarrier> begin() {
+    StartedBarrier before = keeper.latestBarrier.get();
+    return barrierConnection
         .script(LuaScript.BARRIER, keeper.keys.ofBarrier())
         .thenApply(
             answer -> {
@@ -142,7 +142,8 @@ final class RedisSession {
                 throw GleanerException.unreachable(
                     "the barrier is void: Redis was restarted", null);
               }
-              Begun begun = new Begun(runId, in.text(), in.number(), in.number(), in.integer());
+              StartedBarrier begun =
+                  new StartedBarrier(runId, in.text(), in.number(), in.number(), in.integer());
               if (!begun.uid.isEmpty() && !begun.follows(before)) {
                 throw GleanerException.permanent(
                     keeper.options
@@ -163,48 +164,54 @@ final class RedisSession {
   private CompletableFuture<@Nullable Void> sync(int replicas) {
     // Slightly below the connection's timeout, so that a slow disk or replica fails only the
     // barrier and not the connection.
-    long patience = Math.max(1, keeper.options.timeout().toMillis() * 9 / 10);
+    long timeoutMillis = Math.max(1, keeper.options.timeout().toMillis() * 9 / 10);
     CompletableFuture<@Nullable Void> local =
         switch (durability) {
           case ANSWER, VOLATILE -> CompletableFuture.completedFuture(null);
-          case WAITAOF, WAITAOF_APART ->
-              apart.waitForSync(patience).thenAccept(count -> inTime(count, 1, SYNCED));
-          case TWO_INTERVALS -> watch(null, 0, 0);
+          case WAITAOF, WAITAOF_SEPARATE_CONNECTION ->
+              barrierConnection
+                  .waitForSync(timeoutMillis)
+                  .thenAccept(count -> requireInTime(count, 1, SYNCED));
+          case TWO_INTERVALS -> pollUntilSynced(null, 0, 0);
         };
     int wanted = keeper.options.durability().wanted(replicas);
-    String brought = "brought the last writes to " + wanted + " of its replicas";
+    String replicated = "brought the last writes to " + wanted + " of its replicas";
     return wanted == 0
         ? local
         : local
-            .thenCompose(done -> apart.command(redis -> redis.waitForReplication(wanted, patience)))
-            .thenAccept(count -> inTime(count, wanted, brought));
+            .thenCompose(
+                done ->
+                    barrierConnection.command(
+                        redis -> redis.waitForReplication(wanted, timeoutMillis)))
+            .thenAccept(count -> requireInTime(count, wanted, replicated));
   }
 
   /**
    * Polls INFO until the server's periodic sync must have covered the barrier's write. {@code
    * delayed} is the value of aof_delayed_fsync at the previous poll, or null before the first.
    */
-  private CompletableFuture<@Nullable Void> watch(@Nullable String delayed, int pause, int looks) {
+  private CompletableFuture<@Nullable Void> pollUntilSynced(
+      @Nullable String delayed, int pause, int polls) {
     Executor later = CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS);
     return CompletableFuture.runAsync(() -> {}, later)
-        .thenCompose(due -> apart.info())
+        .thenCompose(due -> barrierConnection.info())
         .thenCompose(
             info -> {
               String now = info.getOrDefault("aof_delayed_fsync", "");
               if (!now.equals(delayed)) {
                 // This is the first poll, or a sync was delayed, so the wait of two intervals
                 // starts again.
-                return watch(now, TWO_INTERVALS_MILLIS, looks + 1);
+                return pollUntilSynced(now, TWO_INTERVALS_MILLIS, polls + 1);
               } else if (Objects.equals(info.get("aof_last_write_status"), "ok")
                   && Objects.equals(info.get("aof_pending_bio_fsync"), "0")) {
                 return CompletableFuture.completedFuture(null);
               }
-              inTime(0, looks < MAX_LOOKS ? 0 : 1, SYNCED);
-              return watch(now, LOOK_AGAIN_MILLIS, looks + 1);
+              requireInTime(0, polls < MAX_POLLS ? 0 : 1, SYNCED);
+              return pollUntilSynced(now, POLL_INTERVAL_MILLIS, polls + 1);
             });
   }
 
-  private static void inTime(long count, int wanted, String what) {
+  private static void requireInTime(long count, int wanted, String what) {
     if (count < wanted) {
       throw GleanerException.unreachable(
           "the barrier is void: Redis has not " + what + " in time", null);
@@ -215,13 +222,13 @@ final class RedisSession {
    * The reply of {@code barrier.lua}: a barrier whose write is done but not yet known to be
    * durable.
    */
-  record Begun(String runId, String uid, long number, long inherited, int replicas) {
+  record StartedBarrier(String runId, String uid, long number, long inherited, int replicas) {
     /**
      * Returns true unless this barrier shows that the writes of {@code other} were lost. A
      * different Redis process is judged by the counter value that it started with, because its own
      * barriers have raised the counter since.
      */
-    boolean follows(@Nullable Begun other) {
+    boolean follows(@Nullable StartedBarrier other) {
       return other == null
           || !uid.equals(other.uid)
           || (runId.equals(other.runId) ? number > other.number : inherited >= other.number);

@@ -15,10 +15,10 @@ final class RequiredCommands {
   static CompletableFuture<@Nullable Void> checkBarrier(
       Connection connection, ServerFacts facts, DurabilityPolicy policy) {
     CompletableFuture<?> nothing = CompletableFuture.completedFuture(true);
-    boolean usable = Durability.objections(facts, policy).isEmpty();
+    boolean usable = Durability.problems(facts, policy).isEmpty();
     Durability durability = usable ? Durability.of(facts, policy) : Durability.VOLATILE;
     boolean needsWaitAof =
-        durability == Durability.WAITAOF || durability == Durability.WAITAOF_APART;
+        durability == Durability.WAITAOF || durability == Durability.WAITAOF_SEPARATE_CONNECTION;
     boolean needsWait = policy.wanted(facts.replicas()) > 0;
     // With zero syncs and zero replicas requested, both commands return at once.
     return CompletableFuture.allOf(

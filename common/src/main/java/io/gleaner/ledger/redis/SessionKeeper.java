@@ -4,7 +4,7 @@ import io.gleaner.config.Authority.Host;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.ServerUnavailableException;
 import io.gleaner.ledger.Ledger;
-import io.gleaner.ledger.redis.RedisSession.Begun;
+import io.gleaner.ledger.redis.RedisSession.StartedBarrier;
 import io.gleaner.retry.ReconnectDelay;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +39,7 @@ final class SessionKeeper implements AutoCloseable {
    * The Job's most recent successful barrier in any session, used to detect that Redis has lost
    * writes.
    */
-  final AtomicReference<@Nullable Begun> newest = new AtomicReference<>();
+  final AtomicReference<@Nullable StartedBarrier> latestBarrier = new AtomicReference<>();
 
   private final NodeFinder nodes;
   private final RedisErrors errors;
@@ -50,10 +50,11 @@ final class SessionKeeper implements AutoCloseable {
    * The session in which the last barrier was requested or, before any barrier, in which the first
    * reply arrived. A barrier in a different session is void.
    */
-  private final AtomicReference<@Nullable RedisSession> trusted = new AtomicReference<>();
+  private final AtomicReference<@Nullable RedisSession> lastBarrierSession =
+      new AtomicReference<>();
 
   private @Nullable RedisSession session;
-  private GleanerException why;
+  private GleanerException unavailableReason;
   private boolean closed;
   private int failures;
 
@@ -63,7 +64,7 @@ final class SessionKeeper implements AutoCloseable {
     this.options = nodes.options();
     this.errors = new RedisErrors(options.toString());
     this.timer = timer;
-    this.why = GleanerException.unreachable(options + " is not connected yet", null);
+    this.unavailableReason = GleanerException.unreachable(options + " is not connected yet", null);
   }
 
   /**
@@ -72,17 +73,17 @@ final class SessionKeeper implements AutoCloseable {
    */
   CompletableFuture<@Nullable Void> start() {
     return nodes
-        .follow(node -> opened(node, connection -> greet(node, connection)))
+        .follow(node -> opened(node, connection -> handshake(node, connection)))
         .thenAccept(this::up);
   }
 
-  private CompletableFuture<RedisSession> greet(Host node, Connection connection) {
+  private CompletableFuture<RedisSession> handshake(Host node, Connection connection) {
     CompletableFuture<Map<String, String>> info =
-        connection.keeps(keys).thenCombine(connection.info(), (here, facts) -> facts);
+        connection.checkHoldsKeys(keys).thenCombine(connection.info(), (here, facts) -> facts);
     CompletableFuture<Map<String, String>> config = connection.config();
     CompletableFuture<@Nullable Void> loaded = connection.load(keys.scripts());
     CompletableFuture<@Nullable Void> subscribed =
-        connection.subscribe(keys.named("hints"), this::heard);
+        connection.subscribe(keys.named("hints"), this::onHint);
     // Check the server's facts first, because they may explain why the other commands failed.
     return info.thenCombine(config, ServerFacts::of)
         .thenCompose(
@@ -100,9 +101,10 @@ final class SessionKeeper implements AutoCloseable {
         second -> new RedisSession(connection, second, facts.runId(), durability, this).checked();
     // A slow sync or a stalled replica blocks all later commands on the waiting connection, so such
     // barriers get their own.
-    boolean apart = durability == Durability.WAITAOF_APART || policy.wanted(facts.replicas()) > 0;
+    boolean separate =
+        durability == Durability.WAITAOF_SEPARATE_CONNECTION || policy.wanted(facts.replicas()) > 0;
     return RequiredCommands.checkBarrier(connection, facts, policy)
-        .thenCompose(checked -> apart ? opened(node, session) : session.apply(connection));
+        .thenCompose(checked -> separate ? opened(node, session) : session.apply(connection));
   }
 
   /** Opens a connection and passes it to {@code use}. Closes the connection if that fails. */
@@ -114,7 +116,7 @@ final class SessionKeeper implements AutoCloseable {
             connection ->
                 use.apply(connection)
                     .whenComplete(
-                        (made, error) -> {
+                        (fresh, error) -> {
                           if (error != null) {
                             connection.close();
                           }
@@ -129,7 +131,7 @@ final class SessionKeeper implements AutoCloseable {
     RedisSession current;
     synchronized (this) {
       if (session == null) {
-        return CompletableFuture.failedFuture(translate(why));
+        return CompletableFuture.failedFuture(translate(unavailableReason));
       }
       current = session;
     }
@@ -139,7 +141,7 @@ final class SessionKeeper implements AutoCloseable {
               if (error != null) {
                 throw translate(error);
               }
-              trusted.compareAndSet(null, current);
+              lastBarrierSession.compareAndSet(null, current);
               return value;
             });
   }
@@ -171,7 +173,7 @@ final class SessionKeeper implements AutoCloseable {
   CompletableFuture<@Nullable Void> barrier() {
     return call(
         current -> {
-          RedisSession before = trusted.getAndSet(current);
+          RedisSession before = lastBarrierSession.getAndSet(current);
           if (before != null && before != current) {
             return CompletableFuture.failedFuture(
                 GleanerException.unreachable(
@@ -194,7 +196,7 @@ final class SessionKeeper implements AutoCloseable {
     RedisSession last;
     synchronized (this) {
       closed = true;
-      why = GleanerException.unreachable("the ledger is closed", null);
+      unavailableReason = GleanerException.unreachable("the ledger is closed", null);
       last = session;
       session = null;
     }
@@ -203,16 +205,16 @@ final class SessionKeeper implements AutoCloseable {
     }
   }
 
-  private synchronized void up(RedisSession made) {
+  private synchronized void up(RedisSession fresh) {
     if (closed) {
-      made.close();
+      fresh.close();
       return;
     }
-    session = made;
+    session = fresh;
     failures = 0;
     listeners.forEach(Ledger.Hints::connected);
-    made.whenLost(() -> lost(made, "the connection to " + options + " broke"));
-    watch(made);
+    fresh.whenLost(() -> lost(fresh, "the connection to " + options + " broke"));
+    watch(fresh);
   }
 
   /**
@@ -220,11 +222,11 @@ final class SessionKeeper implements AutoCloseable {
    * reply can then never arrive.
    */
   private synchronized void watch(RedisSession watched) {
-    long patience = options.timeout().toMillis();
+    long timeoutMillis = options.timeout().toMillis();
     if (watched.stuckSince(System.nanoTime() - options.timeout().toNanos())) {
-      lost(watched, options + " gave no answer for " + patience + " ms");
+      lost(watched, options + " gave no answer for " + timeoutMillis + " ms");
     } else if (session == watched) {
-      long quarter = Math.max(1, patience / 4);
+      long quarter = Math.max(1, timeoutMillis / 4);
       var unused = timer.schedule(() -> watch(watched), quarter, TimeUnit.MILLISECONDS);
     }
   }
@@ -234,7 +236,7 @@ final class SessionKeeper implements AutoCloseable {
       return;
     }
     session = null;
-    why = GleanerException.unreachable(reason, null);
+    unavailableReason = GleanerException.unreachable(reason, null);
     LOG.debug("{}; connecting again", reason);
     listeners.forEach(listener -> listener.disconnected(reason));
     gone.close();
@@ -258,14 +260,14 @@ final class SessionKeeper implements AutoCloseable {
   private synchronized @Nullable Void failed(Throwable error) {
     if (!closed) {
       failures++;
-      why = errors.translate(error);
-      LOG.debug("cannot connect: {}", why.getMessage());
+      unavailableReason = errors.translate(error);
+      LOG.debug("cannot connect: {}", unavailableReason.getMessage());
       connectLater();
     }
     return null;
   }
 
-  private void heard(String hint) {
+  private void onHint(String hint) {
     String[] words = hint.split(" ", 2);
     switch (words[0]) {
       case "changed" -> listeners.forEach(Ledger.Hints::changed);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfirmWindow {
   private final int size;
-  private final long patienceMillis;
+  private final long timeoutMillis;
 
   /** Maps the sequence number of each unconfirmed message to the index of its first item. */
   private final TreeMap<Long, Long> unconfirmed = new TreeMap<>();
@@ -29,11 +29,11 @@ public final class ConfirmWindow {
 
   /**
    * Creates a window for at most {@code size} unconfirmed messages. A wait fails if the broker
-   * confirms nothing for {@code patienceMillis}, unless the broker is blocking publishers.
+   * confirms nothing for {@code timeoutMillis}, unless the broker is blocking publishers.
    */
-  public ConfirmWindow(int size, long patienceMillis) {
+  public ConfirmWindow(int size, long timeoutMillis) {
     this.size = size;
-    this.patienceMillis = patienceMillis;
+    this.timeoutMillis = timeoutMillis;
   }
 
   /**
@@ -100,8 +100,8 @@ public final class ConfirmWindow {
     try {
       while (failure == null && busy.getAsBoolean()) {
         long since = System.nanoTime();
-        wait(patienceMillis);
-        if (!blocked && (System.nanoTime() - since) / 1_000_000 >= patienceMillis) {
+        wait(timeoutMillis);
+        if (!blocked && (System.nanoTime() - since) / 1_000_000 >= timeoutMillis) {
           fail(GleanerException.unreachable("The broker confirms no items.", null));
         }
       }

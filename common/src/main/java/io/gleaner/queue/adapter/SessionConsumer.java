@@ -26,12 +26,12 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   private static final Logger LOG = LoggerFactory.getLogger(SessionConsumer.class);
-  private static final int LONGEST_CLOSE_SECONDS = 10;
+  private static final int CLOSE_TIMEOUT_SECONDS = 10;
 
   private final ScheduledThreadPoolExecutor thread;
   private final ReconnectDelay pauses;
-  private final Consumer<S> look;
-  private final long lookMillis;
+  private final Consumer<S> poll;
+  private final long pollIntervalMillis;
 
   /**
    * The listener, or null before {@link #start} and after {@link #close}, when events are dropped.
@@ -45,19 +45,19 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   private volatile @Nullable S session;
 
   private int failures;
-  private int misses;
-  private boolean toldDown;
-  private boolean toldRefused;
+  private int queueMisses;
+  private boolean reportedDown;
+  private boolean reportedRefused;
 
   /**
    * Creates a consumer whose thread starts with the first task and accepts none after {@link
-   * #close}. After {@link #start}, {@code look} runs on the current session every {@code
-   * lookMillis}.
+   * #close}. After {@link #start}, {@code poll} runs on the current session every {@code
+   * pollIntervalMillis}.
    */
   protected SessionConsumer(
-      String threadName, ReconnectDelay pauses, Consumer<S> look, long lookMillis) {
-    this.look = look;
-    this.lookMillis = lookMillis;
+      String threadName, ReconnectDelay pauses, Consumer<S> poll, long pollIntervalMillis) {
+    this.poll = poll;
+    this.pollIntervalMillis = pollIntervalMillis;
     this.pauses = pauses;
     this.thread =
         new ScheduledThreadPoolExecutor(
@@ -81,22 +81,24 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   protected abstract void disconnect();
 
   @Override
-  public void start(Consumer<QueueEvent> hearing) {
-    hear(hearing);
+  public void start(Consumer<QueueEvent> newListener) {
+    setListener(newListener);
     post(this::connect);
-    Runnable task = () -> inSession(look);
-    var unused = thread.scheduleWithFixedDelay(task, lookMillis, lookMillis, TimeUnit.MILLISECONDS);
+    Runnable task = () -> inSession(poll);
+    var unused =
+        thread.scheduleWithFixedDelay(
+            task, pollIntervalMillis, pollIntervalMillis, TimeUnit.MILLISECONDS);
   }
 
-  private synchronized void hear(@Nullable Consumer<QueueEvent> hearing) {
-    listener = hearing;
+  private synchronized void setListener(@Nullable Consumer<QueueEvent> newListener) {
+    listener = newListener;
   }
 
   /**
    * Passes an event to the listener. The lock ensures that the listener receives one event at a
    * time.
    */
-  public final synchronized void tell(QueueEvent event) {
+  public final synchronized void report(QueueEvent event) {
     if (listener != null) {
       listener.accept(event);
     }
@@ -112,13 +114,13 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     boolean worthWaiting = session != null;
     post(
         () -> {
-          hear(null);
+          setListener(null);
           disconnect();
           session = null;
           thread.shutdown();
         });
     try {
-      if (worthWaiting && !thread.awaitTermination(LONGEST_CLOSE_SECONDS, TimeUnit.SECONDS)) {
+      if (worthWaiting && !thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn("The connection to the queue did not close in time.");
       }
     } catch (InterruptedException e) {
@@ -135,17 +137,17 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   protected final void up(S fresh) {
     session = fresh;
     failures = 0;
-    misses = 0;
-    toldDown = false;
-    toldRefused = false;
-    tell(new QueueEvent.Up());
+    queueMisses = 0;
+    reportedDown = false;
+    reportedRefused = false;
+    report(new QueueEvent.Up());
   }
 
   /** Forgets the current session and reports {@link QueueEvent.Down}. */
   protected final void down(String why) {
     session = null;
-    toldDown = true;
-    tell(new QueueEvent.Down(why));
+    reportedDown = true;
+    report(new QueueEvent.Down(why));
   }
 
   /**
@@ -155,7 +157,7 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   protected final void failed(GleanerException why, boolean refused) {
     if (refused) {
       refused(why);
-    } else if (!toldDown && !toldRefused) {
+    } else if (!reportedDown && !reportedRefused) {
       down(String.valueOf(why.getMessage()));
     }
     connectLater();
@@ -171,9 +173,9 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
 
   /** Reports an error that the user must fix, at most once until the next successful connection. */
   public final void refused(GleanerException why) {
-    if (!toldRefused) {
-      toldRefused = true;
-      tell(new QueueEvent.Refused(why));
+    if (!reportedRefused) {
+      reportedRefused = true;
+      report(new QueueEvent.Refused(why));
     }
   }
 
@@ -184,17 +186,17 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   public final void lost(List<Integer> lanes, String why) {
     S of = session;
     later(
-        misses++,
+        queueMisses++,
         () -> {
           if (session == of) {
-            lanes.forEach(lane -> tell(new QueueEvent.LaneLost(lane, why)));
+            lanes.forEach(lane -> report(new QueueEvent.LaneLost(lane, why)));
           }
         });
   }
 
   /** Records that the queue works, which resets the delay of {@link #lost}. */
   public final void found() {
-    misses = 0;
+    queueMisses = 0;
   }
 
   /**
@@ -216,9 +218,10 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     thread.execute(() -> guarded(task));
   }
 
-  private void later(int inARow, Runnable task) {
-    double chance = ThreadLocalRandom.current().nextDouble();
-    long millis = inARow == 0 ? 0 : pauses.after(inARow, chance).toMillis();
+  private void later(int consecutiveFailures, Runnable task) {
+    double random = ThreadLocalRandom.current().nextDouble();
+    long millis =
+        consecutiveFailures == 0 ? 0 : pauses.after(consecutiveFailures, random).toMillis();
     var unused = thread.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
   }
 

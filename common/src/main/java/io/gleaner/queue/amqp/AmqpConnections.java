@@ -109,11 +109,11 @@ public record AmqpConnections(
   }
 
   /**
-   * Returns a copy for the queues of the Job {@code ofJob}, whose connections carry the id {@code
-   * by}.
+   * Returns a copy for the queues of the Job {@code jobName}, whose connections carry the id {@code
+   * clientId}.
    */
-  public AmqpConnections of(String ofJob, String by) {
-    return new AmqpConnections(address, factory, ofJob, by);
+  public AmqpConnections of(String jobName, String clientId) {
+    return new AmqpConnections(address, factory, jobName, clientId);
   }
 
   QueueNames queues() {
@@ -144,7 +144,7 @@ public record AmqpConnections(
       var unused = connection.createChannel();
       return this;
     } catch (IOException | ShutdownSignalException e) {
-      throw AmqpErrors.asking(address, "Opening a channel", e);
+      throw AmqpErrors.requestFailed(address, "Opening a channel", e);
     } finally {
       connection.abort();
     }
@@ -163,7 +163,7 @@ public record AmqpConnections(
       try {
         return factory.newConnection(List.of(new Address(node.name(), node.port())), name);
       } catch (IOException | TimeoutException | RuntimeException e) {
-        GleanerException error = AmqpErrors.connecting(address, e);
+        GleanerException error = AmqpErrors.connectFailed(address, e);
         // A refusal from a node that answered is more informative than another node being down.
         why = why == null || why.kind() == ErrorKind.TRANSIENT ? error : why;
       }

@@ -60,7 +60,7 @@ final class AmqpErrors {
    * Translates a failure to connect. An unknown host name counts as transient, because in a new
    * cluster the name may appear later.
    */
-  static GleanerException connecting(BrokerAddress address, Exception error) {
+  static GleanerException connectFailed(BrokerAddress address, Exception error) {
     return ServerUnavailableException.ifTransient(address.place(), whyNotConnected(address, error));
   }
 
@@ -104,13 +104,13 @@ final class AmqpErrors {
       return GleanerException.configuration(
           ("%s has no virtual host %s that the user %s may use (%s): correct the name, or permit it:"
                   + " %s.")
-              .formatted(broker, address.virtualHost(), user, why, permitting(address)),
+              .formatted(broker, address.virtualHost(), user, why, permissionCommand(address)),
           error);
     }
     return GleanerException.unreachable(broker + " does not answer: " + why + ".", error);
   }
 
-  static GleanerException asking(BrokerAddress address, String what, Exception error) {
+  static GleanerException requestFailed(BrokerAddress address, String what, Exception error) {
     if (error instanceof GleanerException translated) {
       return translated;
     }
@@ -119,7 +119,7 @@ final class AmqpErrors {
     if (forbids(error)) {
       message +=
           " It needs configure, write and read permission on gleaner.* and amq.default: %s."
-              .formatted(permitting(address));
+              .formatted(permissionCommand(address));
     }
     if (unavailable(error)) {
       message += " The queue still exists, but the node that keeps it is stopped or not answering.";
@@ -140,7 +140,8 @@ final class AmqpErrors {
     String why = reason(error);
     return GleanerException.configuration(
         "The user %s has no %s permission to %s on the broker at %s (%s). Give it: %s."
-            .formatted(address.user(), permission, what, address.place(), why, permitting(address)),
+            .formatted(
+                address.user(), permission, what, address.place(), why, permissionCommand(address)),
         error);
   }
 
@@ -152,7 +153,7 @@ final class AmqpErrors {
    * Returns the rabbitmqctl command that gives the user all permissions that Gleaner needs. The
    * command replaces the user's existing permissions in that virtual host.
    */
-  private static String permitting(BrokerAddress address) {
+  private static String permissionCommand(BrokerAddress address) {
     return "rabbitmqctl set_permissions -p '%s' '%s' '^gleaner\\.' '^amq\\.default$' '^gleaner\\.'"
         .formatted(address.virtualHost(), address.user());
   }

@@ -23,7 +23,7 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
    * Counts refused logins. Like {@link #lanes}, which counts refused consumers, it is used only on
    * the adapter's thread.
    */
-  private final RefusalCount logins = new RefusalCount();
+  private final RefusalCount loginRefusals = new RefusalCount();
 
   final RefusalCount lanes = new RefusalCount();
 
@@ -39,7 +39,7 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
     super(
         "gleaner-amqp-" + connections.id(),
         backoff,
-        BrokerSession::look,
+        BrokerSession::checkIdleLanes,
         connections.factory().getChannelRpcTimeout());
     this.connections = connections;
     this.itemMover = mover(connections.queues().items(), backoff);
@@ -60,11 +60,11 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
     try {
       Connection connection = connections.open("worker");
       BrokerSession fresh = new BrokerSession(this, connection);
-      logins.worked();
+      loginRefusals.recordSuccess();
       up(fresh);
       connection.addShutdownListener(cause -> post(() -> ended(fresh, cause)));
     } catch (GleanerException e) {
-      failed(e, e.kind() == ErrorKind.CONFIGURATION && logins.counts());
+      failed(e, e.kind() == ErrorKind.CONFIGURATION && loginRefusals.recordRefusal());
     }
   }
 

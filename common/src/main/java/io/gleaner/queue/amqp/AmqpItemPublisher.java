@@ -251,6 +251,6 @@ public final class AmqpItemPublisher implements ItemPublisher {
                   + " give the item as the name of a file.")
               .formatted(broker.place(), AmqpErrors.reason(cause)));
     }
-    return AmqpErrors.asking(broker, "Publishing to the queue " + queue, cause);
+    return AmqpErrors.requestFailed(broker, "Publishing to the queue " + queue, cause);
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * a request.
  */
 public final class AmqpQueueAdmin implements QueueAdmin {
-  private static final long SILENT = -2;
+  private static final long UNRESPONSIVE = -2;
 
   private final AmqpConnections connections;
   private final QueueType type;
@@ -33,7 +33,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
    * The {@link System#nanoTime} since which the queue has been unresponsive while the broker itself
    * responds; otherwise null.
    */
-  private @Nullable Long silentSince;
+  private @Nullable Long unresponsiveSince;
 
   /**
    * Creates the admin without connecting yet.
@@ -78,8 +78,8 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     long items = ready(names.items());
     if (items < 0) {
       String gone = "The queue %s is not there on the broker at %s.";
-      throw items == SILENT
-          ? silent()
+      throw items == UNRESPONSIVE
+          ? unresponsiveError()
           : GleanerException.permanent(gone.formatted(names.items(), place));
     }
     return new Depth(
@@ -88,19 +88,19 @@ public final class AmqpQueueAdmin implements QueueAdmin {
 
   @Override
   public void deleteIfStuck() {
-    long since = silentSince == null ? System.nanoTime() : silentSince;
-    silentSince = null;
-    if (ready(names.items()) != SILENT) {
+    long since = unresponsiveSince == null ? System.nanoTime() : unresponsiveSince;
+    unresponsiveSince = null;
+    if (ready(names.items()) != UNRESPONSIVE) {
       return;
     }
     if ((System.nanoTime() - since) / 1_000_000 < connections.factory().getChannelRpcTimeout()) {
-      silentSince = since;
-      throw silent();
+      unresponsiveSince = since;
+      throw unresponsiveError();
     }
     // This throws if a new queue does not work either, as when most nodes are down. The Job's queue
     // may then still recover.
     proveReturns();
-    if (ready(names.items()) == SILENT) {
+    if (ready(names.items()) == UNRESPONSIVE) {
       notices.accept(
           "The queue %s stays silent, a new one works: deleting it.".formatted(names.items()));
       delete(names.items());
@@ -126,9 +126,9 @@ public final class AmqpQueueAdmin implements QueueAdmin {
   }
 
   /**
-   * Returns the number of ready messages, -1 if the queue does not exist, or {@link #SILENT} if it
-   * does not respond. RabbitMQ reports 0 while a queue's leader is unavailable, so a count of 0 is
-   * verified with basic.get, which needs a quorum of the queue's nodes.
+   * Returns the number of ready messages, -1 if the queue does not exist, or {@link #UNRESPONSIVE}
+   * if it does not respond. RabbitMQ reports 0 while a queue's leader is unavailable, so a count of
+   * 0 is verified with basic.get, which needs a quorum of the queue's nodes.
    */
   private long ready(String queue) {
     long counted = counted(queue);
@@ -148,13 +148,13 @@ public final class AmqpQueueAdmin implements QueueAdmin {
       // heartbeats much earlier.
       if (AmqpErrors.code(e) == AMQP.INTERNAL_ERROR
           || e.getCause() instanceof ChannelContinuationTimeoutException) {
-        return SILENT;
+        return UNRESPONSIVE;
       }
       throw e;
     }
   }
 
-  private GleanerException silent() {
+  private GleanerException unresponsiveError() {
     return GleanerException.unreachable(
         "The queue %s on the broker at %s does not answer: most of the nodes that keep it may be down."
             .formatted(names.items(), place),
@@ -190,11 +190,11 @@ public final class AmqpQueueAdmin implements QueueAdmin {
    * Runs a request on a new channel and returns its message count, or -1 if the queue does not
    * exist. {@code what} describes the request in error messages.
    */
-  private long ask(String what, Question question) {
+  private long ask(String what, Request request) {
     Connection current = connected();
     try {
       Channel channel = AmqpConnections.channel(current);
-      long answer = question.put(channel);
+      long answer = request.put(channel);
       channel.abort();
       return answer;
     } catch (IOException | ShutdownSignalException e) {
@@ -205,7 +205,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
         // The broker neither replied nor refused, so this connection is no longer usable.
         current.abort();
       }
-      throw AmqpErrors.asking(connections.address(), what, e);
+      throw AmqpErrors.requestFailed(connections.address(), what, e);
     }
   }
 
@@ -220,7 +220,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     return connection;
   }
 
-  private interface Question {
+  private interface Request {
     long put(Channel channel) throws IOException;
   }
 }

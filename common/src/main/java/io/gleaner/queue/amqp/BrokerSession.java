@@ -68,11 +68,11 @@ final class BrokerSession implements Lanes {
       channel.basicQos(credit, false);
       channel.basicConsume(queue, false, tag(number), false, false, Map.of(), lane);
       consumer.found();
-      consumer.lanes.worked();
+      consumer.lanes.recordSuccess();
     } catch (IOException | ShutdownSignalException e) {
       lanes.remove(number);
-      if (!abandoned(e)) {
-        if (AmqpErrors.forbids(e) && consumer.lanes.counts()) {
+      if (!abortIfTimedOut(e)) {
+        if (AmqpErrors.forbids(e) && consumer.lanes.recordRefusal()) {
           String what = "consume from the queue " + queue;
           consumer.refused(AmqpErrors.forbidden(connections.address(), "read", what, e));
         }
@@ -109,7 +109,7 @@ final class BrokerSession implements Lanes {
       }
     } catch (IOException | ShutdownSignalException e) {
       // If the channel has closed, its shutdown listener reports that.
-      abandoned(e);
+      abortIfTimedOut(e);
     }
   }
 
@@ -153,14 +153,14 @@ final class BrokerSession implements Lanes {
           ("The broker refuses messages for %s, probably because a policy limits the length of"
                   + " queues. The worker continues, and publishes them when there is room.")
               .formatted(queue);
-      consumer.tell(new QueueEvent.LaneLost(lane.number, why));
+      consumer.report(new QueueEvent.LaneLost(lane.number, why));
     }
   }
 
   private void reportHolding() {
     if (reportedHolding == holding.isEmpty() && connection.isOpen()) {
       reportedHolding = !reportedHolding;
-      consumer.tell(
+      consumer.report(
           reportedHolding
               ? new QueueEvent.SettingAside(HELD_FOR_ROOM)
               : new QueueEvent.Settled(HELD_FOR_ROOM, ""));
@@ -204,7 +204,7 @@ final class BrokerSession implements Lanes {
     Lane lane = lanes.get(delivery.lane());
     Held message = lane == null ? null : lane.held.get(delivery.tag());
     if (lane != null && message != null && !message.moving().getAndSet(true)) {
-      tellOf(lane, new QueueEvent.SettingAside(delivery));
+      reportIfOpen(lane, new QueueEvent.SettingAside(delivery));
       mover.move(
           () -> copies.apply(message),
           () -> lane.held.containsKey(delivery.tag()) && lane.getChannel().isOpen(),
@@ -214,7 +214,7 @@ final class BrokerSession implements Lanes {
 
   private void moved(Lane lane, DeliveryId delivery, String sentence) {
     settle(lane, delivery.tag(), true);
-    consumer.tell(new QueueEvent.Settled(delivery, sentence));
+    consumer.report(new QueueEvent.Settled(delivery, sentence));
     if (lane.endedForRoom) {
       if (holding.release(lane.getChannel())) {
         abort(lane.getChannel());
@@ -256,7 +256,7 @@ final class BrokerSession implements Lanes {
    * while it has no leader does not cancel its consumers, so they would wait forever after the
    * queue is created again.
    */
-  void look() {
+  void checkIdleLanes() {
     try {
       for (Lane lane : lanes.values()) {
         if (lane.held.isEmpty() && lane.getChannel().consumerCount(queue) == 0) {
@@ -264,7 +264,7 @@ final class BrokerSession implements Lanes {
         }
       }
     } catch (IOException | ShutdownSignalException e) {
-      abandoned(e);
+      abortIfTimedOut(e);
     }
   }
 
@@ -279,7 +279,7 @@ final class BrokerSession implements Lanes {
           ("The broker cancelled the consumer of lane %s: the queue %s was deleted or moved, or a"
                   + " message was held for longer than the consumer timeout.")
               .formatted(lane.number, queue);
-      consumer.tell(new QueueEvent.LaneLost(lane.number, why));
+      consumer.report(new QueueEvent.LaneLost(lane.number, why));
     }
   }
 
@@ -294,7 +294,7 @@ final class BrokerSession implements Lanes {
     for (Lane lane : List.copyOf(lanes.values())) {
       if (lane.getChannel().equals(channel) && lanes.remove(lane.number, lane)) {
         String why = refusal("go on consuming from", cause);
-        consumer.tell(new QueueEvent.LaneLost(lane.number, why));
+        consumer.report(new QueueEvent.LaneLost(lane.number, why));
       }
     }
   }
@@ -303,10 +303,10 @@ final class BrokerSession implements Lanes {
    * Reports an event unless its lane has ended. The client library can still hand over buffered
    * deliveries after that.
    */
-  private void tellOf(Lane lane, QueueEvent event) {
+  private void reportIfOpen(Lane lane, QueueEvent event) {
     synchronized (consumer) {
       if (lanes.containsKey(lane.number)) {
-        consumer.tell(event);
+        consumer.report(event);
       }
     }
   }
@@ -315,7 +315,7 @@ final class BrokerSession implements Lanes {
    * Closes the connection if an AMQP method timed out, because its channel is then in an unknown
    * state. Returns true if the connection is closed.
    */
-  private boolean abandoned(Exception cause) {
+  private boolean abortIfTimedOut(Exception cause) {
     if (cause instanceof ChannelContinuationTimeoutException && connection.isOpen()) {
       LOG.warn("The queue {} does not answer; reconnecting.", queue);
       connection.abort(1_000);
@@ -378,13 +378,13 @@ final class BrokerSession implements Lanes {
         }
         held.put(id.tag(), new Held(properties, body, new AtomicBoolean()));
       }
-      String wrong = ItemMessages.wrong(properties);
-      if (wrong == null) {
+      String problem = ItemMessages.problem(properties);
+      if (problem == null) {
         WorkItem item = new WorkItem(ItemMessages.index(properties), Bytes.wrap(body));
-        tellOf(
+        reportIfOpen(
             this, new QueueEvent.Delivered(new Delivery(id, ItemMessages.uid(properties), item)));
       } else {
-        consumer.withLanes(current -> current.setAside(id, wrong));
+        consumer.withLanes(current -> current.setAside(id, problem));
       }
     }
 

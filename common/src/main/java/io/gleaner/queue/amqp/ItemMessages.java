@@ -23,7 +23,7 @@ final class ItemMessages {
       Set.of(Long.class, Integer.class, Short.class, Byte.class);
 
   private static final int PERSISTENT = 2;
-  private static final int LONGEST_REASON = 999;
+  private static final int MAX_REASON_LENGTH = 999;
 
   /**
    * Returns the message properties for an item or chunk. The message body is the item's body,
@@ -44,7 +44,7 @@ final class ItemMessages {
    * Returns null for a valid item message. Otherwise returns the problem, phrased to follow "A
    * message was set aside: ".
    */
-  static @Nullable String wrong(@Nullable BasicProperties properties) {
+  static @Nullable String problem(@Nullable BasicProperties properties) {
     Map<String, Object> headers = properties == null ? null : properties.getHeaders();
     if (headers == null) {
       return "it has no headers";
@@ -88,7 +88,7 @@ final class ItemMessages {
     rename(headers, "BCC", headers.remove("BCC"));
     rename(headers, "expiration", original.getExpiration());
     rename(headers, "user-id", original.getUserId());
-    headers.put(REASON, OneLine.of(why, LONGEST_REASON));
+    headers.put(REASON, OneLine.of(why, MAX_REASON_LENGTH));
     return original
         .builder()
         .headers(headers)

@@ -100,7 +100,7 @@ final class MessageMover implements AutoCloseable {
     int timesFull = 0;
     while (!thread.isShutdown() && stillHeld.getAsBoolean()) {
       if (pending.isEmpty()) {
-        refusals.worked();
+        refusals.recordSuccess();
         done.run();
         return;
       }
@@ -119,7 +119,7 @@ final class MessageMover implements AutoCloseable {
               "A message stays unacknowledged until it can be set aside or unpacked. {}",
               e.getMessage());
         }
-        if (e.kind() == ErrorKind.CONFIGURATION && refusals.counts()) {
+        if (e.kind() == ErrorKind.CONFIGURATION && refusals.recordRefusal()) {
           refused.accept(e);
         }
         pause(backoff, failures);
@@ -127,8 +127,9 @@ final class MessageMover implements AutoCloseable {
     }
   }
 
-  private static void pause(ReconnectDelay delays, int inARow) {
-    LockSupport.parkNanos(delays.after(inARow, ThreadLocalRandom.current().nextDouble()).toNanos());
+  private static void pause(ReconnectDelay delays, int consecutiveFailures) {
+    LockSupport.parkNanos(
+        delays.after(consecutiveFailures, ThreadLocalRandom.current().nextDouble()).toNanos());
   }
 
   private boolean offer(Deque<Copy> pending) {
@@ -136,7 +137,8 @@ final class MessageMover implements AutoCloseable {
       return writer.offer(pending);
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       if (!AmqpErrors.forbids(e)) {
-        throw AmqpErrors.asking(connections.address(), "Publishing to the queue " + queue, e);
+        throw AmqpErrors.requestFailed(
+            connections.address(), "Publishing to the queue " + queue, e);
       }
       boolean foreign = queue.equals(connections.queues().foreign());
       String use =

@@ -48,7 +48,7 @@ final class PublishingChannel implements AutoCloseable {
       channel.confirmSelect();
     } catch (IOException | ShutdownSignalException e) {
       connection.abort();
-      throw AmqpErrors.asking(connections.address(), "Opening a channel to publish", e);
+      throw AmqpErrors.requestFailed(connections.address(), "Opening a channel to publish", e);
     }
   }
 
@@ -58,24 +58,24 @@ final class PublishingChannel implements AutoCloseable {
 
   /**
    * Publishes messages and waits for their confirms, and throws if any is refused. The wait times
-   * out after {@code patienceMillis} unless the broker is blocking publishers.
+   * out after {@code timeoutMillis} unless the broker is blocking publishers.
    */
-  void publish(String queue, List<Copy> copies, int patienceMillis)
+  void publish(String queue, List<Copy> copies, int timeoutMillis)
       throws IOException, TimeoutException {
-    if (!offer(queue, copies, patienceMillis).isEmpty()) {
+    if (!offer(queue, copies, timeoutMillis).isEmpty()) {
       throw new IOException("it was refused");
     }
   }
 
   /** Publishes like {@link #publish}, but returns the copies that the broker refused, in order. */
-  List<Copy> offer(String queue, List<Copy> copies, int patienceMillis)
+  List<Copy> offer(String queue, List<Copy> copies, int timeoutMillis)
       throws IOException, TimeoutException {
     returned = false;
     for (Copy copy : copies) {
       answers.expect(channel.getNextPublishSeqNo(), copy);
       channel.basicPublish("", queue, true, copy.properties(), copy.body());
     }
-    awaitAnswers(patienceMillis);
+    awaitAnswers(timeoutMillis);
     if (returned) {
       throw new UnroutableException();
     }
@@ -86,11 +86,11 @@ final class PublishingChannel implements AutoCloseable {
    * Waits until the broker has confirmed or refused every message. The client library calls the
    * confirm listeners before this wait ends, so {@link #answers} is complete afterwards.
    */
-  private void awaitAnswers(int patienceMillis) throws TimeoutException {
+  private void awaitAnswers(int timeoutMillis) throws TimeoutException {
     while (true) {
       long before = changes;
       try {
-        channel.waitForConfirms(patienceMillis);
+        channel.waitForConfirms(timeoutMillis);
         return;
       } catch (TimeoutException e) {
         if (!blocked && changes == before) {

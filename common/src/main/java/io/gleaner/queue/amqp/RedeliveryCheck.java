@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  */
 record RedeliveryCheck(AmqpConnections connections, Map<String, Object> arguments) {
   private static final int RETURNS = 2;
-  private static final int PATIENCE_MILLIS = 5_000;
+  private static final int TIMEOUT_MILLIS = 5_000;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /**
@@ -51,7 +51,7 @@ record RedeliveryCheck(AmqpConnections connections, Map<String, Object> argument
       if (DeclarationErrors.isRefusal(e)) {
         throw DeclarationErrors.explain(connections.address(), scratch, e);
       }
-      throw AmqpErrors.asking(connections.address(), "Trying out a scratch queue", e);
+      throw AmqpErrors.requestFailed(connections.address(), "Trying out a scratch queue", e);
     }
   }
 
@@ -59,7 +59,7 @@ record RedeliveryCheck(AmqpConnections connections, Map<String, Object> argument
       throws IOException, TimeoutException {
     Channel channel = publishing.channel();
     Copy message = new Copy(MessageProperties.PERSISTENT_BASIC, new byte[] {1});
-    publishing.publish(scratch, List.of(message), PATIENCE_MILLIS);
+    publishing.publish(scratch, List.of(message), TIMEOUT_MILLIS);
     for (int returned = 0; returned < RETURNS; returned++) {
       Channel holder = channel.getConnection().createChannel();
       take(holder, scratch, returned);
@@ -71,7 +71,7 @@ record RedeliveryCheck(AmqpConnections connections, Map<String, Object> argument
   }
 
   private long take(Channel channel, String scratch, int returned) throws IOException {
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
     while (System.nanoTime() - deadline < 0) {
       GetResponse got = channel.basicGet(scratch, false);
       if (got != null) {

@@ -10,19 +10,19 @@ final class RefusalCount {
    * The number of consecutive refusals that are reported as an error. With the usual retry delays
    * they take about 20 s.
    */
-  static final int IN_A_ROW = 8;
+  static final int MAX_CONSECUTIVE = 8;
 
-  private boolean worked;
-  private int row;
+  private boolean hasWorked;
+  private int consecutive;
 
-  void worked() {
-    worked = true;
-    row = 0;
+  void recordSuccess() {
+    hasWorked = true;
+    consecutive = 0;
   }
 
   /** Records a refusal, and returns true if it should be reported. */
-  boolean counts() {
-    row++;
-    return !worked || row >= IN_A_ROW;
+  boolean recordRefusal() {
+    consecutive++;
+    return !hasWorked || consecutive >= MAX_CONSECUTIVE;
   }
 }

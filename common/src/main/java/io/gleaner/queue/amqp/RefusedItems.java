@@ -32,7 +32,7 @@ final class RefusedItems implements AutoCloseable {
       new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(1));
 
   /** How long an empty queue may refuse a message before that counts as an error. */
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration MAX_REFUSAL_TIME = Duration.ofSeconds(15);
 
   private static final int MAX_TAKEN_AT_ONCE = 1_000;
 
@@ -64,7 +64,7 @@ final class RefusedItems implements AutoCloseable {
       if (pending.size() < before) {
         lastProgress = System.nanoTime();
         refusals = 0;
-      } else if (System.nanoTime() - lastProgress > PATIENCE.toNanos()) {
+      } else if (System.nanoTime() - lastProgress > MAX_REFUSAL_TIME.toNanos()) {
         requireMessages();
         lastProgress = System.nanoTime();
       }

@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RedisItemConsumer extends SessionConsumer<StreamSession>
     implements Ledger.Hints {
-  private static final ReconnectDelay AGAIN =
+  private static final ReconnectDelay RECONNECT =
       new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(5));
 
   /**
    * The interval at which a worker signals that it is alive and checks for messages that dead
    * workers left unacknowledged.
    */
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final URI redis;
   private final String job;
   private final String worker;
-  private final Duration silence;
+  private final Duration livenessTimeout;
 
   /**
    * The connected queue, or null before the first connection. This field and the next are written
@@ -42,15 +42,16 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
    * Creates a consumer without connecting yet.
    *
    * @param worker the worker's id, which is unique to its process
-   * @param silence how long the worker may miss its once-per-second signal before other workers get
-   *     its messages. This covers a worker that is still connected but frozen or cut off.
+   * @param livenessTimeout how long the worker may miss its once-per-second signal before other
+   *     workers get its messages. This covers a worker that is still connected but frozen or cut
+   *     off.
    */
-  public RedisItemConsumer(URI redis, String job, String worker, Duration silence) {
-    super("gleaner-queue-" + worker, AGAIN, StreamSession::look, LOOK.toMillis());
+  public RedisItemConsumer(URI redis, String job, String worker, Duration livenessTimeout) {
+    super("gleaner-queue-" + worker, RECONNECT, StreamSession::poll, POLL_INTERVAL.toMillis());
     this.redis = redis;
     this.job = job;
     this.worker = worker;
-    this.silence = silence;
+    this.livenessTimeout = livenessTimeout;
   }
 
   @Override
@@ -66,7 +67,7 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
   @Override
   public void connected() {
     RedisQueue of = Objects.requireNonNull(queue);
-    post(() -> up(new StreamSession(this, of, worker + "-" + ++sessions, silence)));
+    post(() -> up(new StreamSession(this, of, worker + "-" + ++sessions, livenessTimeout)));
   }
 
   @Override

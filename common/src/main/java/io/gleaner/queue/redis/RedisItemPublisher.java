@@ -26,14 +26,14 @@ final class RedisItemPublisher implements ItemPublisher {
   private static final int WINDOW_BYTES = 4 << 20;
 
   /** Publishing pauses while the unacknowledged messages in the queue exceed this total size. */
-  private static final long MOST_BYTES = 128L << 20;
+  private static final long MAX_QUEUE_BYTES = 128L << 20;
 
-  private static final Executor LATER =
+  private static final Executor AFTER_POLL_INTERVAL =
       CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
   private final RedisQueue queue;
   private final String uid;
-  private final long mostBytes;
+  private final long maxQueueBytes;
   private final ConfirmWindow window;
   private final Semaphore windowBytes = new Semaphore(WINDOW_BYTES);
 
@@ -46,7 +46,7 @@ final class RedisItemPublisher implements ItemPublisher {
   RedisItemPublisher(RedisQueue queue, String uid, int window, boolean awaitsRoom) {
     this.queue = queue;
     this.uid = uid;
-    this.mostBytes = awaitsRoom ? MOST_BYTES : Long.MAX_VALUE;
+    this.maxQueueBytes = awaitsRoom ? MAX_QUEUE_BYTES : Long.MAX_VALUE;
     this.window = new ConfirmWindow(window, Long.MAX_VALUE);
   }
 
@@ -65,12 +65,12 @@ final class RedisItemPublisher implements ItemPublisher {
                 (answer, error) -> {
                   windowBytes.release(size);
                   if (error != null) {
-                    window.fail(RedisQueue.known(error));
+                    window.fail(RedisQueue.translate(error));
                     return;
                   }
                   window.confirm(sequence, false);
                   if (!full) {
-                    bound((Long) answer.get(0));
+                    blockIfFull((Long) answer.get(0));
                   }
                 });
   }
@@ -90,24 +90,24 @@ final class RedisItemPublisher implements ItemPublisher {
     window.fail(GleanerException.unreachable("The publisher was closed.", null));
   }
 
-  private void bound(long bytes) {
-    full = bytes > mostBytes;
+  private void blockIfFull(long bytes) {
+    full = bytes > maxQueueBytes;
     window.block(full);
     if (full) {
-      LATER.execute(this::look);
+      AFTER_POLL_INTERVAL.execute(this::pollSize);
     }
   }
 
-  private void look() {
+  private void pollSize() {
     var unused =
         queue
             .send("depth", List.of())
             .whenComplete(
                 (answer, error) -> {
                   if (error == null) {
-                    bound((Long) answer.get(2));
+                    blockIfFull((Long) answer.get(2));
                   } else {
-                    window.fail(RedisQueue.known(error));
+                    window.fail(RedisQueue.translate(error));
                   }
                 });
   }

@@ -91,10 +91,10 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
    * Returns the {@link GleanerException} that caused a command to fail, or wraps any other error in
    * a permanent one.
    */
-  static GleanerException known(Throwable error) {
-    GleanerException known = GleanerException.behind(error, GleanerException.class);
-    return known != null
-        ? known
+  static GleanerException translate(Throwable error) {
+    GleanerException cause = GleanerException.behind(error, GleanerException.class);
+    return cause != null
+        ? cause
         : GleanerException.permanent("The queue in Redis failed: " + error, error);
   }
 
@@ -106,7 +106,7 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
     try {
       return send(command, List.of()).join();
     } catch (CompletionException e) {
-      throw known(e);
+      throw translate(e);
     }
   }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * consumer's thread.
  */
 final class StreamSession implements Lanes {
-  private static final long LONGEST_END_SECONDS = 5;
+  private static final long END_TIMEOUT_SECONDS = 5;
 
   private final RedisItemConsumer consumer;
   private final RedisQueue queue;
@@ -32,7 +32,7 @@ final class StreamSession implements Lanes {
   /** This session's consumer name in the stream's consumer group. It is never reused. */
   private final byte[] name;
 
-  private final byte[] silenceMillis;
+  private final byte[] livenessTimeoutMillis;
 
   /** The maximum number of unacknowledged messages of each lane, by lane number. */
   private final SortedMap<Integer, Integer> credits = new TreeMap<>();
@@ -50,11 +50,12 @@ final class StreamSession implements Lanes {
   private boolean taking;
   private boolean hinted;
 
-  StreamSession(RedisItemConsumer consumer, RedisQueue queue, String name, Duration silence) {
+  StreamSession(
+      RedisItemConsumer consumer, RedisQueue queue, String name, Duration livenessTimeout) {
     this.consumer = consumer;
     this.queue = queue;
     this.name = bytes(name);
-    this.silenceMillis = bytes(Long.toString(silence.toMillis()));
+    this.livenessTimeoutMillis = bytes(Long.toString(livenessTimeout.toMillis()));
     queue.appear(name);
   }
 
@@ -105,7 +106,7 @@ final class StreamSession implements Lanes {
     StreamEntry entry = held.remove(delivery);
     if (entry != null) {
       send("setAside", Stream.of(entry.id(), bytes(StreamEntry.REASON), bytes(why)));
-      consumer.tell(
+      consumer.report(
           new QueueEvent.Settled(delivery, "A message was set aside: %s.".formatted(why)));
     }
   }
@@ -118,7 +119,7 @@ final class StreamSession implements Lanes {
       Stream<byte[]> messages =
           items.stream().flatMap(item -> StreamEntry.fields(entry.uid(), item).stream());
       send("replace", Stream.concat(head, messages));
-      consumer.tell(new QueueEvent.Settled(delivery, ""));
+      consumer.report(new QueueEvent.Settled(delivery, ""));
     }
   }
 
@@ -126,7 +127,7 @@ final class StreamSession implements Lanes {
    * Runs periodically to resend failed commands and to pick up messages that dead workers left
    * unacknowledged.
    */
-  void look() {
+  void poll() {
     refused.forEach(Runnable::run);
     refused.clear();
     take(true);
@@ -142,7 +143,7 @@ final class StreamSession implements Lanes {
     var unused =
         queue
             .send("depth", List.of())
-            .completeOnTimeout(List.of(), LONGEST_END_SECONDS, TimeUnit.SECONDS)
+            .completeOnTimeout(List.of(), END_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .exceptionally(lost -> List.of())
             .join();
   }
@@ -152,9 +153,10 @@ final class StreamSession implements Lanes {
    * checks that the queue exists and signals that this worker is alive. Without any lane it does
    * nothing, because the worker holds no messages.
    *
-   * @param waited true to first requeue the messages that dead workers left unacknowledged
+   * @param requeueAbandoned true to first requeue the messages that dead workers left
+   *     unacknowledged
    */
-  void take(boolean waited) {
+  void take(boolean requeueAbandoned) {
     hinted = taking;
     if (taking || credits.isEmpty()) {
       return;
@@ -163,7 +165,9 @@ final class StreamSession implements Lanes {
     byte[] room = bytes(Integer.toString(credits.keySet().stream().mapToInt(this::room).sum()));
     var unused =
         queue
-            .send("take", List.of(name, silenceMillis, room, bytes(waited ? "1" : "0")))
+            .send(
+                "take",
+                List.of(name, livenessTimeoutMillis, room, bytes(requeueAbandoned ? "1" : "0")))
             .whenComplete(
                 (answer, error) ->
                     consumer.inSession(
@@ -185,7 +189,7 @@ final class StreamSession implements Lanes {
         take(false);
       }
     } else if (error != null) {
-      GleanerException why = RedisQueue.known(error);
+      GleanerException why = RedisQueue.translate(error);
       if (why.kind() == ErrorKind.PERMANENT) {
         List<Integer> lost = List.copyOf(credits.keySet());
         credits.clear();
@@ -201,7 +205,7 @@ final class StreamSession implements Lanes {
         DeliveryId id = new DeliveryId(lane, ++lastTag);
         held.put(id, entry);
         Delivery delivery = new Delivery(id, entry.uid(), entry.item());
-        consumer.tell(new QueueEvent.Delivered(delivery));
+        consumer.report(new QueueEvent.Delivered(delivery));
         return;
       }
     }
@@ -230,18 +234,18 @@ final class StreamSession implements Lanes {
   }
 
   private void send(String command, Stream<byte[]> arguments) {
-    insist(command, Stream.concat(Stream.of(name), arguments).toList());
+    sendWithRetry(command, Stream.concat(Stream.of(name), arguments).toList());
     take(false);
   }
 
-  private void insist(String command, List<byte[]> arguments) {
+  private void sendWithRetry(String command, List<byte[]> arguments) {
     var unused =
         queue
             .send(command, arguments)
             .whenComplete(
                 (answer, error) -> {
-                  if (error != null && RedisQueue.known(error).kind() == ErrorKind.TRANSIENT) {
-                    consumer.post(() -> refused.add(() -> insist(command, arguments)));
+                  if (error != null && RedisQueue.translate(error).kind() == ErrorKind.TRANSIENT) {
+                    consumer.post(() -> refused.add(() -> sendWithRetry(command, arguments)));
                   }
                 });
   }

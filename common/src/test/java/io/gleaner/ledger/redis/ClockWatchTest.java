@@ -32,7 +32,8 @@ class ClockWatchTest {
     for (long asked = 1_000; asked < HOUR; asked += 60_000) {
       long run = asked % 120_000 == 1_000 ? asked : asked + 59_000;
       assertThat(
-              watch.set((run + 2 * HOUR) * 1_000, asked * 1_000_000, (asked + 59_000) * 1_000_000))
+              watch.jumpMillis(
+                  (run + 2 * HOUR) * 1_000, asked * 1_000_000, (asked + 59_000) * 1_000_000))
           .isZero();
     }
     assertThat(seen(HOUR + 60_000, 0)).isZero();
@@ -47,6 +48,7 @@ class ClockWatchTest {
 
   /** An answer that comes at once at this time, on a server that is so much ahead. */
   private long seen(long millis, long ahead) {
-    return watch.set((millis + ahead + 2 * HOUR) * 1_000, millis * 1_000_000, millis * 1_000_000);
+    return watch.jumpMillis(
+        (millis + ahead + 2 * HOUR) * 1_000, millis * 1_000_000, millis * 1_000_000);
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which barrier a server gets, and which servers get none. */
 class DurabilityTest {
-  private static final DurabilityPolicy FOUND_OUT = DurabilityPolicy.FOUND_OUT;
+  private static final DurabilityPolicy DEFAULT = DurabilityPolicy.DEFAULT;
   private static final DurabilityPolicy NOTHING = DurabilityPolicy.parse("none");
 
   private static ServerFacts aof(String version, String fsync) {
@@ -31,47 +31,48 @@ class DurabilityTest {
 
   @Test
   void below72AServerThatSyncsBeforeItAnswersNeedsNoMore() {
-    assertThat(Durability.of(aof("6.2.0", "always"), FOUND_OUT)).isEqualTo(Durability.ANSWER);
-    assertThat(Durability.of(aof("7.1.9", "always"), FOUND_OUT)).isEqualTo(Durability.ANSWER);
+    assertThat(Durability.of(aof("6.2.0", "always"), DEFAULT)).isEqualTo(Durability.ANSWER);
+    assertThat(Durability.of(aof("7.1.9", "always"), DEFAULT)).isEqualTo(Durability.ANSWER);
   }
 
   @Test
   void below72ASyncOnceASecondIsWatchedForTwoIntervals() {
-    assertThat(Durability.of(aof("7.0.15", "everysec"), FOUND_OUT))
+    assertThat(Durability.of(aof("7.0.15", "everysec"), DEFAULT))
         .isEqualTo(Durability.TWO_INTERVALS);
   }
 
   @Test
   void from72OnWaitaofIsUsedApartFromTheCallsWhereItTakesTime() {
-    assertThat(Durability.of(aof("7.2.0", "always"), FOUND_OUT)).isEqualTo(Durability.WAITAOF);
-    assertThat(Durability.of(aof("8.0.2", "everysec"), FOUND_OUT))
-        .isEqualTo(Durability.WAITAOF_APART);
-    assertThat(Durability.of(aof("10.0", ""), FOUND_OUT)).isEqualTo(Durability.WAITAOF_APART);
+    assertThat(Durability.of(aof("7.2.0", "always"), DEFAULT)).isEqualTo(Durability.WAITAOF);
+    assertThat(Durability.of(aof("8.0.2", "everysec"), DEFAULT))
+        .isEqualTo(Durability.WAITAOF_SEPARATE_CONNECTION);
+    assertThat(Durability.of(aof("10.0", ""), DEFAULT))
+        .isEqualTo(Durability.WAITAOF_SEPARATE_CONNECTION);
   }
 
   @Test
   void anUnknownSyncIsRefusedBelow72() {
-    refused(aof("7.0.15", ""), FOUND_OUT, "CONFIG GET");
+    refused(aof("7.0.15", ""), DEFAULT, "CONFIG GET");
   }
 
   @Test
   void aSyncThatIsLeftToTheSystemIsRefused() {
-    refused(aof("7.0.15", "no"), FOUND_OUT, "appendfsync is no");
-    refused(aof("8.0.2", "no"), FOUND_OUT, "appendfsync is no");
+    refused(aof("7.0.15", "no"), DEFAULT, "appendfsync is no");
+    refused(aof("8.0.2", "no"), DEFAULT, "appendfsync is no");
     assertThat(Durability.of(aof("8.0.2", "no"), NOTHING)).isEqualTo(Durability.VOLATILE);
   }
 
   @Test
   void aSyncThatPausesIsRefusedBelow72() {
     ServerFacts pausing = new ServerFacts("id", "7.0.15", true, "always", true, 0, "noeviction", 0);
-    refused(pausing, FOUND_OUT, "no-appendfsync-on-rewrite");
+    refused(pausing, DEFAULT, "no-appendfsync-on-rewrite");
   }
 
   @Test
   void withoutAnAppendOnlyFileSomebodyMustSayWhatMakesAWriteDurable() {
     ServerFacts none = new ServerFacts("id", "8.0.2", false, "", false, 0, "noeviction", 2);
-    refused(none, FOUND_OUT, "append-only");
-    refused(none, FOUND_OUT, "?durability=");
+    refused(none, DEFAULT, "append-only");
+    refused(none, DEFAULT, "?durability=");
     assertThat(Durability.of(none, NOTHING)).isEqualTo(Durability.VOLATILE);
     for (String said : List.of("appendonly", "replicas:2")) {
       assertThat(Durability.of(none, DurabilityPolicy.parse(said)))
@@ -84,14 +85,15 @@ class DurabilityTest {
   void whoSaysAppendonlyIsBelievedOnlyWhereTheServerShowsNothing() {
     DurabilityPolicy said = DurabilityPolicy.parse("appendonly");
     assertThat(Durability.of(aof("7.0.15", ""), said)).isEqualTo(Durability.ANSWER);
-    assertThat(Durability.of(aof("8.0.2", "everysec"), said)).isEqualTo(Durability.WAITAOF_APART);
+    assertThat(Durability.of(aof("8.0.2", "everysec"), said))
+        .isEqualTo(Durability.WAITAOF_SEPARATE_CONNECTION);
     refused(aof("8.0.2", "no"), said, "appendfsync is no");
   }
 
   @Test
   void aReplicaIsWaitedForWhereThereIsOneAndSoManyAsWereAskedForWhereverTheyAre() {
-    assertThat(FOUND_OUT.wanted(0)).isZero();
-    assertThat(FOUND_OUT.wanted(3)).isEqualTo(1);
+    assertThat(DEFAULT.wanted(0)).isZero();
+    assertThat(DEFAULT.wanted(3)).isEqualTo(1);
     assertThat(DurabilityPolicy.parse("replicas:2").wanted(0)).isEqualTo(2);
     assertThat(DurabilityPolicy.parse("appendonly").wanted(3)).isZero();
     assertThat(NOTHING.wanted(3)).isZero();
@@ -100,8 +102,8 @@ class DurabilityTest {
   @Test
   void aServerThatMayEvictTheLedgerIsRefused() {
     refused(evicting(1 << 20, "allkeys-lru"), NOTHING, "allkeys-lru");
-    assertThat(Durability.of(evicting(0, "allkeys-lru"), FOUND_OUT)).isEqualTo(Durability.ANSWER);
-    assertThat(Durability.of(evicting(1 << 20, "volatile-lru"), FOUND_OUT))
+    assertThat(Durability.of(evicting(0, "allkeys-lru"), DEFAULT)).isEqualTo(Durability.ANSWER);
+    assertThat(Durability.of(evicting(1 << 20, "volatile-lru"), DEFAULT))
         .isEqualTo(Durability.ANSWER);
   }
 
@@ -109,7 +111,7 @@ class DurabilityTest {
   void aServerThatIsTooOldIsRefused() {
     refused(aof("6.0.16", "always"), NOTHING, "6.2");
     refused(aof("unknown", "always"), NOTHING, "6.2");
-    assertThat(Durability.of(aof("7.2.4-rc1", "always"), FOUND_OUT)).isEqualTo(Durability.WAITAOF);
+    assertThat(Durability.of(aof("7.2.4-rc1", "always"), DEFAULT)).isEqualTo(Durability.WAITAOF);
   }
 
   @Test

@@ -28,7 +28,8 @@ class BrokerRepliesTest {
   void aQueueThatExistsButDoesNotAnswerIsWaitedFor(String text) {
     IOException reply = reply(404, "NOT_FOUND - " + text);
     assertThat(AmqpErrors.missing(reply)).isFalse();
-    assertThat(AmqpErrors.asking(BROKER, "Looking", reply).kind()).isEqualTo(ErrorKind.TRANSIENT);
+    assertThat(AmqpErrors.requestFailed(BROKER, "Looking", reply).kind())
+        .isEqualTo(ErrorKind.TRANSIENT);
   }
 
   @ParameterizedTest

@@ -16,7 +16,7 @@ class ItemMessagesTest {
   void whatIsWrittenIsRead() {
     for (long index : new long[] {5_000_000_000L, -3}) {
       BasicProperties written = ItemMessages.properties("u", index);
-      assertThat(ItemMessages.wrong(written)).isNull();
+      assertThat(ItemMessages.problem(written)).isNull();
       assertThat(ItemMessages.uid(written)).isEqualTo("u");
       assertThat(ItemMessages.index(written)).isEqualTo(index);
     }
@@ -31,7 +31,7 @@ class ItemMessagesTest {
   void anyIntegerIsAnIndex(Object seven) {
     BasicProperties sent =
         headers(Map.of("gleaner-uid", LongStringHelper.asLongString("u"), "gleaner-index", seven));
-    assertThat(ItemMessages.wrong(sent)).isNull();
+    assertThat(ItemMessages.problem(sent)).isNull();
     assertThat(ItemMessages.uid(sent)).isEqualTo("u");
     assertThat(ItemMessages.index(sent)).isEqualTo(7);
   }
@@ -51,19 +51,19 @@ class ItemMessagesTest {
   @ParameterizedTest
   @MethodSource("notOurs")
   void anythingElseIsNoItem(Map<String, Object> headers) {
-    assertThat(ItemMessages.wrong(headers(headers))).isNotNull();
+    assertThat(ItemMessages.problem(headers(headers))).isNotNull();
   }
 
   @Test
   void aMessageWithoutAnyPropertiesIsNoItem() {
-    assertThat(ItemMessages.wrong(null)).isNotNull();
-    assertThat(ItemMessages.wrong(new BasicProperties())).isEqualTo("it has no headers");
+    assertThat(ItemMessages.problem(null)).isNotNull();
+    assertThat(ItemMessages.problem(new BasicProperties())).isEqualTo("it has no headers");
   }
 
   @Test
   void theReasonShowsAForeignValueInShort() {
     Map<String, Object> headers = Map.of("gleaner-uid", "u", "gleaner-index", "x".repeat(500));
-    assertThat(ItemMessages.wrong(headers(headers)))
+    assertThat(ItemMessages.problem(headers(headers)))
         .isEqualTo("its header gleaner-index is \"" + "x".repeat(40) + "…\", not an index");
   }
 

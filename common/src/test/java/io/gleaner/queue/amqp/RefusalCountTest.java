@@ -9,25 +9,25 @@ class RefusalCountTest {
 
   @Test
   void whatHasNeverWorkedIsRefusedAtOnce() {
-    assertThat(refusals.counts()).isTrue();
+    assertThat(refusals.recordRefusal()).isTrue();
   }
 
   @Test
   void whatHasWorkedMustBeRefusedSeveralTimesInARow() {
-    refusals.worked();
-    for (int i = 1; i < RefusalCount.IN_A_ROW; i++) {
-      assertThat(refusals.counts()).isFalse();
+    refusals.recordSuccess();
+    for (int i = 1; i < RefusalCount.MAX_CONSECUTIVE; i++) {
+      assertThat(refusals.recordRefusal()).isFalse();
     }
-    assertThat(refusals.counts()).isTrue();
+    assertThat(refusals.recordRefusal()).isTrue();
   }
 
   @Test
   void aSuccessInBetweenBeginsTheRowAnew() {
-    refusals.worked();
-    for (int i = 1; i < RefusalCount.IN_A_ROW; i++) {
-      assertThat(refusals.counts()).isFalse();
+    refusals.recordSuccess();
+    for (int i = 1; i < RefusalCount.MAX_CONSECUTIVE; i++) {
+      assertThat(refusals.recordRefusal()).isFalse();
     }
-    refusals.worked();
-    assertThat(refusals.counts()).isFalse();
+    refusals.recordSuccess();
+    assertThat(refusals.recordRefusal()).isFalse();
   }
 }
