@@ -39,7 +39,7 @@ public record MetricsServer(HttpServer server) implements AutoCloseable {
       return new MetricsServer(server);
     } catch (IOException | IllegalArgumentException e) {
       throw GleanerException.configuration(
-          "Nobody can listen for Prometheus at %s (%s): give --metrics another port."
+          "Cannot serve metrics at %s (%s): give --metrics another address or port."
               .formatted(address, Objects.requireNonNullElse(e.getMessage(), "no such host")));
     }
   }

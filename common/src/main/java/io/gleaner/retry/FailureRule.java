@@ -36,7 +36,7 @@ public record FailureRule(boolean within, List<Range> codes, FailureAction actio
       return read(text);
     } catch (GleanerException e) {
       throw GleanerException.configuration(
-          "'" + text + "' is no rule for failures: " + e.getMessage(), e);
+          "'" + text + "' is not a valid failure rule: " + e.getMessage(), e);
     }
   }
 
@@ -53,22 +53,23 @@ public record FailureRule(boolean within, List<Range> codes, FailureAction actio
 
   private static Duration pause(FailureAction action, @Nullable String time) {
     if (action != FailureAction.WAIT) {
-      refuseIf(time != null, "only Wait has a time.");
+      refuseIf(time != null, "only the Wait action takes a duration.");
       return Duration.ZERO;
     }
-    refuseIf(time == null || time.isEmpty(), "Wait needs a time, as in 75=Wait:30s.");
+    refuseIf(time == null || time.isEmpty(), "Wait needs a duration, as in 75=Wait:30s.");
     Duration pause = Quantities.duration(String.valueOf(time));
-    refuseIf(pause.isZero(), "the time must be more than 0; Ignore tries again without a pause.");
+    refuseIf(
+        pause.isZero(), "the duration must be more than 0. To retry without a pause, use Ignore.");
     return pause;
   }
 
   private static Range range(String range) {
     Matcher bounds = RANGE.matcher(range);
-    refuseIf(!bounds.matches(), "'" + range + "' is no exit code and no range of them.");
+    refuseIf(!bounds.matches(), "'" + range + "' is not an exit code or a range such as 64-78.");
     int first = Integer.parseInt(bounds.group(1));
     int last = bounds.group(2) == null ? first : Integer.parseInt(bounds.group(2));
     boolean codes = first <= last && last <= LARGEST_CODE;
-    refuseIf(!codes, "exit codes go from 0 to 255, the smaller one first.");
+    refuseIf(!codes, "exit codes go from 0 to 255, and a range has the smaller one first.");
     return new Range(first, last);
   }
 

@@ -59,13 +59,13 @@ class FailurePolicyTest {
       value = {
         "75|give exit codes and an action",
         "75=Retry|Count, FailIndex, Ignore, Wait or FailJob",
-        "75=Wait|Wait needs a time",
-        "75=Wait:|Wait needs a time",
+        "75=Wait|Wait needs a duration",
+        "75=Wait:|Wait needs a duration",
         "75=Wait:30|'30' is not a duration",
         "75=Wait:0s|more than 0",
-        "75=Ignore:30s|only Wait has a time",
-        "7-=Ignore|'7-' is no exit code",
-        "1,,2=Ignore|'' is no exit code",
+        "75=Ignore:30s|only the Wait action takes a duration",
+        "7-=Ignore|'7-' is not an exit code",
+        "1,,2=Ignore|'' is not an exit code",
         "9-8=Ignore|the smaller one first",
         "256=Ignore|from 0 to 255",
       })

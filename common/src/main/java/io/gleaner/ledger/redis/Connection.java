@@ -115,8 +115,8 @@ final class Connection {
             found -> {
               if (found.size() != 2) {
                 throw GleanerException.configuration(
-                    ("the sentinels know no primary of the name %s: name it at the end of the"
-                            + " ledger's URI, as in #mymaster")
+                    ("the sentinels do not know a primary named %s: add the correct name"
+                            + " to the end of the ledger's URI, as in #mymaster")
                         .formatted(name));
               }
               return new Host(

@@ -34,8 +34,8 @@ enum Durability {
   VOLATILE;
 
   private static final String OVERRIDE_ADVICE =
-      ". Where something else makes its writes safe, say so at the end of its URI:"
-          + " ?durability=replicas:1, or appendonly (docs/servers.md)";
+      ". If its writes are made durable in another way, add ?durability=replicas:1 or"
+          + " ?durability=appendonly to its URI (docs/servers.md)";
 
   /**
    * Chooses the barrier method for a server. Throws a configuration error if the server is not safe
@@ -81,7 +81,7 @@ enum Durability {
       found.add(
           new Finding(
               "it is version " + facts.version() + "; the ledger needs 6.2 or newer",
-              "install a newer one"));
+              "upgrade Redis"));
     }
     // The volatile-* policies are safe: they evict only keys that expire, and a running Job depends
     // on no such key.
@@ -90,7 +90,7 @@ enum Durability {
           new Finding(
               "its maxmemory-policy "
                   + facts.evictionPolicy()
-                  + " would throw away parts of the ledger when memory is short",
+                  + " would evict parts of the ledger when memory runs low",
               setting("maxmemory-policy noeviction")));
     }
     if (!usesReportedFile(facts, policy)) {
@@ -99,27 +99,27 @@ enum Durability {
     if (!facts.appendOnly()) {
       found.add(
           new Finding(
-              "it keeps no append-only file, so a crash would lose the Job" + OVERRIDE_ADVICE,
+              "its append-only file is turned off, so a crash would lose the Job" + OVERRIDE_ADVICE,
               setting("appendonly yes")));
     }
     if (facts.fsync().equals("no")) {
       found.add(
           new Finding(
-              "its appendfsync is no, so nothing says when a write is safe",
+              "its appendfsync is no, so Gleaner cannot tell when a write has reached the disk",
               setting("appendfsync always")));
     }
     if (!facts.atLeast("7.2") && facts.pausesFsync()) {
       found.add(
           new Finding(
-              "its no-appendfsync-on-rewrite is yes, so writes are not safe while it rewrites its"
-                  + " file",
+              "its no-appendfsync-on-rewrite is yes, so writes are not synced to disk"
+                  + " while it rewrites its append-only file",
               setting("no-appendfsync-on-rewrite no")));
     }
     if (!facts.atLeast("7.2") && facts.appendOnly() && facts.fsync().isEmpty()) {
       found.add(
           new Finding(
-              "it does not let this user read its configuration (CONFIG GET), so nobody can tell when a"
-                  + " write is safe"
+              "it does not let this user read its configuration (CONFIG GET), so Gleaner"
+                  + " cannot tell when a write has reached the disk"
                   + OVERRIDE_ADVICE,
               "ACL SETUSER … +config|get, then ACL SAVE (or CONFIG REWRITE, without an ACL file)"));
     }

@@ -43,8 +43,8 @@ record DurabilityPolicy(By by, int replicas) {
       case "none" -> new DurabilityPolicy(By.NOTHING, 0);
       default ->
           throw GleanerException.configuration(
-              "the ledger's URI has a durability that is none of appendonly, replicas:N (N from 1 to"
-                  + " 9) and none");
+              "the durability parameter in the ledger's URI must be appendonly,"
+                  + " replicas:N (N from 1 to 9) or none");
     };
   }
 

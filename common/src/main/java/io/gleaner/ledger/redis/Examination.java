@@ -55,7 +55,7 @@ final class Examination {
     if (maxMemory > 0 && used > NEARLY_FULL * maxMemory) {
       found.add(
           new Finding(
-              "%s of the %s bytes of its maxmemory are used, and when all are, jobs stand still"
+              "%s of the %s bytes of its maxmemory are used; Jobs stall when it is full"
                   .formatted(used, maxMemory),
               Durability.setting("maxmemory " + 2 * Math.max(maxMemory, used))));
     }
@@ -63,7 +63,7 @@ final class Examination {
       found.add(
           new Finding(
               "it cannot write its append-only file, and refuses all writes until it can",
-              "make room on its disk (CONFIG GET dir)"));
+              "free some space on its disk (CONFIG GET dir shows the directory)"));
     }
     return found;
   }
@@ -79,6 +79,6 @@ final class Examination {
             new Finding(
                 "its clock is %s s %s this machine's, so times and schedules are wrong"
                     .formatted(Math.abs(ahead), ahead > 0 ? "ahead of" : "behind"),
-                "timedatectl set-ntp true, on the machine that is wrong"));
+                "timedatectl set-ntp true, on the machine whose clock is wrong"));
   }
 }

@@ -63,14 +63,13 @@ record RedisErrors(String where) {
         return answered(refused);
       } else if (cause instanceof SSLException && !closedDuringHandshake(cause)) {
         return configuration(
-            "does not speak TLS as asked (" + cause.getMessage() + "): check the certificate",
-            cause);
+            "failed the TLS handshake (" + cause.getMessage() + "): check the certificate", cause);
       } else if (cause instanceof UnknownHostException) {
         return transientError("cannot be found: unknown host", cause);
       } else if (cause instanceof ConnectException) {
         return transientError("cannot be reached: connection refused or timed out", cause);
       } else if (cause instanceof TimeoutException) {
-        return GleanerException.unreachable(where + " gives no answer", cause);
+        return GleanerException.unreachable(where + " does not answer", cause);
       } else if (cause instanceof IOException) {
         return GleanerException.unreachable("the connection to " + where + " broke", cause);
       }
@@ -79,7 +78,7 @@ record RedisErrors(String where) {
     if (cause instanceof RedisException) {
       return GleanerException.unreachable("the connection to " + where + " broke", cause);
     }
-    return GleanerException.permanent("the call of " + where + " failed: " + cause, cause);
+    return GleanerException.permanent("a request to " + where + " failed: " + cause, cause);
   }
 
   /**
@@ -100,32 +99,35 @@ record RedisErrors(String where) {
   private GleanerException answered(RedisCommandExecutionException refused) {
     String code = code(refused);
     return switch (code) {
-      case "NOAUTH" -> configuration("wants a user and a password, and none were given", refused);
+      case "NOAUTH" -> configuration("requires a password, but its URI has none", refused);
       case "WRONGPASS" -> configuration("does not accept this user and password", refused);
       case "NOPERM" ->
           configuration(
-              "does not permit this user what the ledger needs ("
+              "does not permit this user to do what the ledger needs ("
                   + refused.getMessage()
-                  + "): give it the commands, keys and channels that docs/security.md lists",
+                  + "): grant the user the commands, keys and channels that docs/security.md lists",
               refused);
       case "DENIED" ->
-          configuration("is in protected mode: it needs a password to be used from here", refused);
+          configuration(
+              "is in protected mode: set a password on it to allow connections from other machines",
+              refused);
       case "OTHERVERSION" ->
           configuration(
               "has a Job of this name that another version of Gleaner has opened since this"
                   + " command started: run the command again, and use one version for the whole"
                   + " Job (see docs/compatibility.md).",
               refused);
-      case "NOSCRIPT" -> transientError("has forgotten the scripts (SCRIPT FLUSH)", refused);
+      case "NOSCRIPT" ->
+          transientError("no longer has Gleaner's scripts loaded (SCRIPT FLUSH)", refused);
       case "LOADING" -> transientError("is still loading its data", refused);
       case "OOM" ->
           transientError("is out of memory: raise maxmemory, or collect the results", refused);
       case "MISCONF" -> transientError("cannot write to its disk (MISCONF)", refused);
       case "READONLY", "MASTERDOWN", "NOREPLICAS", "UNBLOCKED" ->
-          transientError("takes no writes now (" + code + ")", refused);
+          transientError("does not accept writes at the moment (" + code + ")", refused);
       case "BUSY", "TRYAGAIN", "CLUSTERDOWN" -> transientError("is busy (" + code + ")", refused);
       case "MOVED", "ASK" ->
-          transientError("has handed this Job's keys to another node (" + code + ")", refused);
+          transientError("has moved this Job's keys to another node (" + code + ")", refused);
       default -> withoutCode(String.valueOf(refused.getMessage()), refused);
     };
   }
@@ -151,11 +153,13 @@ record RedisErrors(String where) {
     }
     if (message.startsWith("ERR SELECT is not allowed")) {
       return configuration(
-          "is a cluster, which has no databases: leave the number away from the end of its URI",
+          "is a cluster, which has no databases: remove the database number from the end"
+              + " of its URI",
           refused);
     }
     if (message.equals("ERR DB index is out of range")) {
-      return configuration("has no database of that number: correct the end of its URI", refused);
+      return configuration(
+          "has no database with that number: correct the number at the end of its URI", refused);
     }
     return GleanerException.permanent(where + " answered: " + message, refused);
   }
@@ -165,12 +169,14 @@ record RedisErrors(String where) {
     return switch (command) {
       case "WAIT" ->
           lack
-              + ", so nothing shows when a write has reached a replica. Use another server, or, if"
+              + ", so Gleaner cannot tell when a write has reached a replica. Use another"
+              + " server, or, if"
               + " this one makes every write durable before it answers, end its URI with"
               + " ?durability=appendonly (docs/servers.md)";
       case "WAITAOF" ->
           lack
-              + ", so nothing shows when a write has reached its disk. Use another server, or, if"
+              + ", so Gleaner cannot tell when a write has reached its disk. Use another"
+              + " server, or, if"
               + " this one has replicas, end its URI with ?durability=replicas:1 (docs/servers.md)";
       default -> lack + ". Use a Redis or Valkey that has the commands in docs/security.md";
     };

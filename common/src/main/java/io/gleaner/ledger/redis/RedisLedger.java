@@ -77,12 +77,12 @@ public final class RedisLedger implements Ledger, LedgerReading {
     long jumpSeconds = clock.jumpMillis(answer.nowMicros(), askedAt, System.nanoTime()) / 1_000;
     if (jumpSeconds > 0) {
       LOG.warn(
-          "Redis' clock was set ahead by {} s, or this machine stood still: leases, delays and"
-              + " deadlines end earlier by that.",
+          "Redis' clock was set ahead by {} s, or this machine was suspended. Leases,"
+              + " delays and deadlines will end that much earlier.",
           jumpSeconds);
     } else if (jumpSeconds < 0) {
       LOG.warn(
-          "Redis' clock was set back by {} s. The ledger's goes on: nothing lasts longer.",
+          "Redis' clock was set back by {} s. Leases, delays and deadlines are not affected.",
           -jumpSeconds);
     }
     if (answer.reply() instanceof LedgerReply.Opened opened) {
@@ -151,9 +151,9 @@ public final class RedisLedger implements Ledger, LedgerReading {
     long first = in.number();
     if (kind.equals("lost")) {
       throw GleanerException.permanent(
-          ("%s results of job %s that nobody has collected are not in Redis any more: somebody has"
-                  + " deleted or changed the Job's keys. Which they were is not known; delete the Job"
-                  + " and run it again")
+          ("%s uncollected results of job %s are missing from Redis, because the Job's"
+                  + " keys were deleted or changed outside Gleaner. The affected items are unknown,"
+                  + " so delete the Job and run it again")
               .formatted(first, job));
     }
     List<byte[]> blobs = in.array().all(ReplyFields::blob);

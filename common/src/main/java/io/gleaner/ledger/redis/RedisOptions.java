@@ -95,8 +95,8 @@ public record RedisOptions(
   private static int database(String path) {
     if (!path.matches("(/[0-9]{0,6})?")) {
       throw GleanerException.configuration(
-          ("the ledger's URI ends with %s, which is no number of a Redis database: /0 to /15 on most"
-                  + " servers, or nothing")
+          ("the ledger's URI ends with %s, which is not a Redis database number: use /0"
+                  + " to /15 on most servers, or leave it out")
               .formatted(path));
     }
     return path.length() < 2 ? 0 : Integer.parseInt(path.substring(1));

@@ -147,11 +147,11 @@ final class RedisSession {
               if (!begun.uid.isEmpty() && !begun.follows(before)) {
                 throw GleanerException.permanent(
                     keeper.options
-                        + " has come back with an older state of this Job than it had confirmed: an"
-                        + " old copy of its data was put back, or its disk or another server has"
-                        + " lost writes. Items that were acknowledged since may be missing. Give the"
-                        + " run's or the fill's command again with the same input, then gleaner fill"
-                        + " --missing");
+                        + " has come back with an older state of this Job than it had"
+                        + " confirmed: an old backup was restored, or writes were lost by"
+                        + " its disk or in a failover. Items that finished since then may"
+                        + " be missing. Repeat the gleaner run or gleaner fill command"
+                        + " with the same input, then run gleaner fill --missing");
               }
               return begun;
             });
@@ -175,7 +175,7 @@ final class RedisSession {
           case TWO_INTERVALS -> pollUntilSynced(null, 0, 0);
         };
     int wanted = keeper.options.durability().wanted(replicas);
-    String replicated = "brought the last writes to " + wanted + " of its replicas";
+    String replicated = "copied the latest writes to " + wanted + " of its replicas";
     return wanted == 0
         ? local
         : local

@@ -34,16 +34,16 @@ record ServerFacts(
     }
     if (Objects.equals(info.get("role"), "slave")) {
       throw GleanerException.unreachable(
-          "this Redis is a replica and takes no writes; if it stays one, give the address of its"
-              + " primary, of all nodes with commas between them, or of its sentinels"
-              + " (redis-sentinel://)",
+          "this Redis is a replica and does not accept writes. Unless a failover is in"
+              + " progress, give the address of its primary, a comma-separated list of all"
+              + " nodes, or the address of its sentinels (redis-sentinel://)",
           null);
     }
     String runId = info.get("run_id");
     if (runId == null) {
       throw GleanerException.configuration(
-          "this Redis cannot keep a ledger: it does not say its run_id (INFO server), so nobody can"
-              + " tell when it was restarted");
+          "this Redis cannot keep a ledger: it does not report its run_id (INFO server),"
+              + " so Gleaner cannot detect when it restarts");
     }
     return new ServerFacts(
         runId,

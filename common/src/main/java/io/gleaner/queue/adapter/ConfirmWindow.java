@@ -102,7 +102,9 @@ public final class ConfirmWindow {
         long since = System.nanoTime();
         wait(timeoutMillis);
         if (!blocked && (System.nanoTime() - since) / 1_000_000 >= timeoutMillis) {
-          fail(GleanerException.unreachable("The broker confirms no items.", null));
+          fail(
+              GleanerException.unreachable(
+                  "Timed out waiting for the broker to confirm published items.", null));
         }
       }
     } catch (InterruptedException e) {

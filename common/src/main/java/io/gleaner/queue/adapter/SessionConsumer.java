@@ -233,7 +233,7 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     try {
       task.run();
     } catch (RuntimeException e) {
-      LOG.error("The queue's adapter failed; it reconnects", e);
+      LOG.error("Unexpected error while consuming from the queue; reconnecting", e);
       S current = session;
       if (current != null) {
         abandon(current);

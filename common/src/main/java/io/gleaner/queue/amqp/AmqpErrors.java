@@ -50,10 +50,10 @@ final class AmqpErrors {
       List.of(
           Map.entry(MissedHeartbeatException.class, "it sent no heartbeat"),
           Map.entry(MalformedFrameException.class, "what it sends is not AMQP, whose port is 5672"),
-          Map.entry(UnknownHostException.class, "no address is known for this name"),
-          Map.entry(NoRouteToHostException.class, "no route leads to it"),
-          Map.entry(SocketTimeoutException.class, "it took too long"),
-          Map.entry(TimeoutException.class, "it took too long"),
+          Map.entry(UnknownHostException.class, "unknown host"),
+          Map.entry(NoRouteToHostException.class, "no route to host"),
+          Map.entry(SocketTimeoutException.class, "timed out"),
+          Map.entry(TimeoutException.class, "timed out"),
           Map.entry(EOFException.class, "it closed the connection"));
 
   /**
@@ -76,8 +76,8 @@ final class AmqpErrors {
       // The broker did not explicitly reject the login. A broker that was frozen or is shutting
       // down can also close the connection at this point.
       return GleanerException.unreachable(
-          ("%s closed the connection while it looked at the user %s: it may not be ready; if it"
-                  + " stays so, check the name and password.")
+          ("%s closed the connection while authenticating the user %s. It may not be"
+                  + " ready yet; if this continues, check the name and password.")
               .formatted(broker, user),
           error);
     }
@@ -90,8 +90,8 @@ final class AmqpErrors {
         && behind(error, EOFException.class) == null
         && behind(error, SocketException.class) == null) {
       return GleanerException.configuration(
-          ("%s offers no TLS connection that can be trusted (%s): its certificate must be valid for"
-                  + " this name and known to Java's trust store.")
+          ("%s failed the TLS handshake (%s): its certificate must be valid for this host"
+                  + " name and known to Java's trust store.")
               .formatted(broker, why),
           error);
     }
@@ -102,8 +102,8 @@ final class AmqpErrors {
     int code = code(error);
     if (code == AMQP.NOT_ALLOWED || code == AMQP.ACCESS_REFUSED || code == AMQP.NOT_FOUND) {
       return GleanerException.configuration(
-          ("%s has no virtual host %s that the user %s may use (%s): correct the name, or permit it:"
-                  + " %s.")
+          ("%s has no virtual host %s that the user %s may use (%s): correct the name, or"
+                  + " grant access with: %s.")
               .formatted(broker, address.virtualHost(), user, why, permissionCommand(address)),
           error);
     }
@@ -139,7 +139,7 @@ final class AmqpErrors {
       BrokerAddress address, String permission, String what, Throwable error) {
     String why = reason(error);
     return GleanerException.configuration(
-        "The user %s has no %s permission to %s on the broker at %s (%s). Give it: %s."
+        "The user %s has no %s permission to %s on the broker at %s (%s). Grant it with: %s."
             .formatted(
                 address.user(), permission, what, address.place(), why, permissionCommand(address)),
         error);

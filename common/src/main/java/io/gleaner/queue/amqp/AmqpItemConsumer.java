@@ -71,7 +71,10 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
   private void ended(BrokerSession broken, ShutdownSignalException cause) {
     if (session() == broken) {
       broken.end();
-      String why = cause.isInitiatedByApplication() ? "no answer came" : AmqpErrors.reason(cause);
+      String why =
+          cause.isInitiatedByApplication()
+              ? "the broker did not answer in time"
+              : AmqpErrors.reason(cause);
       String place = connections.address().place();
       down("The connection to the broker at %s was lost: %s.".formatted(place, why));
       connectLater();

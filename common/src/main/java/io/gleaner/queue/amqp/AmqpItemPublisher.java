@@ -247,8 +247,9 @@ public final class AmqpItemPublisher implements ItemPublisher {
   private GleanerException lost(Exception cause) {
     if (AmqpErrors.tooLarge(cause)) {
       return GleanerException.configuration(
-          ("The broker at %s takes no item as large as this: %s. Raise max_message_size there, or"
-                  + " give the item as the name of a file.")
+          ("The broker at %s takes no item as large as this: %s. Raise the broker's"
+                  + " max_message_size, or put the data in a file and use the file's name as the"
+                  + " item.")
               .formatted(broker.place(), AmqpErrors.reason(cause)));
     }
     return AmqpErrors.requestFailed(broker, "Publishing to the queue " + queue, cause);

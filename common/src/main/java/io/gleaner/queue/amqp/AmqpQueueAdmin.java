@@ -138,7 +138,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     try {
       // The fetched message is requeued when this request's channel closes.
       return ask(
-          "Looking into the queue " + queue,
+          "Reading from the queue " + queue,
           channel -> {
             GetResponse first = channel.basicGet(queue, false);
             return first == null ? 0 : first.getMessageCount() + 1L;
@@ -156,7 +156,8 @@ public final class AmqpQueueAdmin implements QueueAdmin {
 
   private GleanerException unresponsiveError() {
     return GleanerException.unreachable(
-        "The queue %s on the broker at %s does not answer: most of the nodes that keep it may be down."
+        ("The queue %s on the broker at %s does not answer: most of the nodes that keep it"
+                + " may be down.")
             .formatted(names.items(), place),
         null);
   }
@@ -167,7 +168,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
    */
   private long counted(String queue) {
     return ask(
-        "Looking for the queue " + queue,
+        "Looking up the queue " + queue,
         channel -> channel.queueDeclarePassive(queue).getMessageCount());
   }
 

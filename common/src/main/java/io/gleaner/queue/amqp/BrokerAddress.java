@@ -32,9 +32,10 @@ record BrokerAddress(
     String path = Objects.requireNonNullElse(uri.getRawPath(), "").replaceFirst("^/", "");
     if (login.isEmpty() || path.indexOf('/') >= 0) {
       throw GleanerException.configuration(
-          "The broker's address must look like amqp://user:password@host:port/virtual-host (or"
-              + " amqps://), with other characters than letters and digits percent-encoded in user,"
-              + " password and virtual host.");
+          "The broker's address must look like"
+              + " amqp://user:password@host:port/virtual-host (or amqps://). In the user,"
+              + " password and virtual host, percent-encode every character that is not a letter"
+              + " or digit.");
     }
     Authority authority = login.get();
     return new BrokerAddress(

@@ -293,7 +293,7 @@ final class BrokerSession implements Lanes {
     reportHolding();
     for (Lane lane : List.copyOf(lanes.values())) {
       if (lane.getChannel().equals(channel) && lanes.remove(lane.number, lane)) {
-        String why = refusal("go on consuming from", cause);
+        String why = refusal("continue consuming from", cause);
         consumer.report(new QueueEvent.LaneLost(lane.number, why));
       }
     }

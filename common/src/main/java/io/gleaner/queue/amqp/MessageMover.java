@@ -142,7 +142,7 @@ final class MessageMover implements AutoCloseable {
       }
       boolean foreign = queue.equals(connections.queues().foreign());
       String use =
-          "%s in the queue %s by the exchange amq.default"
+          "%s in the queue %s through the exchange amq.default"
               .formatted(foreign ? "set a message aside" : "unpack a message", queue);
       throw AmqpErrors.forbidden(connections.address(), "write", use, e);
     }

@@ -51,7 +51,8 @@ record RedeliveryCheck(AmqpConnections connections, Map<String, Object> argument
       if (DeclarationErrors.isRefusal(e)) {
         throw DeclarationErrors.explain(connections.address(), scratch, e);
       }
-      throw AmqpErrors.requestFailed(connections.address(), "Trying out a scratch queue", e);
+      throw AmqpErrors.requestFailed(
+          connections.address(), "Testing redelivery on a scratch queue", e);
     }
   }
 

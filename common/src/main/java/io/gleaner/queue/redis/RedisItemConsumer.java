@@ -82,7 +82,7 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
 
   @Override
   protected void abandon(StreamSession broken) {
-    down("The connection to the queue was given up.");
+    down("The connection to the queue was closed after an unexpected error.");
     disconnect();
     connect();
   }

@@ -24,6 +24,6 @@ class ExaminationTest {
         .singleElement()
         .extracting(Finding::remedy)
         .asString()
-        .contains("make room");
+        .contains("free some space");
   }
 }

@@ -172,7 +172,7 @@ class RedisLedgerFaultTest extends OwnRedis {
     redis.del("gleaner:{faults}:" + list);
     assertThatThrownBy(() -> ledger.results(0, 1_000))
         .isInstanceOf(GleanerException.class)
-        .hasMessageStartingWith("1 results of job faults that nobody has collected are not in");
+        .hasMessageStartingWith("1 uncollected results of job faults are missing from Redis");
   }
 
   @Test

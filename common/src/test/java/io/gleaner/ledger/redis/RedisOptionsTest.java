@@ -45,10 +45,10 @@ class RedisOptionsTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "redis://:secret@host/abc, 'ends with /abc, which is no number'",
-    "redis://:secret@host/1/2, 'ends with /1/2, which is no number'",
-    "redis://:secret@host?durability=all, none of appendonly",
-    "redis://:secret@host?durability=replicas:0, none of appendonly",
+    "redis://:secret@host/abc, 'ends with /abc, which is not a Redis database number'",
+    "redis://:secret@host/1/2, 'ends with /1/2, which is not a Redis database number'",
+    "redis://:secret@host?durability=all, must be appendonly",
+    "redis://:secret@host?durability=replicas:0, must be appendonly",
     "redis://:secret@host?timeout=5s, none of cacertfile",
   })
   void anythingElseIsAConfigurationErrorThatShowsNoSecret(String uri, String why) {

@@ -46,7 +46,7 @@ class ConfirmWindowTest {
     assertThatThrownBy(impatient::awaitAll)
         .isInstanceOfSatisfying(
             GleanerException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.TRANSIENT))
-        .hasMessage("The broker confirms no items.");
+        .hasMessage("Timed out waiting for the broker to confirm published items.");
   }
 
   @Test

@@ -76,7 +76,7 @@ class AmqpTlsTest {
   private static void assertUntrusted(KeyStore server, SSLContext trust) throws Exception {
     GleanerException refused = connecting(server, trust);
     assertThat(refused.kind()).isEqualTo(ErrorKind.CONFIGURATION);
-    assertThat(refused).hasMessageContaining("no TLS connection that can be trusted");
+    assertThat(refused).hasMessageContaining("failed the TLS handshake");
   }
 
   private static GleanerException connecting(KeyStore server, SSLContext trust) throws Exception {

@@ -136,7 +136,7 @@ class ManifestReaderTest {
         "lease: 30s|lease: 30|must be a duration, as in 500ms, 30s or 5m, not the number 30.",
         "lease: 30s|lease: 1s|f.yaml:13:3: spec.lease: must be at least 3s.",
         "lease: 30s|completions: 3|spec.completions: there is no such field.",
-        "action: Ignore|action: Skip|spec.onExit[0]: '75=Skip' is no rule for failures",
+        "action: Ignore|action: Skip|spec.onExit[0]: '75=Skip' is not a valid failure rule",
         "concurrency: 2|concurrency: 0|spec.handler.concurrency: must be between 1 and 1000",
         "concurrency: 2|classpath: a.jar|spec.handler.classpath: names a Java handler: give that or",
         "concurrency: 2|stream: true\\n    stdin: true|spec.handler.stdin: is for a command that is",
