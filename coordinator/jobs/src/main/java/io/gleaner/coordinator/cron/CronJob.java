@@ -7,26 +7,26 @@ import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A CronJob, without its status.
- *
- * @param name metadata.name; begins the names of its Jobs
- * @param creationTimestamp in whole seconds; nothing before it is ever scheduled
- * @param deleting whether it is being deleted: its status is kept up, nothing is started
- * @param localZone the zone for a schedule without timeZone
+ * A CronJob's metadata and spec, without its status.
+ * @param name the CronJob's metadata.name, which is also the prefix of its Jobs' names
+ * @param creationTimestamp when the CronJob was created, in whole seconds; no Job is scheduled for an earlier time
+ * @param deleting whether the CronJob is being deleted, in which case its status is still updated but no Job is started
+ * @param localZone the time zone to use if the spec has no timeZone
  */
 public record CronJob(
     String name, Instant creationTimestamp, boolean deleting, ZoneId localZone, CronJobSpec spec) {
-  /** Cuts the creation time to whole seconds, as the API server does. */
+  /**
+   * Truncates the creation time to whole seconds, as the API server does.
+   */
   public CronJob {
     creationTimestamp = creationTimestamp.truncatedTo(ChronoUnit.SECONDS);
   }
 
   /**
-   * A Job as it is seen now, known by its name.
-   *
-   * @param controlled whether the CronJob is its controller; others only take names away
-   * @param startTime null while it has not started
-   * @param completionTime null unless it is complete
+   * A snapshot of one Job, as input to the CronJob reconciler.
+   * @param controlled whether this CronJob owns the Job; other Jobs matter only because their names are taken
+   * @param startTime when the Job started, or null if it has not
+   * @param completionTime when the Job completed, or null if it is not complete
    */
   public record ObservedJob(
       String name,
@@ -34,9 +34,13 @@ public record CronJob(
       State state,
       @Nullable Instant startTime,
       @Nullable Instant completionTime) {
-    /** What has become of a Job, by its conditions. */
+    /**
+     * Whether and how a Job has finished, according to its conditions.
+     */
     public enum State implements KubernetesWord {
-      /** Neither Complete nor Failed is true: it waits, runs, is suspended, or is about to end. */
+      /**
+       * The Job is neither Complete nor Failed: it is pending, running, suspended or about to finish.
+       */
       UNFINISHED,
       COMPLETE,
       FAILED

@@ -26,19 +26,24 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The CronJob controller, after that of Kubernetes 1.36: compares what is wanted with what is seen,
- * and says what to do. Reconciling again without a change does nothing but tell the same events.
+ * The CronJob controller, modelled on Kubernetes 1.36. It compares a CronJob's spec with the observed Jobs and returns the actions to take. Reconciling again when nothing has changed produces no actions, though it may repeat events.
  */
 public final class CronJobReconciler {
-  /** Kubernetes' CronJobScheduledTimestampAnnotation. */
+  /**
+   * The annotation that records the time for which a Job was scheduled. Kubernetes calls it {@code CronJobScheduledTimestampAnnotation}.
+   */
   static final String SCHEDULED_TIMESTAMP = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
-  /** Go's RFC1123Z. */
+  /**
+   * Formats times like Go's {@code time.RFC1123Z}, which Kubernetes uses in event messages.
+   */
   private static final DateTimeFormatter RFC1123 =
       DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss Z", Locale.ENGLISH)
           .withZone(ZoneOffset.UTC);
 
-  /** By start, those that never started last; by name where that says nothing. */
+  /**
+   * Orders Jobs by start time and then by name. Jobs that never started come last.
+   */
   private static final Comparator<ObservedJob> OLDEST_FIRST =
       comparing(ObservedJob::startTime, nullsLast(naturalOrder())).thenComparing(ObservedJob::name);
 
@@ -65,12 +70,9 @@ public final class CronJobReconciler {
   }
 
   /**
-   * Decides.
-   *
-   * @param status what the last reconciliation returned, {@link CronJobStatus#NEW} at first
-   * @param observed every Job that the CronJob controls, and those that have a name it could use.
-   *     All actions that were returned before must have had their effect in it, or a Job that was
-   *     just started counts as missing.
+   * Computes the CronJob's next status, and the actions and events that go with it.
+   * @param status the status from the previous reconciliation, or {@link CronJobStatus#NEW} for the first
+   * @param observed every Job that the CronJob owns, and any other Job whose name the CronJob might use. The list must already reflect all actions returned earlier, or a Job that was just created is reported as missing.
    */
   public static CronJobDecision reconcile(
       CronJob cronJob, CronJobStatus status, List<ObservedJob> observed, Instant now) {
@@ -79,13 +81,13 @@ public final class CronJobReconciler {
 
   private CronJobDecision decide() {
     List<ObservedJob> own = observed.stream().filter(ObservedJob::controlled).toList();
-    trim(own, State.COMPLETE, spec.successfulJobsHistoryLimit());
-    trim(own, State.FAILED, spec.failedJobsHistoryLimit());
-    // Those that were just trimmed are still seen: how they ended counts.
-    own.forEach(this::see);
-    Set<String> there = own.stream().map(ObservedJob::name).collect(Collectors.toSet());
-    List<String> missing = active.stream().filter(name -> !there.contains(name)).toList();
-    missing.forEach(name -> tell(Reason.MISSING_JOB, name));
+    trimHistory(own, State.COMPLETE, spec.successfulJobsHistoryLimit());
+    trimHistory(own, State.FAILED, spec.failedJobsHistoryLimit());
+    // This includes the Jobs just selected for deletion, because their results still affect the status.
+    own.forEach(this::updateStatusFrom);
+    Set<String> existing = own.stream().map(ObservedJob::name).collect(Collectors.toSet());
+    List<String> missing = active.stream().filter(name -> !existing.contains(name)).toList();
+    missing.forEach(name -> addEvent(Reason.MISSING_JOB, name));
     active.removeAll(missing);
     Optional<Duration> requeueAfter =
         cronJob.deleting() ? Optional.empty() : schedule().flatMap(this::start);
@@ -95,9 +97,7 @@ public final class CronJobReconciler {
   }
 
   /**
-   * When to reconcile after spec.schedule or spec.timeZone was changed: not at once, as Kubernetes
-   * has it, but at the next time of the new schedule, if it names one. A timer that is set already
-   * stays set.
+   * Returns the delay until the next reconciliation after spec.schedule or spec.timeZone has changed. As in Kubernetes, that reconciliation is not immediate but happens at the next time of the new schedule, and the caller should keep any timer that is already set. The result is empty if the schedule is invalid or has no next time.
    */
   public static Optional<Duration> afterScheduleChange(
       CronJob cronJob, CronJobStatus status, Instant now) {
@@ -109,33 +109,36 @@ public final class CronJobReconciler {
     }
   }
 
-  private void tell(Reason reason, Object... about) {
-    events.add(CronJobEvent.of(reason, about));
+  private void addEvent(Reason reason, Object... arguments) {
+    events.add(CronJobEvent.of(reason, arguments));
   }
 
   private void delete(String name) {
     actions.add(new CronJobAction.Delete(name));
     active.remove(name);
-    tell(Reason.SUCCESSFUL_DELETE, name);
+    addEvent(Reason.SUCCESSFUL_DELETE, name);
   }
 
-  /** Deletes the oldest of the Jobs that ended so, but for so many. */
-  private void trim(List<ObservedJob> jobs, State ended, int limit) {
+  /**
+   * Deletes the oldest Jobs in the given final state, keeping at most {@code limit} of them.
+   */
+  private void trimHistory(List<ObservedJob> jobs, State ended, int limit) {
     List<ObservedJob> kept =
         jobs.stream().filter(job -> job.state() == ended).sorted(OLDEST_FIRST).toList();
     kept.subList(0, Math.max(0, kept.size() - limit)).forEach(job -> delete(job.name()));
   }
 
-  /** Brings the status up to what is seen of a Job. */
-  private void see(ObservedJob job) {
+  /**
+   * Updates the list of active Jobs and lastSuccessfulTime from one observed Job.
+   */
+  private void updateStatusFrom(ObservedJob job) {
     if (job.state() != State.UNFINISHED) {
       if (active.remove(job.name())) {
-        tell(Reason.SAW_COMPLETED_JOB, job.name(), job.state().text());
+        addEvent(Reason.SAW_COMPLETED_JOB, job.name(), job.state().text());
       }
     } else if (!active.contains(job.name())) {
-      // Not adopted: Kubernetes does not either, so that what somebody started by hand stands in
-      // nobody's way.
-      tell(Reason.UNEXPECTED_JOB, job.name());
+      // As in Kubernetes, the Job is not added to the active list, so a manually started Job never blocks a scheduled one.
+      addEvent(Reason.UNEXPECTED_JOB, job.name());
     }
     Instant completed = job.completionTime();
     if (completed != null
@@ -144,43 +147,47 @@ public final class CronJobReconciler {
     }
   }
 
-  /** What to go by, if anything. The order of the checks decides which event is told. */
+  /**
+   * Returns the parsed schedule, or empty if the CronJob is suspended or its schedule or time zone is invalid. The order of the checks determines which event is reported.
+   */
   private Optional<Schedule> schedule() {
     String timeZone = spec.timeZone();
     if (timeZone != null && ScheduleParser.zone(timeZone, cronJob.localZone()).isEmpty()) {
-      tell(Reason.UNKNOWN_TIME_ZONE, quoted(timeZone), ScheduleParser.unknownZone(timeZone));
+      addEvent(Reason.UNKNOWN_TIME_ZONE, quoted(timeZone), ScheduleParser.unknownZone(timeZone));
       return Optional.empty();
     }
     if (spec.suspend()) {
       return Optional.empty();
     }
     if (spec.namesZone()) {
-      tell(Reason.UNSUPPORTED_SCHEDULE, quoted(spec.schedule()));
+      addEvent(Reason.UNSUPPORTED_SCHEDULE, quoted(spec.schedule()));
     }
     try {
       return Optional.of(spec.due(cronJob.localZone()));
     } catch (IllegalArgumentException e) {
-      tell(Reason.UNPARSEABLE_SCHEDULE, quoted(spec.schedule()), String.valueOf(e.getMessage()));
+      addEvent(Reason.UNPARSEABLE_SCHEDULE, quoted(spec.schedule()), String.valueOf(e.getMessage()));
       return Optional.empty();
     }
   }
 
-  /** Starts the Job that is due, if nothing is against it; returns when to look again. */
+  /**
+   * Starts the Job that is due, if the starting deadline and the concurrency policy allow it. Returns the delay until the next reconciliation, or empty if no timer is needed.
+   */
   private Optional<Duration> start(Schedule schedule) {
     MissedStarts missed = MissedStarts.find(cronJob, lastScheduleTime, schedule, now, true);
-    if (missed.neverComes()) {
-      tell(Reason.INVALID_SCHEDULE, spec.schedule());
+    if (missed.neverDue()) {
+      addEvent(Reason.INVALID_SCHEDULE, spec.schedule());
       return Optional.empty();
     }
     Instant due = missed.mostRecent();
     if (due != null) {
       if (missed.areTooMany()) {
-        tell(Reason.TOO_MANY_MISSED_TIMES);
+        addEvent(Reason.TOO_MANY_MISSED_TIMES);
       }
-      // Two times in one minute, as @every 30s has them, share a name, as they do in Kubernetes.
+      // The name contains the scheduled minute. As in Kubernetes, two times in the same minute (possible with "@every 30s") get the same name.
       String name = cronJob.name() + "-" + due.getEpochSecond() / 60;
       boolean running = active.contains(name) || due.equals(lastScheduleTime);
-      if (!isTooLate(due) && !running && makesRoom() && !start(name, due)) {
+      if (!isTooLate(due) && !running && applyConcurrencyPolicy() && !start(name, due)) {
         return Optional.empty();
       }
     }
@@ -191,39 +198,43 @@ public final class CronJobReconciler {
     Long deadline = spec.startingDeadlineSeconds();
     boolean late = deadline != null && MissedStarts.after(due, deadline).isBefore(now);
     if (late) {
-      tell(Reason.MISS_SCHEDULE, RFC1123.format(due));
+      addEvent(Reason.MISS_SCHEDULE, RFC1123.format(due));
     }
     return late;
   }
 
-  /** Applies the concurrency policy; false if no Job may be started beside the active ones. */
-  private boolean makesRoom() {
+  /**
+   * Applies the concurrency policy. Replace deletes the active Jobs, and Forbid makes this method return false while a Job is active.
+   */
+  private boolean applyConcurrencyPolicy() {
     if (spec.concurrencyPolicy() == ConcurrencyPolicy.REPLACE) {
       List.copyOf(active).forEach(this::delete);
     }
     boolean forbidden = spec.concurrencyPolicy() == ConcurrencyPolicy.FORBID && !active.isEmpty();
     if (forbidden) {
-      tell(Reason.JOB_ALREADY_ACTIVE);
+      addEvent(Reason.JOB_ALREADY_ACTIVE);
     }
     return !forbidden;
   }
 
-  /** False if somebody else's Job has the name: Kubernetes then waits until something happens. */
+  /**
+   * Creates the Job for a scheduled time and marks it active. Returns false if a Job that this CronJob does not own already has the name; Kubernetes then sets no timer and waits for the next change.
+   */
   private boolean start(String name, Instant due) {
     boolean deleted = actions.contains(new CronJobAction.Delete(name));
-    Optional<ObservedJob> namesake =
+    Optional<ObservedJob> sameName =
         observed.stream().filter(job -> job.name().equals(name) && !deleted).findFirst();
-    if (namesake.isEmpty()) {
-      // Told in the CronJob's timeZone; without one in UTC, which is what no name stands for.
+    if (sameName.isEmpty()) {
+      // The annotation gives the time in the CronJob's timeZone, or in UTC (the empty zone name) if there is none.
       String timeZone = spec.timeZone() == null ? "" : spec.timeZone();
       var zone = ScheduleParser.zone(timeZone, cronJob.localZone()).orElse(ZoneOffset.UTC);
       String time = DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(due.atZone(zone));
       actions.add(new CronJobAction.Create(name, Map.of(SCHEDULED_TIMESTAMP, time)));
-      tell(Reason.SUCCESSFUL_CREATE, name);
-    } else if (!namesake.get().controlled()) {
+      addEvent(Reason.SUCCESSFUL_CREATE, name);
+    } else if (!sameName.get().controlled()) {
       return false;
     }
-    // One that was started before, and forgotten, only gets its place in the status.
+    // If our own Job of this name already exists but was missing from the status, it is only added to the status.
     active.add(name);
     lastScheduleTime = due;
     return true;

@@ -9,12 +9,10 @@ import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is wanted of a CronJob, with the names of Kubernetes' CronJobSpec. The template of its Jobs
- * is not here: the reconciler never looks into it.
- *
- * @param schedule five fields or a macro, as {@link ScheduleParser#parse} takes them
- * @param timeZone the zone that the schedule is meant in; null for {@link CronJob#localZone}
- * @param startingDeadlineSeconds how many seconds late a Job may still start; null for any
+ * The fields of Kubernetes' CronJobSpec, with the same names. The Job template is omitted because the reconciler never reads it.
+ * @param schedule five cron fields or a macro such as {@code @daily}, as accepted by {@link ScheduleParser#parse}
+ * @param timeZone the time zone of the schedule, or null to use {@link CronJob#localZone}
+ * @param startingDeadlineSeconds how many seconds after its scheduled time a Job may still start, or null for no limit
  */
 public record CronJobSpec(
     String schedule,
@@ -24,11 +22,17 @@ public record CronJobSpec(
     boolean suspend,
     int successfulJobsHistoryLimit,
     int failedJobsHistoryLimit) {
-  /** What to do when a Job is due while an earlier one still runs. */
+  /**
+   * What to do when a Job is due while an earlier one is still running.
+   */
   public enum ConcurrencyPolicy implements KubernetesWord {
-    /** They run side by side. */
+    /**
+     * The new Job runs concurrently with the earlier ones.
+     */
     ALLOW,
-    /** The new one is not started; if it is still the latest due when the old one ends, it is. */
+    /**
+     * The new Job does not start while an earlier one is running. It starts afterwards if its scheduled time is still the most recent one.
+     */
     FORBID,
     REPLACE
   }
@@ -44,8 +48,7 @@ public record CronJobSpec(
       @Nullable Integer failedJobsHistoryLimit) {}
 
   /**
-   * Reads the {@code spec} of a batch/v1 CronJob, with Kubernetes' defaults; throws as {@link
-   * GoJson#read}. Values are not checked: {@link CronJobValidation} does that.
+   * Reads the {@code spec} of a batch/v1 CronJob and fills in Kubernetes' defaults. A malformed spec causes the same exception as in {@link GoJson#read}. Values are not checked here but in {@link CronJobValidation}.
    */
   public static CronJobSpec read(JsonNode sent) {
     SentCronJobSpec spec = GoJson.read("spec", sent, SentCronJobSpec.class);
@@ -53,7 +56,7 @@ public record CronJobSpec(
         requireNonNullElse(spec.schedule, ""),
         spec.timeZone,
         spec.startingDeadlineSeconds,
-        // An unknown one is refused before; to Kubernetes' controller it is as good as Allow.
+        // Validation rejects an unknown policy. If one gets here, it is treated as Allow, as in Kubernetes' controller.
         KubernetesWord.of(ConcurrencyPolicy.values(), String.valueOf(spec.concurrencyPolicy))
             .orElse(ConcurrencyPolicy.ALLOW),
         requireNonNullElse(spec.suspend, false),
@@ -62,20 +65,22 @@ public record CronJobSpec(
   }
 
   /**
-   * When its Jobs are due, by the clock of a zone if it names none.
-   *
-   * @throws IllegalArgumentException in the API server's words, if the schedule cannot be read
+   * Parses this CronJob's schedule.
+   * @param localZone the time zone to use if the spec names none
+   * @throws IllegalArgumentException with the API server's message, if the schedule is invalid
    */
   public Schedule due(ZoneId localZone) {
     if (timeZone == null) {
       return ScheduleParser.parse(schedule, localZone);
     }
-    // Kubernetes puts it before the schedule, whose blanks at the start then count for nothing.
+    // Kubernetes prefixes the schedule with "TZ=zone ", which makes its parser ignore leading white space. Trimming has the same effect.
     String text = namesZone() ? schedule : ScheduleParser.trim(schedule);
     return ScheduleParser.parse(text, ScheduleParser.zone(timeZone, localZone).orElse(localZone));
   }
 
-  /** Whether there is a time zone in the schedule itself. */
+  /**
+   * Returns whether the schedule text contains its own time zone, given with {@code TZ=} or {@code CRON_TZ=}.
+   */
   boolean namesZone() {
     return schedule.contains("TZ");
   }

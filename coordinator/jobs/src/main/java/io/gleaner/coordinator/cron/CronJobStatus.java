@@ -10,17 +10,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has become of a CronJob, with the names of Kubernetes' CronJobStatus.
- *
- * @param active the names of the Jobs that were started and not seen ended, in order of their start
- * @param lastScheduleTime for what time the last Job was started; null if none ever was
+ * The status of a CronJob, with the field names of Kubernetes' CronJobStatus.
+ * @param active the names of the Jobs that were started and have not been seen to finish, oldest first
+ * @param lastScheduleTime the scheduled time of the most recently started Job, or null if none has been started
  */
 public record CronJobStatus(
     List<String> active, @Nullable Instant lastScheduleTime, @Nullable Instant lastSuccessfulTime) {
   /** The status of a CronJob that was never reconciled. */
   public static final CronJobStatus NEW = new CronJobStatus(List.of(), null, null);
 
-  /** The status as JSON, as Kubernetes has it. */
+  /**
+   * Converts this status to JSON in Kubernetes' format.
+   */
   public ObjectNode json() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     if (!active.isEmpty()) {
@@ -34,7 +35,9 @@ public record CronJobStatus(
     return json;
   }
 
-  /** What {@link #json} wrote; of an empty object, the status of a new CronJob. */
+  /**
+   * Parses JSON produced by {@link #json}. An empty object yields the status of a new CronJob.
+   */
   public static CronJobStatus read(JsonNode json) {
     return new CronJobStatus(
         json.path("active").valueStream().map(job -> job.path("name").asText()).toList(),

@@ -11,12 +11,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the API server refuses in a CronJob, with its messages, in its order: ValidateCronJobCreate
- * and ValidateCronJobUpdate of Kubernetes 1.36. The template of the Jobs is not looked at here.
+ * Validates a CronJob and reports the same errors, in the same order, as {@code ValidateCronJobCreate} and {@code ValidateCronJobUpdate} of Kubernetes 1.36. The Job template is not checked here.
  */
 public final class CronJobValidation {
-  /** 63 for a Job's name, less a hyphen and ten digits of minutes. */
-  private static final int LONGEST_NAME = 52;
+  /**
+   * A Job's name may have 63 characters, and the CronJob appends 11 to its own name: a hyphen and up to ten digits for the scheduled minute.
+   */
+  private static final int MAX_NAME_LENGTH = 52;
 
   private static final String SCHEDULE = "spec.schedule";
   private static final String TIME_ZONE = "spec.timeZone";
@@ -32,20 +33,20 @@ public final class CronJobValidation {
     this.before = before;
   }
 
-  /** What is wrong with a new CronJob, if anything; throws as {@link CronJobSpec#read}. */
+  /**
+   * Returns the validation errors of a new CronJob, or an empty list if it is valid. A malformed spec causes the same exception as in {@link GoJson#read}.
+   */
   public static List<ValidationError> ofNew(String name, JsonNode sent) {
     CronJobValidation validation = new CronJobValidation(sent, null);
     validation.errors.name(name);
     validation.spec();
-    String detail = "must be no more than " + LONGEST_NAME + " characters";
-    validation.errors.must(name.length() <= LONGEST_NAME, "metadata.name", name, detail);
+    String detail = "must be no more than " + MAX_NAME_LENGTH + " characters";
+    validation.errors.must(name.length() <= MAX_NAME_LENGTH, "metadata.name", name, detail);
     return validation.errors.errors();
   }
 
   /**
-   * What is wrong with a changed CronJob, if anything; throws as {@link CronJobSpec#read}. What it
-   * always had is borne: a long name, a time zone in the schedule, a time zone that is not known
-   * any more.
+   * Returns the validation errors of an update to a CronJob. Three problems are tolerated if the CronJob already had them: a name that is too long, a time zone inside the schedule, and a time zone that is no longer known. A malformed spec causes the same exception as in {@link GoJson#read}.
    */
   public static List<ValidationError> ofChanged(CronJobSpec before, JsonNode sent) {
     CronJobValidation validation = new CronJobValidation(sent, before);
@@ -61,7 +62,7 @@ public final class CronJobValidation {
       timeZone(zone);
     }
     String policy = sent.path("concurrencyPolicy").asText("");
-    // The API server takes an empty one for none.
+    // The API server treats an empty concurrencyPolicy as not set.
     if (!policy.isEmpty()) {
       errors.oneOf(
           "spec.concurrencyPolicy", policy, KubernetesWord.texts(ConcurrencyPolicy.values()));

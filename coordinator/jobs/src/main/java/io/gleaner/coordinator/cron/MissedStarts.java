@@ -6,24 +6,29 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which scheduled time is due, after mostRecentScheduleTime of Kubernetes' controller.
- *
- * @param mostRecent the latest scheduled time that is not after now; null if there is none
- * @param areTooMany whether so many came since the first of them that it is worth a warning
- * @param neverComes whether the schedule names too few times to go on with (31 February)
- * @param goOnFrom the next scheduled time is the first after this
+ * The scheduled times that have passed since a CronJob last started a Job. This follows {@code mostRecentScheduleTime} in Kubernetes' controller.
+ * @param mostRecent the latest of those times, or null if none has passed
+ * @param areTooMany whether more than about 100 times have passed, which deserves a warning
+ * @param neverDue whether the schedule has no further time, as with 31 February
+ * @param searchFrom the time after which to search for the next scheduled time
  */
 record MissedStarts(
-    @Nullable Instant mostRecent, boolean areTooMany, boolean neverComes, Instant goOnFrom) {
-  /** A thousand years: what is longer than any span that matters, and short enough to add. */
-  private static final long LONGEST = Duration.ofDays(365_000).toSeconds();
+    @Nullable Instant mostRecent, boolean areTooMany, boolean neverDue, Instant searchFrom) {
+  /**
+   * The cap on the seconds that {@link #after} adds. A thousand years is longer than any real deadline, and cannot overflow an Instant.
+   */
+  private static final long MAX_SECONDS = Duration.ofDays(365_000).toSeconds();
 
-  private static final int MANY = 100;
+  private static final int MAX_MISSED_STARTS = 100;
 
-  /** Kubernetes' nextScheduleDelta: a clock may be set back a little, and the time still be due. */
-  private static final Duration ALLOWANCE = Duration.ofMillis(100);
+  /**
+   * An extra delay on each timer, so that the scheduled time has really passed even if the clock was set back slightly. Kubernetes calls it {@code nextScheduleDelta}.
+   */
+  private static final Duration TIMER_MARGIN = Duration.ofMillis(100);
 
-  /** Looks for it; with a deadline, what is too late to start was not missed. */
+  /**
+   * Finds the scheduled times between the last started Job, or else the CronJob's creation, and now. If {@code withDeadline} is true, times older than startingDeadlineSeconds are ignored.
+   */
   static MissedStarts find(
       CronJob cronJob,
       @Nullable Instant lastScheduleTime,
@@ -47,8 +52,7 @@ record MissedStarts(
           ? new MissedStarts(null, false, true, now)
           : new MissedStarts(first, false, false, first);
     }
-    // Not counted one by one, as there may be years of them: it is gone on from one interval before
-    // the last that would be due if all intervals were as the first.
+    // Years of scheduled times may have passed, so they are not enumerated. Their number is estimated from the first interval, and the search starts one interval before the estimated last time.
     long interval = Duration.between(first, second).toSeconds();
     long number = Duration.between(first, now).toSeconds() / interval + 1;
     Instant mostRecent = null;
@@ -58,24 +62,25 @@ record MissedStarts(
       next = schedule.next(next).orElse(Instant.MAX);
     }
     Instant from = mostRecent == null ? now : mostRecent;
-    return new MissedStarts(mostRecent, number > MANY, false, from);
+    return new MissedStarts(mostRecent, number > MAX_MISSED_STARTS, false, from);
   }
 
   /**
-   * How long until the next scheduled time, if there is one, by Kubernetes'
-   * nextScheduleTimeDuration: the starting deadline has no say in it.
+   * Returns the delay until the next scheduled time, or empty if there is none. As in Kubernetes' {@code nextScheduleTimeDuration}, the starting deadline is ignored.
    */
   static Optional<Duration> untilNext(
       CronJob cronJob, @Nullable Instant lastScheduleTime, Schedule schedule, Instant now) {
     MissedStarts missed = find(cronJob, lastScheduleTime, schedule, now, false);
     return schedule
-        .next(missed.goOnFrom())
-        .map(next -> Duration.between(now, next.plus(ALLOWANCE)))
+        .next(missed.searchFrom())
+        .map(next -> Duration.between(now, next.plus(TIMER_MARGIN)))
         .map(wait -> wait.isNegative() ? Duration.ZERO : wait);
   }
 
-  /** So many seconds after a time. */
+  /**
+   * Adds a positive or negative number of seconds to a time. The amount is capped at a thousand years to avoid overflow.
+   */
   static Instant after(Instant time, long seconds) {
-    return time.plusSeconds(Math.max(-LONGEST, Math.min(LONGEST, seconds)));
+    return time.plusSeconds(Math.max(-MAX_SECONDS, Math.min(MAX_SECONDS, seconds)));
   }
 }

@@ -4,10 +4,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * When a CronJob's Jobs are due. What is accepted, and what it means, is that of robfig/cron v3's
- * ParseStandard, which Kubernetes uses.
+ * The times at which a CronJob's Jobs are due. Syntax and meaning follow {@code ParseStandard} of the Go library robfig/cron v3, which Kubernetes uses.
  */
 public interface Schedule {
-  /** The next time it is due, in whole seconds; empty if there is none within five years. */
+  /**
+   * Returns the first scheduled time after the given one, in whole seconds, or empty if there is none within five years.
+   */
   Optional<Instant> next(Instant after);
 }

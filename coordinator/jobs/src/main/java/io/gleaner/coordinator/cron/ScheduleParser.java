@@ -18,8 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a schedule as ParseStandard of robfig/cron v3 does, and refuses it in its words and in
- * those of Go's library.
+ * Parses a cron schedule like {@code ParseStandard} of the Go library robfig/cron v3. Error messages match those of that library and of Go's standard library.
  */
 final class ScheduleParser {
   private static final String EVERY = "@every ";
@@ -43,8 +42,10 @@ final class ScheduleParser {
           "m", 60_000_000_000L,
           "h", 3_600_000_000_000L);
 
-  /** The database has these names, Java's copy of it leaves them out, or may be too old. */
-  private static final Map<String, ZoneId> LEFT_OUT =
+  /**
+   * Zone names that are in the IANA database but that the JDK omits, or that an older JDK does not know yet.
+   */
+  private static final Map<String, ZoneId> ZONES_MISSING_FROM_JDK =
       Map.of(
           "", ZoneOffset.UTC,
           "EST", ZoneOffset.ofHours(-5),
@@ -56,16 +57,22 @@ final class ScheduleParser {
           "Factory", ZoneOffset.UTC,
           "America/Coyhaique", ZoneOffset.ofHours(-3));
 
-  /** unicode.IsSpace. */
+  /**
+   * Matches white space as defined by Go's {@code unicode.IsSpace}.
+   */
   private static final Pattern BLANKS = Pattern.compile("\\p{IsWhite_Space}+");
 
   private static final Pattern OUTER_BLANKS =
       Pattern.compile("\\A\\p{IsWhite_Space}+|\\p{IsWhite_Space}+\\z");
 
-  /** A number and its unit, each of which may be missing. */
-  private static final Pattern MEASURE = Pattern.compile("([0-9.]*)([^0-9.]*)");
+  /**
+   * Matches one component of a duration, such as {@code 30m}. Both the number and the unit may be empty.
+   */
+  private static final Pattern DURATION_COMPONENT = Pattern.compile("([0-9.]*)([^0-9.]*)");
 
-  /** What a field may hold: the values, and names of them from the lowest on. */
+  /**
+   * The range of one cron field. {@code names} lists the names of its values, separated by spaces and starting with the lowest value.
+   */
   private record Field(int lowest, int highest, String names) {}
 
   private static final List<Field> FIELDS =
@@ -77,10 +84,8 @@ final class ScheduleParser {
           new Field(0, 6, "sun mon tue wed thu fri sat"));
 
   /**
-   * Reads a schedule: five fields, or a macro; before it possibly {@code TZ=} or {@code CRON_TZ=}
-   * and a time zone, in place of this one.
-   *
-   * @throws IllegalArgumentException with the first thing that is wrong, in the API server's words
+   * Parses a schedule that consists of five fields or a macro. An optional prefix {@code TZ=name} or {@code CRON_TZ=name} overrides {@code zone}.
+   * @throws IllegalArgumentException with the API server's message for the first error
    */
   static Schedule parse(String text, ZoneId zone) {
     must(!text.isEmpty(), "empty spec string");
@@ -88,7 +93,7 @@ final class ScheduleParser {
       return withoutZone(text, zone);
     }
     int blank = text.indexOf(' ');
-    // The original crashes; the API server answers that with an error too.
+    // robfig/cron panics on this input, and the API server turns the panic into an error.
     must(blank >= 0, "time zone without a schedule: " + text);
     String name = text.substring(text.indexOf('=') + 1, blank);
     Optional<ZoneId> named = zone(name, zone);
@@ -96,30 +101,36 @@ final class ScheduleParser {
     return withoutZone(trim(text.substring(blank)), named.orElse(zone));
   }
 
-  /** time.LoadLocation: the zone of that name in the IANA database; Local is the local one. */
+  /**
+   * Looks up a time zone in the IANA database, like Go's {@code time.LoadLocation}. The name "Local" yields {@code local}, and an unknown name yields an empty result.
+   */
   static Optional<ZoneId> zone(String name, ZoneId local) {
     if (name.equals("Local")) {
       return Optional.of(local);
     }
-    // ZoneId.of alone would take offsets too, and names of Java's own.
+    // ZoneId.of alone would also accept offsets and Java-specific names, which Go rejects.
     boolean known =
         !name.startsWith("SystemV/") && ZoneRulesProvider.getAvailableZoneIds().contains(name);
-    return known ? Optional.of(ZoneId.of(name)) : Optional.ofNullable(LEFT_OUT.get(name));
+    return known ? Optional.of(ZoneId.of(name)) : Optional.ofNullable(ZONES_MISSING_FROM_JDK.get(name));
   }
 
-  /** What is said of a name that is not known. */
+  /**
+   * Returns Go's error message for an unknown time zone name.
+   */
   static String unknownZone(String name) {
     boolean outside = name.contains("..") || name.startsWith("/") || name.startsWith("\\");
     return outside ? "time: invalid location name" : "unknown time zone " + name;
   }
 
-  private static void must(boolean holds, String refusal) {
+  private static void must(boolean holds, String message) {
     if (!holds) {
-      throw new IllegalArgumentException(refusal);
+      throw new IllegalArgumentException(message);
     }
   }
 
-  /** strings.TrimSpace. */
+  /**
+   * Removes leading and trailing white space, like Go's {@code strings.TrimSpace}.
+   */
   static String trim(String text) {
     return OUTER_BLANKS.matcher(text).replaceAll("");
   }
@@ -142,9 +153,11 @@ final class ScheduleParser {
     return new WallClockSchedule(values[0], values[1], values[2], values[3], values[4], zone);
   }
 
-  /** Parts between commas, each a star, a value or a range, possibly with a step. */
+  /**
+   * Parses one cron field into a bit set of its values. A field is a comma-separated list of stars, values and ranges, each with an optional step.
+   */
   private static long field(String text, Field field) {
-    // Empty parts count for nothing, and so does a field of commas: it never matches.
+    // Empty list elements are skipped, so a field that has only commas is accepted but never matches.
     return Arrays.stream(text.split(",", -1))
         .filter(part -> !part.isEmpty())
         .mapToLong(part -> part(part, field))
@@ -157,7 +170,7 @@ final class ScheduleParser {
     String[] rangeAndStep = part.split("/", -1);
     String[] ends = rangeAndStep[0].split("-", -1);
     boolean single = ends.length == 1;
-    // What follows a star and a hyphen is not looked at.
+    // As in robfig/cron, anything after "*-" is ignored.
     boolean star = ends[0].equals("*") || ends[0].equals("?");
     long low = star ? min : value(ends[0], field);
     must(star || ends.length <= 2, "too many hyphens: " + part);
@@ -174,7 +187,7 @@ final class ScheduleParser {
     must(low <= high, beyond.formatted(low, high, part));
     must(step != 0, "step of range should be a positive number: " + part);
     long values = star && step == 1 ? WallClockSchedule.STAR : 0;
-    // A step as long as the field leads out of it, and a longer one could lead back by an overflow.
+    // The step is capped so that adding it cannot overflow. The capped step still ends the loop.
     for (long value = low; value <= high; value += Math.min(step, max + 1L)) {
       values |= 1L << value;
     }
@@ -187,38 +200,42 @@ final class ScheduleParser {
     return named >= 0 ? named + field.lowest : number(text);
   }
 
-  /** strconv.Atoi, of numbers that are not negative. */
+  /**
+   * Parses a non-negative integer, with the error messages of Go's {@code strconv.Atoi}.
+   */
   private static long number(String text) {
-    String wrong = "failed to parse int from " + text + ": strconv.Atoi: parsing " + quoted(text);
-    must(text.matches("[+-]?[0-9]+"), wrong + ": invalid syntax");
+    String errorPrefix = "failed to parse int from " + text + ": strconv.Atoi: parsing " + quoted(text);
+    must(text.matches("[+-]?[0-9]+"), errorPrefix + ": invalid syntax");
     BigInteger number = new BigInteger(text);
-    must(number.bitLength() < Long.SIZE, wrong + ": value out of range");
+    must(number.bitLength() < Long.SIZE, errorPrefix + ": value out of range");
     must(number.signum() >= 0, "negative number (" + number + ") not allowed: " + text);
     return number.longValue();
   }
 
-  /** time.ParseDuration: {@code 1h30m}, {@code 1.5h}, {@code -2s}. */
+  /**
+   * Parses a duration such as {@code 1h30m}, {@code 1.5h} or {@code -2s}, like Go's {@code time.ParseDuration}.
+   */
   private static Duration duration(String schedule, String text) {
     boolean negative = text.startsWith("-");
-    String measures = negative || text.startsWith("+") ? text.substring(1) : text;
-    if (measures.equals("0")) {
+    String components = negative || text.startsWith("+") ? text.substring(1) : text;
+    if (components.equals("0")) {
       return Duration.ZERO;
     }
-    String wrong = "failed to parse duration " + schedule + ": time: ";
+    String errorPrefix = "failed to parse duration " + schedule + ": time: ";
     String shown = " duration " + quoted(text);
-    must(!measures.isEmpty(), wrong + "invalid" + shown);
+    must(!components.isEmpty(), errorPrefix + "invalid" + shown);
     BigInteger sum = BigInteger.ZERO;
-    Matcher measure = MEASURE.matcher(measures);
-    while (measure.find() && !measure.group().isEmpty()) {
-      String number = measure.group(1);
-      String unit = measure.group(2);
-      must(number.matches("[0-9]+[.]?[0-9]*|[.][0-9]+"), wrong + "invalid" + shown);
-      must(!unit.isEmpty(), wrong + "missing unit in" + shown);
+    Matcher component = DURATION_COMPONENT.matcher(components);
+    while (component.find() && !component.group().isEmpty()) {
+      String number = component.group(1);
+      String unit = component.group(2);
+      must(number.matches("[0-9]+[.]?[0-9]*|[.][0-9]+"), errorPrefix + "invalid" + shown);
+      must(!unit.isEmpty(), errorPrefix + "missing unit in" + shown);
       long size = NANOSECONDS.getOrDefault(unit, 0L);
-      must(size > 0, wrong + "unknown unit " + quoted(unit) + " in" + shown);
+      must(size > 0, errorPrefix + "unknown unit " + quoted(unit) + " in" + shown);
       BigDecimal signed = BigDecimal.valueOf(negative ? -size : size);
       sum = sum.add(new BigDecimal(number).multiply(signed).toBigInteger());
-      must(sum.bitLength() < Long.SIZE, wrong + "invalid" + shown);
+      must(sum.bitLength() < Long.SIZE, errorPrefix + "invalid" + shown);
     }
     return Duration.ofNanos(sum.longValue());
   }

@@ -10,27 +10,30 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Five fields: due at the full minutes whose wall time matches all of them. Each field is a set of
- * values: bit n for the value n, and {@link #STAR}.
+ * A five-field cron schedule, which is due at every full minute whose local time matches the fields. Each field is a bit set in which bit n stands for the value n; it may also contain {@link #STAR}.
  */
 record WallClockSchedule(
     long minutes, long hours, long daysOfMonth, long months, long daysOfWeek, ZoneId zone)
     implements Schedule {
-  /** One part of the field is a star, or a question mark, without a step of two or more. */
+  /**
+   * The bit that is set in a field that contains {@code *} or {@code ?} with no step or a step of 1.
+   */
   static final long STAR = 1L << 63;
 
-  private static final int YEARS = 5;
+  private static final int MAX_YEARS = 5;
 
   @Override
   public Optional<Instant> next(Instant after) {
-    return new Walk(after).next();
+    return new Search(after).next();
   }
 
   private static boolean has(long field, int value) {
     return (field >>> value & 1) == 1;
   }
 
-  /** Both days must match if one of them is a star, else one is enough. */
+  /**
+   * Applies cron's rule for days. If the day-of-month or day-of-week field is a star, both fields must match; otherwise one match is enough.
+   */
   private boolean dayMatches(ZonedDateTime wall) {
     boolean inMonth = has(daysOfMonth, wall.getDayOfMonth());
     boolean inWeek = has(daysOfWeek, wall.getDayOfWeek().getValue() % 7);
@@ -39,47 +42,47 @@ record WallClockSchedule(
   }
 
   /**
-   * The search for the next time: field by field, from the month to the minute, each stepped until
-   * it matches; a step into the next larger unit begins again.
-   *
-   * <p>Where the clocks are changed, what this finds is what robfig/cron finds, because it takes
-   * the same steps in the same order: months and days by the calendar, hours and minutes by time
-   * that passes. So a wall time that is left out is never due, and one that comes twice is due
-   * twice; but where midnight is left out a whole day may be, and where the clocks change by half
-   * an hour, an hour.
+   * A search for the next scheduled time. It advances each field in turn, from the month to the minute, until that field matches. When a field wraps around, the search starts again with the month.
+   * <p>The steps and their order are those of robfig/cron, so that results agree when clocks change for daylight saving time: months and days advance by the calendar, hours and minutes by elapsed time. A local time that is skipped is therefore never due, and one that is repeated is due twice. If midnight is skipped, a whole day may be missed, and if clocks change by half an hour, an hour may be missed.
    */
-  private final class Walk {
+  private final class Search {
     private final int lastYear;
 
-    /** Where the walk is. */
+    /**
+     * The candidate time that the search has reached.
+     */
     private ZonedDateTime at;
 
-    /** Whether a step was taken: the smaller units are at their beginning from then on. */
+    /**
+     * Whether the search has advanced at least once. The first step resets all smaller units to their lowest value.
+     */
     private boolean stepped;
 
-    Walk(Instant after) {
+    Search(Instant after) {
       at = Instant.ofEpochSecond(after.getEpochSecond() + 1).atZone(zone);
-      lastYear = at.getYear() + YEARS;
+      lastYear = at.getYear() + MAX_YEARS;
     }
 
     Optional<Instant> next() {
       while (at.getYear() <= lastYear) {
-        if (to(() -> has(months, at.getMonthValue()), this::month, () -> at.getMonthValue() == 1)
-            && to(() -> dayMatches(at), this::day, () -> at.getDayOfMonth() == 1)
-            && to(() -> has(hours, at.getHour()), this::hour, () -> at.getHour() == 0)
-            && to(() -> has(minutes, at.getMinute()), this::minute, () -> at.getMinute() == 0)
-            && to(() -> at.getSecond() == 0, this::fullMinute, () -> true)) {
+        if (advanceUntil(() -> has(months, at.getMonthValue()), this::month, () -> at.getMonthValue() == 1)
+            && advanceUntil(() -> dayMatches(at), this::day, () -> at.getDayOfMonth() == 1)
+            && advanceUntil(() -> has(hours, at.getHour()), this::hour, () -> at.getHour() == 0)
+            && advanceUntil(() -> has(minutes, at.getMinute()), this::minute, () -> at.getMinute() == 0)
+            && advanceUntil(() -> at.getSecond() == 0, this::fullMinute, () -> true)) {
           return Optional.of(at.toInstant());
         }
       }
       return Optional.empty();
     }
 
-    /** Steps until one unit matches; false if that came into the next larger unit. */
-    private boolean to(BooleanSupplier matches, Runnable step, BooleanSupplier isOver) {
+    /**
+     * Advances one field until it matches. Returns false if the field wraps around, in which case the larger fields must be checked again.
+     */
+    private boolean advanceUntil(BooleanSupplier matches, Runnable step, BooleanSupplier wrappedAround) {
       while (!matches.getAsBoolean()) {
         step.run();
-        if (isOver.getAsBoolean()) {
+        if (wrappedAround.getAsBoolean()) {
           return false;
         }
       }
@@ -88,7 +91,7 @@ record WallClockSchedule(
 
     private void month() {
       begin(at.toLocalDate().withDayOfMonth(1).atStartOfDay());
-      // Counted from the first of the month, so that a day too many rolls over, as in Go.
+      // Add the days to the first of the next month, so that a day beyond that month's end rolls over into the following month, as in Go.
       LocalDate month = at.toLocalDate().withDayOfMonth(1).plusMonths(1);
       moveTo(month.plusDays(at.getDayOfMonth() - 1L).atTime(at.toLocalTime()));
     }
@@ -98,10 +101,10 @@ record WallClockSchedule(
       LocalDateTime day = at.toLocalDateTime();
       moveTo(day.plusDays(1));
       if (!at.toLocalDateTime().isAfter(day)) {
-        // There is no such day, as there was none before 31 December 2011 in Samoa.
+        // The time zone skipped this whole day, as Samoa skipped 30 December 2011.
         moveTo(day.plusDays(2));
       }
-      // Not midnight where there is none on that day.
+      // If a clock change skipped midnight, the result is off by an hour or so. Move it to the nearest hour 0.
       int hour = at.getHour();
       at = at.plusHours(hour > 12 ? 24 - hour : -hour);
     }
@@ -124,7 +127,9 @@ record WallClockSchedule(
       at = at.plusSeconds(60 - at.getSecond());
     }
 
-    /** Before the first step, to the beginning of the unit that is stepped. */
+    /**
+     * Moves back to the start of the unit that is about to be advanced, but only before the first step of the search.
+     */
     private void begin(LocalDateTime unit) {
       if (!stepped) {
         stepped = true;
@@ -133,12 +138,10 @@ record WallClockSchedule(
     }
 
     /**
-     * To the time when the wall clock shows this; where it never does, or twice, to the one that
-     * Go's time.Date takes: by the offset that holds when it is that time in UTC, unless that leads
-     * into another offset, which is taken then.
+     * Moves the search to a local time. If a clock change skips or repeats that time, the instant is chosen as in Go's {@code time.Date}: read the local time as UTC, subtract the zone's offset at that instant, and use the offset in effect at the result.
      */
-    private void moveTo(LocalDateTime shown) {
-      long asUtc = shown.toEpochSecond(ZoneOffset.UTC);
+    private void moveTo(LocalDateTime localTime) {
+      long asUtc = localTime.toEpochSecond(ZoneOffset.UTC);
       long offset = offsetAt(asUtc - offsetAt(asUtc));
       at = Instant.ofEpochSecond(asUtc - offset).atZone(zone);
     }

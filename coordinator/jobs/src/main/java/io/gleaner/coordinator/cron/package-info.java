@@ -1,4 +1,6 @@
-/** The CronJob controller: schedules, and what to do about a CronJob's Jobs; pure functions. */
+/**
+ * The CronJob controller: pure functions that parse schedules and decide which Jobs a CronJob creates and deletes.
+ */
 @NullMarked
 package io.gleaner.coordinator.cron;
 

@@ -9,22 +9,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Back-off after failed workers: 10 s, doubling to 10 min. It holds up every start, not only that
- * of the replacement, and counts from the end of the worker that failed last.
- *
- * @param failures how many workers failed since the last success, ignored ones too
- * @param lastFailure when the last of them ended; null if there is none
+ * The delay before new workers start after a worker has failed. It is 10 s after the first failure and doubles with each further one, up to 10 min. It delays every start, not only the replacement's, and is measured from the end of the worker that failed last.
+ * @param failures the number of workers that failed since the last success, including those that the failure policy ignores
+ * @param lastFailure when the last of those workers ended, or null if none has failed
  */
 public record Backoff(int failures, @Nullable Instant lastFailure) {
-  /** Nothing has failed. */
+  /**
+   * The state without any failure, in which no start is delayed.
+   */
   public static final Backoff NONE = new Backoff(0, null);
 
-  private static final Duration FIRST = Duration.ofSeconds(10);
+  private static final Duration INITIAL_DELAY = Duration.ofSeconds(10);
 
-  private static final Duration LONGEST = Duration.ofMinutes(10);
-  private static final Duration LONGEST_OF_RESTART = Duration.ofMinutes(5);
+  private static final Duration MAX_DELAY = Duration.ofMinutes(10);
+  private static final Duration MAX_RESTART_DELAY = Duration.ofMinutes(5);
 
-  /** What follows from workers that ended: only failures after the last success are left. */
+  /**
+   * Returns this back-off updated with workers that have just ended. A success resets it, so only failures after the last success count.
+   */
   Backoff after(List<ObservedWorker> succeeded, List<ObservedWorker> failed) {
     Backoff before = succeeded.isEmpty() ? this : NONE;
     Instant success =
@@ -36,25 +38,27 @@ public record Backoff(int failures, @Nullable Instant lastFailure) {
   }
 
   /**
-   * How long a program that failed waits for its restart in place, as a kubelet has it: the first
-   * restart is immediate, then 10 s, doubling to 5 min.
-   *
-   * @param restarts how often that was done before, in a row; at least 0
-   * @param ran how long the program ran; after 10 min the delays begin anew
+   * Returns how long to wait before a failed program is restarted inside the same worker. As with a kubelet, the first restart is immediate, the second waits 10 s, and the delay then doubles up to 5 min.
+   * @param restarts the number of consecutive restarts so far, at least 0
+   * @param ran how long the program ran; after a run of 10 min or more, the restart is immediate
    */
   public static Duration beforeRestart(int restarts, Duration ran) {
-    boolean forgiven = ran.compareTo(LONGEST_OF_RESTART.multipliedBy(2)) >= 0;
-    return restarts == 0 || forgiven ? Duration.ZERO : delay(restarts, LONGEST_OF_RESTART);
+    boolean ranLongEnough = ran.compareTo(MAX_RESTART_DELAY.multipliedBy(2)) >= 0;
+    return restarts == 0 || ranLongEnough ? Duration.ZERO : delay(restarts, MAX_RESTART_DELAY);
   }
 
-  /** When the next worker may be started; null if that is not held up at all. */
-  @Nullable Instant over() {
-    return lastFailure == null ? null : lastFailure.plus(delay(failures, LONGEST));
+  /**
+   * Returns the earliest time at which another worker may start, or null if there is no delay.
+   */
+  @Nullable Instant nextStartAt() {
+    return lastFailure == null ? null : lastFailure.plus(delay(failures, MAX_DELAY));
   }
 
-  /** 10 s after the first failure, doubled with every further one. */
-  private static Duration delay(int failures, Duration longest) {
-    Duration delay = FIRST.multipliedBy(1L << Math.min(failures - 1, 10));
-    return delay.compareTo(longest) > 0 ? longest : delay;
+  /**
+   * Returns 10 s for the first failure, doubled for each further failure and capped at {@code maxDelay}.
+   */
+  private static Duration delay(int failures, Duration maxDelay) {
+    Duration delay = INITIAL_DELAY.multipliedBy(1L << Math.min(failures - 1, 10));
+    return delay.compareTo(maxDelay) > 0 ? maxDelay : delay;
   }
 }

@@ -3,14 +3,15 @@ package io.gleaner.coordinator.job;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a worker is started for; it is shown again with the worker.
- *
- * @param index its completion index; null if the Job is not Indexed
- * @param failures how many workers of this index failed before it; 0 without backoffLimitPerIndex
- * @param ignoredFailures how many more failed and were ignored; they only lengthen the delay
+ * The completion that a worker is started for. The caller stores it with the worker and passes it back in {@link ObservedWorker}.
+ * @param index the completion index, or null if the Job is not Indexed
+ * @param failures the number of earlier workers that failed on this index; always 0 without backoffLimitPerIndex
+ * @param ignoredFailures the number of earlier failures on this index that the failure policy ignored; they only lengthen the back-off
  */
 public record CompletionSlot(@Nullable Integer index, int failures, int ignoredFailures) {
-  /** The place of a worker of a Job that is not Indexed. */
+  /**
+   * The slot of every worker in a Job that is not Indexed.
+   */
   public static final CompletionSlot ANY = new CompletionSlot(null, 0, 0);
 
   static CompletionSlot of(int index) {

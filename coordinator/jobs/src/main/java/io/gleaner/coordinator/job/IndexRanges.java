@@ -9,39 +9,43 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A set of completion indexes, kept and written as ranges: {@code 0,1,4-7}. Its size depends on the
- * gaps in it, not on the number of indexes.
- *
- * @param ranges in increasing order, neither touching nor overlapping
+ * A set of completion indexes, stored and printed as ranges such as {@code 0,1,4-7}. Its memory use depends on the number of gaps, not on the number of indexes.
+ * @param ranges the ranges in increasing order; no two are adjacent or overlap
  */
 public record IndexRanges(List<Range> ranges) {
-  /** No index. */
+  /**
+   * The empty set.
+   */
   public static final IndexRanges NONE = new IndexRanges(List.of());
 
-  /** All indexes from the first to the last. */
+  /**
+   * The indexes from {@code first} to {@code last}, both inclusive.
+   */
   public record Range(int first, int last) {
     private String text() {
       return first == last ? "" + first : first + (last == first + 1 ? "," : "-") + last;
     }
   }
 
-  /** The given indexes, in any order. */
+  /**
+   * Returns the set of the given indexes, which may be in any order.
+   */
   public static IndexRanges of(Collection<Integer> indexes) {
     return NONE.with(new IndexRanges(indexes.stream().map(i -> new Range(i, i)).toList()));
   }
 
-  /** What {@link #text} wrote. */
+  /**
+   * Parses the format that {@link #text} produces.
+   */
   @JsonCreator
   public static IndexRanges parse(String text) {
     return parse(text, Integer.MAX_VALUE);
   }
 
   /**
-   * The same of what a person wrote. Kubernetes: {@code validateIndexesFormat}.
-   *
-   * @param completions how many indexes there are
-   * @throws IllegalArgumentException in the API server's words, if it is not of that form, or not
-   *     in increasing order
+   * Parses and validates indexes that a user wrote in a manifest, like Kubernetes' {@code validateIndexesFormat}.
+   * @param completions the number of indexes in the Job; every index must be below it
+   * @throws IllegalArgumentException with the API server's message, if the text is malformed or an index is too large or out of order
    */
   public static IndexRanges parse(String text, int completions) {
     List<Range> ranges = new ArrayList<>();
@@ -75,18 +79,20 @@ public record IndexRanges(List<Range> ranges) {
   }
 
   private static int index(String text, int completions) {
-    String wrong = "too large index: ";
+    String problem = "too large index: ";
     try {
       if (Long.parseLong(text) < completions) {
         return Integer.parseInt(text);
       }
     } catch (NumberFormatException e) {
-      wrong = "cannot convert string to integer for index: ";
+      problem = "cannot convert string to integer for index: ";
     }
-    throw new IllegalArgumentException(wrong + TextNode.valueOf(text));
+    throw new IllegalArgumentException(problem + TextNode.valueOf(text));
   }
 
-  /** The indexes of both. */
+  /**
+   * Returns the union of this set and {@code other}.
+   */
   public IndexRanges with(IndexRanges other) {
     List<Range> sorted = new ArrayList<>(ranges);
     sorted.addAll(other.ranges);
@@ -103,7 +109,9 @@ public record IndexRanges(List<Range> ranges) {
     return new IndexRanges(List.copyOf(merged));
   }
 
-  /** Those below a bound. */
+  /**
+   * Returns the subset of indexes that are less than {@code bound}.
+   */
   public IndexRanges below(int bound) {
     return new IndexRanges(
         ranges.stream()
@@ -112,22 +120,30 @@ public record IndexRanges(List<Range> ranges) {
             .toList());
   }
 
-  /** How many indexes they are. */
+  /**
+   * Returns the number of indexes in this set.
+   */
   public int total() {
     return ranges.stream().mapToInt(range -> range.last - range.first + 1).sum();
   }
 
-  /** Whether an index is among them. */
+  /**
+   * Returns whether this set contains the index.
+   */
   public boolean has(int index) {
     return ranges.stream().anyMatch(range -> range.first <= index && index <= range.last);
   }
 
-  /** How many indexes are in both. */
+  /**
+   * Returns the number of indexes that are in both this set and {@code other}.
+   */
   public int overlap(IndexRanges other) {
     return total() + other.total() - with(other).total();
   }
 
-  /** The lowest indexes below a bound that are not among these; {@code count} of them at most. */
+  /**
+   * Returns the lowest indexes below {@code bound} that are not in this set, at most {@code count} of them.
+   */
   public List<Integer> missing(int count, int bound) {
     List<Integer> missing = new ArrayList<>();
     List<Range> taken = new ArrayList<>(below(bound).ranges);
@@ -142,7 +158,9 @@ public record IndexRanges(List<Range> ranges) {
     return missing;
   }
 
-  /** As Kubernetes writes {@code status.completedIndexes}: two neighbours are no range. */
+  /**
+   * Formats this set like Kubernetes' {@code status.completedIndexes}. A range of two indexes is written as {@code 0,1}, not {@code 0-1}.
+   */
   public String text() {
     return ranges.stream().map(Range::text).collect(Collectors.joining(","));
   }

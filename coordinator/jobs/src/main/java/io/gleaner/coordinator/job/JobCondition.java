@@ -4,23 +4,32 @@ import io.gleaner.item.KubernetesWord;
 import java.time.Instant;
 
 /**
- * One thing that is true of a Job, or was: only Suspended ever becomes false again. The reason is
- * one word, by Kubernetes' names.
+ * One entry of a Job's {@code status.conditions}. Once a condition is true it stays true, except for Suspended. The reason is one of Kubernetes' CamelCase names, such as {@code DeadlineExceeded}.
  */
 public record JobCondition(
     ConditionType type, boolean status, String reason, String message, Instant since) {
-  /** As many have succeeded as are wanted, and all have ended. */
+  /**
+   * The reason given when the required number of workers have succeeded and none is still active.
+   */
   public static final String COMPLETIONS_REACHED = "CompletionsReached";
 
-  /** What may be true of a Job, by Kubernetes' names; what says most comes first. */
+  /**
+   * Kubernetes' types of Job condition. If several are true, the one declared first is shown as the Job's status.
+   */
   public enum ConditionType implements KubernetesWord {
     COMPLETE,
     FAILED,
-    /** Its workers are stopped until it is resumed. */
+    /**
+     * The Job's workers are stopped until the Job is resumed.
+     */
     SUSPENDED,
-    /** It is going to fail, as soon as its last worker has ended. */
+    /**
+     * The Job will be marked Failed as soon as its last worker has ended.
+     */
     FAILURE_TARGET,
-    /** It is going to be complete, as soon as its last worker has ended. */
+    /**
+     * The Job will be marked Complete as soon as its last worker has ended.
+     */
     SUCCESS_CRITERIA_MET
   }
 }

@@ -5,20 +5,30 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a reconciliation comes to: a status, which is to be kept before the actions are carried out
- * in their order, and when to reconcile again although nothing happens.
+ * The result of one reconciliation of a Job.
+ * @param status the new status, which the caller must store before it carries out the actions
+ * @param actions the actions to carry out, in this order
+ * @param requeueAfter the delay after which to reconcile again even if nothing changes, or empty if no timer is needed
  */
 public record JobDecision(
     JobStatus status, List<JobAction> actions, Optional<Duration> requeueAfter) {
-  /** What the caller is to do. */
+  /**
+   * An action that the reconciler's caller must carry out.
+   */
   public sealed interface JobAction {
-    /** Start one worker for a place, which is shown again with it as long as it is observed. */
+    /**
+     * Starts one worker for a completion slot. The caller must report the same slot whenever it observes that worker.
+     */
     record Start(CompletionSlot place) implements JobAction {}
 
-    /** Ask a worker that was observed active to stop gracefully. */
+    /**
+     * Asks an active worker to stop gracefully.
+     */
     record Stop(String workerId) implements JobAction {}
 
-    /** Delete the Job and what is left of its workers: ttlSecondsAfterFinished is over. */
+    /**
+     * Deletes the Job and whatever its workers left behind, because ttlSecondsAfterFinished has expired.
+     */
     record Delete() implements JobAction {}
   }
 }

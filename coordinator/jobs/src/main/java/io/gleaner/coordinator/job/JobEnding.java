@@ -7,13 +7,17 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Why a Job ends: announced first, and final once its last worker has ended. */
+/**
+ * The reason why a Job ends. It is first recorded as the condition FailureTarget or SuccessCriteriaMet, and becomes Failed or Complete once the last worker has ended.
+ */
 record JobEnding(boolean isFailure, String reason, String message) {
-  private static Optional<JobEnding> failure(boolean there, String reason, String message) {
-    return there ? Optional.of(new JobEnding(true, reason, message)) : Optional.empty();
+  private static Optional<JobEnding> failure(boolean applies, String reason, String message) {
+    return applies ? Optional.of(new JobEnding(true, reason, message)) : Optional.empty();
   }
 
-  /** Why the Job ends, if it does before its completions are there. The first reason counts. */
+  /**
+   * Returns the reason why the Job ends before it has reached its completions, if there is one. When several reasons apply, the first in this method wins.
+   */
   static Optional<JobEnding> early(JobRound round) {
     return announced(round, ConditionType.SUCCESS_CRITERIA_MET)
         .or(() -> announced(round, ConditionType.FAILURE_TARGET))
@@ -24,21 +28,24 @@ record JobEnding(boolean isFailure, String reason, String message) {
         .or(() -> bySuccessPolicy(round));
   }
 
-  /** The ending that was announced before; it is never taken back. */
+  /**
+   * Returns the ending that an earlier reconciliation recorded as a condition of this type. A recorded ending is never withdrawn.
+   */
   private static Optional<JobEnding> announced(JobRound round, ConditionType type) {
     boolean failure = type == ConditionType.FAILURE_TARGET;
     return round.condition(type).map(c -> new JobEnding(failure, c.reason(), c.message()));
   }
 
-  /** Notes the ending; it is not final while something beside the workers is open. */
-  void note(JobRound round, boolean open) {
+  /**
+   * Records this ending in the Job's conditions. The final condition, Failed or Complete, is added only when all workers have ended and no other work is pending.
+   */
+  void addConditions(JobRound round, boolean otherWorkPending) {
     ConditionType first =
         isFailure ? ConditionType.FAILURE_TARGET : ConditionType.SUCCESS_CRITERIA_MET;
-    round.note(first, true, reason, message);
-    // A Job without a start time cannot have ended: one that is suspended has to be resumed first.
-    // Kubernetes' API server refuses such a status.
-    if (!open && round.remaining == 0 && round.terminating == 0 && round.startTime != null) {
-      round.note(isFailure ? ConditionType.FAILED : ConditionType.COMPLETE, true, reason, message);
+    round.setCondition(first, true, reason, message);
+    // Kubernetes' API server rejects a finished Job that has no start time, so a suspended Job must be resumed before it can finish.
+    if (!otherWorkPending && round.remaining == 0 && round.terminating == 0 && round.startTime != null) {
+      round.setCondition(isFailure ? ConditionType.FAILED : ConditionType.COMPLETE, true, reason, message);
     }
   }
 
@@ -51,9 +58,11 @@ record JobEnding(boolean isFailure, String reason, String message) {
         .findFirst();
   }
 
-  /** More failures, or restarts in place, than backoffLimit bears. */
+  /**
+   * Returns a failure if the failed workers, or the restarts inside running workers, have used up backoffLimit.
+   */
   private static Optional<JobEnding> byBackoffLimit(JobRound round) {
-    // Restarts are summed over the workers that are there: the limit itself is one too many.
+    // Restarts are summed over the workers that have not ended. Restarts fail the Job when they reach the limit, whereas failed workers must exceed it.
     int restarts =
         round.workers.stream()
             .filter(worker -> round.spec.restartPolicy() == RestartPolicy.ON_FAILURE)
@@ -67,7 +76,9 @@ record JobEnding(boolean isFailure, String reason, String message) {
         "Job has reached the specified backoff limit");
   }
 
-  /** Counted from the Job's start, or its last resumption. */
+  /**
+   * Returns a failure if activeDeadlineSeconds have passed since the Job started or was last resumed.
+   */
   private static Optional<JobEnding> byDeadline(JobRound round) {
     Long seconds = round.spec.activeDeadlineSeconds();
     if (seconds == null || round.startTime == null || round.spec.suspend()) {
@@ -78,11 +89,13 @@ record JobEnding(boolean isFailure, String reason, String message) {
     return failure(!round.waitsFor(deadline), "DeadlineExceeded", message);
   }
 
-  /** Too many indexes have failed, or all that have not succeeded. */
+  /**
+   * Returns a failure if more than maxFailedIndexes indexes have failed, or if all indexes have finished and at least one has failed.
+   */
   private static Optional<JobEnding> byFailedIndexes(JobRound round) {
     int failed = round.failedIndexes == null ? 0 : round.failedIndexes.total();
-    Integer most = round.spec.maxFailedIndexes();
-    if (most != null && failed > most) {
+    Integer maxFailed = round.spec.maxFailedIndexes();
+    if (maxFailed != null && failed > maxFailed) {
       String message = "Job has exceeded the specified maximal number of failed indexes";
       return failure(true, "MaxFailedIndexesExceeded", message);
     }
@@ -90,7 +103,9 @@ record JobEnding(boolean isFailure, String reason, String message) {
     return failure(failed > 0 && all, "FailedIndexes", "Job has failed indexes");
   }
 
-  /** Enough of the indexes that matter have succeeded: the others are stopped. */
+  /**
+   * Returns a success if the succeeded indexes satisfy a rule of the successPolicy. The remaining workers are then stopped.
+   */
   private static Optional<JobEnding> bySuccessPolicy(JobRound round) {
     return Optional.ofNullable(round.spec.successPolicy())
         .filter(policy -> round.spec.isIndexed())
@@ -98,7 +113,9 @@ record JobEnding(boolean isFailure, String reason, String message) {
         .map(rule -> new JobEnding(false, "SuccessPolicy", "Matched rules at index " + rule));
   }
 
-  /** All completions are there, or, in a work queue, one; and no worker is active any more. */
+  /**
+   * Returns a success if no worker is active and the required number of workers have succeeded. A work queue, which sets no completions, requires one.
+   */
   static Optional<JobEnding> byCompletions(JobRound round) {
     int completions = Objects.requireNonNullElse(round.spec.completions(), 1);
     String message = "Reached expected number of succeeded pods";

@@ -8,39 +8,38 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The Job controller, after that of Kubernetes 1.36: compares what is wanted with what is seen, and
- * says what to do. Reconciling again without a change does nothing.
+ * The Job controller, modelled on Kubernetes 1.36. It compares a Job's spec with the observed workers and returns the actions to take. Reconciling again when nothing has changed produces no actions.
  */
 public final class JobReconciler {
   private JobReconciler() {}
 
   /**
-   * Decides.
-   *
-   * @param status what the last reconciliation returned, {@link JobStatus#NEW} at first
-   * @param observed every worker of the Job, in the order of their starts, but those that have
-   *     ended and are settled in {@code status}; these may be there too. All actions that were
-   *     returned before must have had their effect in it, or a worker is started or stopped twice.
-   * @param now the time, on the clock of the workers' start and end times
+   * Computes the Job's next status and the actions to take.
+   * @param status the status from the previous reconciliation, or {@link JobStatus#NEW} for the first
+   * @param observed the Job's workers in the order in which they were started. Workers that have ended and are in {@link JobStatus#settled} may be omitted. The list must already reflect all actions returned earlier, or a worker is started or stopped twice.
+   * @param now the current time, from the same clock as the workers' start and end times
    */
   public static JobDecision reconcile(
       JobSpec spec, JobStatus status, List<ObservedWorker> observed, Instant now) {
     return reconcile(spec, status, observed, false, now);
   }
 
-  /** Decides; open if something beside the workers is to be done: then no end is final. */
+  /**
+   * Computes the Job's next status and the actions to take, like {@link #reconcile(JobSpec, JobStatus, List, Instant)}.
+   * @param otherWorkPending true while the caller has work left apart from the workers; the Job is not marked Complete or Failed until it is false
+   */
   public static JobDecision reconcile(
-      JobSpec spec, JobStatus status, List<ObservedWorker> observed, boolean open, Instant now) {
+      JobSpec spec, JobStatus status, List<ObservedWorker> observed, boolean otherWorkPending, Instant now) {
     if (!spec.isManagedHere() || status.isFinished()) {
-      return retained(spec, status, now);
+      return applyTtl(spec, status, now);
     }
     JobRound round = new JobRound(spec, status, observed, now);
     if (round.startTime == null && !spec.suspend()) {
-      // A Job that is not suspended has a start time, whatever becomes of it.
+      // Every Job that is not suspended gets a start time, even if it ends in this reconciliation.
       round.startTime = now;
     }
-    WorkerCounts.take(round);
-    // Why the Job ends; null as long as it does not.
+    WorkerCounts.update(round);
+    // The ending is null while the Job continues.
     JobEnding ending = JobEnding.early(round).orElse(null);
     if (ending != null) {
       round.active.forEach(round::stop);
@@ -50,34 +49,38 @@ public final class JobReconciler {
     }
     WorkerCounts.settle(round, ending);
     if (ending != null) {
-      ending.note(round, open);
+      ending.addConditions(round, otherWorkPending);
     } else {
-      noteSuspension(round);
+      updateSuspension(round);
     }
     return round.decision();
   }
 
-  /** Only a Job that does not end is suspended or resumed. */
-  private static void noteSuspension(JobRound round) {
+  /**
+   * Updates the Suspended condition and the start time. This is called only for a Job that is not ending.
+   */
+  private static void updateSuspension(JobRound round) {
     if (round.spec.suspend()) {
-      round.note(ConditionType.SUSPENDED, true, "JobSuspended", "Job suspended");
+      round.setCondition(ConditionType.SUSPENDED, true, "JobSuspended", "Job suspended");
       round.startTime = null;
     } else if (round.condition(ConditionType.SUSPENDED).isPresent()) {
-      round.note(ConditionType.SUSPENDED, false, "JobResumed", "Job resumed");
+      round.setCondition(ConditionType.SUSPENDED, false, "JobResumed", "Job resumed");
       round.startTime = round.now;
     }
   }
 
-  /** Kubernetes: ttlSecondsAfterFinished, counted from when the end was written. */
-  private static JobDecision retained(JobSpec spec, JobStatus status, Instant now) {
+  /**
+   * Decides what to do with a Job that has finished or belongs to another controller. A finished Job is deleted ttlSecondsAfterFinished after its final condition was set; otherwise nothing changes.
+   */
+  private static JobDecision applyTtl(JobSpec spec, JobStatus status, Instant now) {
     Integer seconds = spec.ttlSecondsAfterFinished();
     Optional<JobCondition> end = status.end();
     if (!spec.isManagedHere() || seconds == null || end.isEmpty()) {
       return new JobDecision(status, List.of(), Optional.empty());
     }
-    Instant over = end.get().since().plusSeconds(seconds);
-    return now.isBefore(over)
-        ? new JobDecision(status, List.of(), Optional.of(Duration.between(now, over)))
+    Instant expiry = end.get().since().plusSeconds(seconds);
+    return now.isBefore(expiry)
+        ? new JobDecision(status, List.of(), Optional.of(Duration.between(now, expiry)))
         : new JobDecision(status, List.of(new JobAction.Delete()), Optional.empty());
   }
 }

@@ -13,26 +13,36 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One reconciliation: what it looks at, and the status and actions it comes to. */
+/**
+ * The mutable state of one reconciliation: its inputs, and the status and actions computed so far.
+ */
 final class JobRound {
   final JobSpec spec;
   final Instant now;
   final List<ObservedWorker> workers;
 
-  /** Those of {@link #workers} that are there and nobody has asked to stop. */
+  /**
+   * The workers that have not ended and had not been asked to stop when this reconciliation began.
+   */
   final List<ObservedWorker> active;
 
   @Nullable Instant startTime;
 
-  /** How many are active once the actions are carried out. */
+  /**
+   * The number of workers that will be active once the actions have been carried out.
+   */
   int remaining;
 
   int terminating;
 
-  /** How many have succeeded, or how many indexes have; those that ended just now are with them. */
+  /**
+   * The number of succeeded workers, or of succeeded indexes in an Indexed Job, including those first seen in this reconciliation.
+   */
   int succeeded;
 
-  /** The failures that the status counts; {@link #failures} has those that it counts later too. */
+  /**
+   * The number of failures counted in {@code status.failed}. In contrast, {@link #failures} also includes failed workers that are not settled yet.
+   */
   int failed;
 
   int failures;
@@ -40,14 +50,16 @@ final class JobRound {
   @Nullable IndexRanges failedIndexes;
   Backoff backoff;
 
-  /** Failed workers that are counted only when their replacement starts, by index. */
+  /**
+   * Maps an index to its last failed worker, which is not counted until its replacement has started.
+   */
   final Map<Integer, ObservedWorker> awaitingReplacement = new HashMap<>();
 
   private int ready;
   private final List<JobCondition> conditions;
   private final Set<String> settled;
   private final List<JobAction> actions = new ArrayList<>();
-  private @Nullable Instant due;
+  private @Nullable Instant nextReconcileAt;
 
   JobRound(JobSpec spec, JobStatus status, List<ObservedWorker> observed, Instant now) {
     this.spec = spec;
@@ -83,7 +95,7 @@ final class JobRound {
             conditions,
             backoff,
             settled);
-    Optional<Duration> after = Optional.ofNullable(due).map(time -> Duration.between(now, time));
+    Optional<Duration> after = Optional.ofNullable(nextReconcileAt).map(time -> Duration.between(now, time));
     return new JobDecision(status, List.copyOf(actions), after);
   }
 
@@ -91,8 +103,10 @@ final class JobRound {
     return conditions.stream().filter(c -> c.type() == type && c.status()).findFirst();
   }
 
-  /** Notes a condition; one that was so already stays as it is, with its time. */
-  void note(ConditionType type, boolean status, String reason, String message) {
+  /**
+   * Sets a condition. If the condition already has this status, it is left unchanged and keeps its transition time.
+   */
+  void setCondition(ConditionType type, boolean status, String reason, String message) {
     JobCondition wanted = new JobCondition(type, status, reason, message, now);
     conditions.replaceAll(c -> c.type() == type && c.status() != status ? wanted : c);
     if (conditions.stream().noneMatch(c -> c.type() == type)) {
@@ -104,7 +118,9 @@ final class JobRound {
     return settled.contains(worker.id());
   }
 
-  /** The worker's end is counted, or says nothing about the Job; false if that was so before. */
+  /**
+   * Marks a worker as accounted for, so that later reconciliations do not count it. Returns false if it was already marked.
+   */
   boolean settle(ObservedWorker worker) {
     return settled.add(worker.id());
   }
@@ -121,12 +137,14 @@ final class JobRound {
     ready -= worker.readySince() == null ? 0 : 1;
   }
 
-  /** Whether a time is still to come; if so, the next round is due then at the latest. */
+  /**
+   * Returns whether {@code time} is in the future. If it is, this also schedules the next reconciliation for no later than that time.
+   */
   boolean waitsFor(Instant time) {
-    boolean ahead = now.isBefore(time);
-    if (ahead && (due == null || time.isBefore(due))) {
-      due = time;
+    boolean inFuture = now.isBefore(time);
+    if (inFuture && (nextReconcileAt == null || time.isBefore(nextReconcileAt))) {
+      nextReconcileAt = time;
     }
-    return ahead;
+    return inFuture;
   }
 }

@@ -6,18 +6,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is wanted of a Job's workers: what the controller needs of Kubernetes' JobSpec, with its
- * names and units, after defaulting and validation; null is a field that is not set.
- *
- * @param parallelism how many workers run at once; 0 pauses the Job
- * @param completions how many successes are wanted; null: a work queue, complete when a worker has
- *     succeeded and all have ended
- * @param backoffLimit how many failed workers are borne; one more fails the Job
- * @param backoffLimitPerIndex how many failed workers each index bears; one more fails the index
- * @param maxFailedIndexes how many failed indexes are borne until the others have ended
- * @param activeDeadlineSeconds how long the Job may be active, from its start time
- * @param ttlSecondsAfterFinished how long it is kept after its end; null: for ever
- * @param managedBy the controller that looks after the Job; null: this one
+ * The fields of Kubernetes' JobSpec that the controller needs, with the same names and units, after defaulting and validation. Null means that a field is not set.
+ * @param parallelism the number of workers that run at once; 0 pauses the Job
+ * @param completions the number of workers that must succeed, or null for a work queue, which is complete when one worker has succeeded and all have ended
+ * @param backoffLimit the number of failed workers that are tolerated; one more fails the Job
+ * @param backoffLimitPerIndex the number of failed workers that are tolerated for each index; one more fails the index
+ * @param maxFailedIndexes the number of failed indexes up to which the other indexes keep running; one more fails the Job at once
+ * @param activeDeadlineSeconds how long the Job may run, measured from its start time
+ * @param ttlSecondsAfterFinished how long a finished Job is kept, or null to keep it forever
+ * @param managedBy the name of the controller that manages the Job, or null for this controller
  */
 public record JobSpec(
     int parallelism,
@@ -37,39 +34,67 @@ public record JobSpec(
   /** Kubernetes' default backoffLimit. */
   public static final int DEFAULT_BACKOFF_LIMIT = 6;
 
-  /** The managedBy of a Job that this controller looks after, as one that has none. */
+  /**
+   * The managedBy value that names this controller. It has the same effect as leaving managedBy unset.
+   */
   public static final String OWN_CONTROLLER = "kubernetes.io/job-controller";
 
-  /** A hundred years: as good as none, and short enough to be added to a time. */
-  private static final long LONGEST_DEADLINE_SECONDS = 100L * 365 * 86_400;
+  /**
+   * The cap on activeDeadlineSeconds. A hundred years is effectively no deadline, and adding it to an Instant cannot overflow.
+   */
+  private static final long MAX_DEADLINE_SECONDS = 100L * 365 * 86_400;
 
-  /** How completions are told apart. Kubernetes: {@code spec.completionMode}. */
+  /**
+   * Whether a Job's completions are interchangeable or numbered. This is Kubernetes' {@code spec.completionMode}.
+   */
   public enum CompletionMode implements KubernetesWord {
-    /** They are all alike: so many of them are wanted. */
+    /**
+     * Completions are interchangeable: only the number of succeeded workers matters.
+     */
     NON_INDEXED,
-    /** Each has an index, 0 to completions - 1, and every index must succeed. */
+    /**
+     * Each completion has an index from 0 to completions - 1, and every index must succeed.
+     */
     INDEXED
   }
 
-  /** When a worker that goes is replaced. Kubernetes: {@code spec.podReplacementPolicy}. */
+  /**
+   * When a terminating or failed worker is replaced. This is Kubernetes' {@code spec.podReplacementPolicy}.
+   */
   public enum PodReplacementPolicy implements KubernetesWord {
-    /** Only when it has ended: never are two at work in one place. */
+    /**
+     * A worker is replaced only after it has ended, so it never runs at the same time as its replacement.
+     */
     FAILED,
-    /** As soon as it is asked to stop, or has failed. */
+    /**
+     * A worker is replaced as soon as it has been asked to stop or has failed.
+     */
     TERMINATING_OR_FAILED
   }
 
-  /** What happens to a worker whose program fails. Kubernetes: a pod's restartPolicy. */
+  /**
+   * What happens to a worker when its program fails. This is the restartPolicy of a Kubernetes pod.
+   */
   public enum RestartPolicy implements KubernetesWord {
-    /** The worker has failed; the Job may start another one. */
+    /**
+     * The whole worker fails, and the Job may start another one.
+     */
     NEVER,
-    /** The program is started again within the same worker, whose restarts are counted. */
+    /**
+     * The program is restarted inside the same worker, and the restart is counted.
+     */
     ON_FAILURE
   }
 
-  /** When an Indexed Job is complete before all of its indexes are: once one rule is met. */
+  /**
+   * Rules that let an Indexed Job complete before all of its indexes have succeeded. Meeting any one rule is enough.
+   */
   public record SuccessPolicy(List<Rule> rules) {
-    /** One way to be complete: so many of these indexes have succeeded; null is all of them. */
+    /**
+     * A rule that is met when {@code succeededCount} of the {@code succeededIndexes} have succeeded.
+     * @param succeededIndexes the indexes that count, or null if every index counts
+     * @param succeededCount how many of those indexes must succeed, or null if all must
+     */
     public record Rule(@Nullable IndexRanges succeededIndexes, @Nullable Integer succeededCount) {
       boolean isMet(IndexRanges succeeded, int completions) {
         if (succeededIndexes == null) {
@@ -79,12 +104,14 @@ public record JobSpec(
         if (required.total() == 0) {
           return false;
         }
-        int there = succeeded.overlap(required);
-        return there == required.total() || (succeededCount != null && there >= succeededCount);
+        int matched = succeeded.overlap(required);
+        return matched == required.total() || (succeededCount != null && matched >= succeededCount);
       }
     }
 
-    /** The place of the first rule that is met; before the first success, none is. */
+    /**
+     * Returns the position of the first rule that is met. No rule is met until at least one index has succeeded.
+     */
     Optional<Integer> firstMet(IndexRanges succeeded, int completions) {
       return rules.stream()
           .filter(rule -> succeeded.total() > 0 && rule.isMet(succeeded, completions))
@@ -93,7 +120,9 @@ public record JobSpec(
     }
   }
 
-  /** Refuses what can mean nothing. What a person writes is checked before, with more words. */
+  /**
+   * Rejects values that the controller cannot work with, and caps the deadline. User input is validated earlier, with more helpful messages.
+   */
   public JobSpec {
     if (parallelism < 0 || backoffLimit < 0) {
       throw new IllegalArgumentException("parallelism and backoffLimit must not be negative");
@@ -102,11 +131,13 @@ public record JobSpec(
       throw new IllegalArgumentException("an Indexed Job needs completions");
     }
     if (activeDeadlineSeconds != null) {
-      activeDeadlineSeconds = Math.min(activeDeadlineSeconds, LONGEST_DEADLINE_SECONDS);
+      activeDeadlineSeconds = Math.min(activeDeadlineSeconds, MAX_DEADLINE_SECONDS);
     }
   }
 
-  /** A work queue of Gleaner's own workers, with Kubernetes' defaults for everything else. */
+  /**
+   * Returns the spec of a work queue that runs Gleaner's own workers under {@link PodFailurePolicy#OF_WORKERS}, with Kubernetes' defaults otherwise.
+   */
   public static JobSpec workQueue(int parallelism) {
     return new JobSpec(
         parallelism,
@@ -148,37 +179,51 @@ public record JobSpec(
         managedBy);
   }
 
-  /** The same with another parallelism. */
+  /**
+   * Returns a copy with a different parallelism.
+   */
   public JobSpec withParallelism(int wanted) {
     return with(wanted, backoffLimit, suspend, podFailurePolicy, activeDeadlineSeconds);
   }
 
-  /** The same with another backoffLimit. */
+  /**
+   * Returns a copy with a different backoffLimit.
+   */
   public JobSpec withBackoffLimit(int limit) {
     return with(parallelism, limit, suspend, podFailurePolicy, activeDeadlineSeconds);
   }
 
-  /** The same, suspended or resumed. */
+  /**
+   * Returns a copy that is suspended or resumed.
+   */
   public JobSpec withSuspend(boolean suspended) {
     return with(parallelism, backoffLimit, suspended, podFailurePolicy, activeDeadlineSeconds);
   }
 
-  /** The same without anything that could fail the Job. */
+  /**
+   * Returns a copy with an unlimited backoffLimit, no podFailurePolicy and no deadline, so that none of these can fail the Job.
+   */
   public JobSpec withoutLimits() {
     return with(parallelism, Integer.MAX_VALUE, suspend, null, null);
   }
 
-  /** Whether every completion has an index. */
+  /**
+   * Returns whether the completion mode is Indexed.
+   */
   public boolean isIndexed() {
     return completionMode == CompletionMode.INDEXED;
   }
 
-  /** Whether this controller looks after the Job. */
+  /**
+   * Returns whether this controller manages the Job, as opposed to another one named in managedBy.
+   */
   public boolean isManagedHere() {
     return managedBy == null || managedBy.equals(OWN_CONTROLLER);
   }
 
-  /** What the podFailurePolicy says of a worker's end. */
+  /**
+   * Returns the first podFailurePolicy rule that matches a failed worker, or empty if there is no policy or no rule matches.
+   */
   Optional<PodFailurePolicy.Match> match(ObservedWorker worker) {
     return Optional.ofNullable(podFailurePolicy).flatMap(policy -> policy.match(worker));
   }
@@ -187,12 +232,16 @@ public record JobSpec(
     return match(worker).filter(match -> match.action() == action).isPresent();
   }
 
-  /** Whether a worker keeps its place until it has ended: a podFailurePolicy demands it. */
+  /**
+   * Returns whether a terminating worker must end before it is replaced. This is always true with a podFailurePolicy, which needs to know how the worker ended.
+   */
   boolean replacesOnlyEnded() {
     return podReplacementPolicy == PodReplacementPolicy.FAILED || podFailurePolicy != null;
   }
 
-  /** The completions of an Indexed Job; whatever there is of another. */
+  /**
+   * Returns the exclusive upper bound of the Job's indexes: completions, or {@link Integer#MAX_VALUE} if that is not set.
+   */
   int indexes() {
     return completions == null ? Integer.MAX_VALUE : completions;
   }

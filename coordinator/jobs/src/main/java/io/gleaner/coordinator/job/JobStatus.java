@@ -9,20 +9,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has become of a Job's workers, with the names of Kubernetes' JobStatus, and what the
- * controller must remember.
- *
- * @param startTime when the Job was started or last resumed; null while it is suspended
- * @param completionTime when it became complete; null if it is not, or if it failed
- * @param active how many workers run, or are started by the actions that came with this status
- * @param terminating how many were asked to stop and have not ended
- * @param succeeded how many ended well; of an Indexed Job, how many indexes did
- * @param failed how many failures count against backoffLimit
- * @param completedIndexes the indexes that succeeded; none if the Job is not Indexed
- * @param failedIndexes the indexes out of retries; null without backoffLimitPerIndex
+ * The status of a Job: the fields of Kubernetes' JobStatus, plus the state that the controller needs between reconciliations.
+ * @param startTime when the Job was started or last resumed, or null while it is suspended
+ * @param completionTime when the Job completed, or null if it is unfinished or has failed
+ * @param active the number of workers that are running, including those that the accompanying actions start
+ * @param terminating the number of workers that were asked to stop and have not ended
+ * @param succeeded the number of succeeded workers, or of succeeded indexes in an Indexed Job
+ * @param failed the number of failures that count against backoffLimit
+ * @param completedIndexes the indexes that succeeded; empty if the Job is not Indexed
+ * @param failedIndexes the indexes that have no retries left, or null without backoffLimitPerIndex
  * @param backoff the failures since the last success; unused with backoffLimitPerIndex
- * @param settled the observed workers that say no more: counted already, or stopped because they
- *     were not wanted any more (Kubernetes: pods without the tracking finalizer)
+ * @param settled the ids of observed workers that no longer affect the counts, because they were already counted or were stopped as surplus. In Kubernetes, these are the pods without the tracking finalizer.
  */
 public record JobStatus(
     @Nullable Instant startTime,
@@ -42,14 +39,18 @@ public record JobStatus(
       new JobStatus(
           null, null, 0, 0, 0, 0, 0, IndexRanges.NONE, null, List.of(), Backoff.NONE, Set.of());
 
-  /** Keeps the collections from being changed. */
+  /**
+   * Makes immutable copies of the collections.
+   */
   public JobStatus {
     conditions = List.copyOf(conditions);
     settled = Set.copyOf(settled);
   }
 
-  /** The same with other conditions, and other workers settled. */
-  public JobStatus with(List<JobCondition> others, Set<String> workers) {
+  /**
+   * Returns a copy with the given conditions and the given ids of settled workers.
+   */
+  public JobStatus with(List<JobCondition> newConditions, Set<String> settledIds) {
     return new JobStatus(
         startTime,
         completionTime,
@@ -60,39 +61,51 @@ public record JobStatus(
         failed,
         completedIndexes,
         failedIndexes,
-        others,
+        newConditions,
         backoff,
-        workers);
+        settledIds);
   }
 
-  /** A condition that is true now. */
+  /**
+   * Returns the condition of this type if it is currently true.
+   */
   public Optional<JobCondition> condition(ConditionType type) {
     return conditions.stream().filter(c -> c.type() == type && c.status()).findFirst();
   }
 
-  /** Whether a condition is true now. */
+  /**
+   * Returns whether the condition of this type is currently true.
+   */
   public boolean is(ConditionType type) {
     return condition(type).isPresent();
   }
 
-  /** How the Job has ended, if it has. */
+  /**
+   * Returns the Complete or Failed condition, or empty if the Job has not finished.
+   */
   Optional<JobCondition> end() {
     return condition(ConditionType.COMPLETE).or(() -> condition(ConditionType.FAILED));
   }
 
-  /** Whether the Job has ended: nothing changes any more. */
+  /**
+   * Returns whether the Job is Complete or Failed. The status of a finished Job never changes again.
+   */
   public boolean isFinished() {
     return end().isPresent();
   }
 
-  /** kubectl's column COMPLETIONS: {@code 3/8}, or of a work queue {@code 0/1 of 4}. */
+  /**
+   * Returns the text of kubectl's COMPLETIONS column, such as {@code 3/8}, or {@code 0/1 of 4} for a work queue with parallelism 4.
+   */
   public String completions(@Nullable Integer completions, int parallelism) {
     return completions != null
         ? succeeded + "/" + completions
         : succeeded + "/1" + (parallelism > 1 ? " of " + parallelism : "");
   }
 
-  /** kubectl's column STATUS: the one word that says most. */
+  /**
+   * Returns the text of kubectl's STATUS column, such as {@code Running} or {@code Complete}. An unfinished Job that is being deleted is {@code Terminating}.
+   */
   public String word(boolean deleting) {
     return Arrays.stream(ConditionType.values())
         .limit(deleting ? 2 : 5)

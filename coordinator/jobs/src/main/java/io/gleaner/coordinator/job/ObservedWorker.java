@@ -6,11 +6,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker as it is seen now. One that has ended is shown until the status has settled it.
- *
- * @param id new at every start of a worker, never given a second time
- * @param restarts how often its programs were started again in place (restartPolicy OnFailure)
- * @param stopAskedAt when it was asked to stop, by whomever; null if it was not
+ * A snapshot of one worker, as input to the reconciler. The caller must keep reporting a worker that has ended until its id appears in {@link JobStatus#settled}.
+ * @param id identifies one start of a worker and is never reused
+ * @param restarts how many times its programs were restarted inside the worker, under restartPolicy OnFailure
+ * @param stopAskedAt when the controller or anyone else asked the worker to stop, or null if that has not happened
  */
 public record ObservedWorker(
     String id,
@@ -19,50 +18,74 @@ public record ObservedWorker(
     int restarts,
     @Nullable Instant stopAskedAt,
     WorkerPhase phase) {
-  /** The container's name of a worker that is one process. */
+  /**
+   * The container name reported for a worker that consists of a single process.
+   */
   public static final String ONLY_CONTAINER = "worker";
 
-  /** How far a worker is in its life. Kubernetes: a pod's {@code status.phase}. */
+  /**
+   * The stage of a worker's life cycle. This corresponds to a Kubernetes pod's {@code status.phase}.
+   */
   public sealed interface WorkerPhase {
-    /** It was started, and does not run yet. */
+    /**
+     * The worker has been created but is not running yet.
+     */
     record Pending() implements WorkerPhase {}
 
-    /** It runs; readySince is null if it is not ready. */
+    /**
+     * The worker is running. {@code readySince} is null while it is not ready.
+     */
     record Running(@Nullable Instant readySince) implements WorkerPhase {}
 
-    /** It has ended, well or not. */
+    /**
+     * The worker has ended, successfully or not.
+     */
     sealed interface Ended extends WorkerPhase {
       Instant at();
     }
 
-    /** Exit code 0. */
+    /**
+     * The worker exited with code 0.
+     */
     record Succeeded(Instant at) implements Ended {}
 
-    /** There are no exits if nobody knows what it exited with. */
+    /**
+     * The worker failed. {@code exits} is empty if its exit codes are unknown.
+     */
     record Failed(Instant at, List<ContainerExit> exits, List<PodCondition> conditions)
         implements Ended {}
 
-    /** The end of one program of a worker, in its container; 128 + n after signal n. */
+    /**
+     * The exit code of one of a worker's containers. A program killed by signal n has the code 128 + n.
+     */
     record ContainerExit(String container, int code) {}
   }
 
-  /** A worker that was just started. */
+  /**
+   * Returns a worker that was started at the given time and is running and ready.
+   */
   public static ObservedWorker started(String id, CompletionSlot place, Instant at) {
     return new ObservedWorker(id, place, at, 0, null, new WorkerPhase.Running(at));
   }
 
-  /** The same, asked to stop; if it was asked before, that stays so. */
+  /**
+   * Returns a copy that was asked to stop at the given time. If the worker was asked earlier, the earlier time is kept.
+   */
   public ObservedWorker stopping(Instant at) {
     Instant asked = stopAskedAt == null ? at : stopAskedAt;
     return new ObservedWorker(id, place, createdAt, restarts, asked, phase);
   }
 
-  /** The same in another phase. */
+  /**
+   * Returns a copy in a different phase.
+   */
   public ObservedWorker in(WorkerPhase other) {
     return new ObservedWorker(id, place, createdAt, restarts, stopAskedAt, other);
   }
 
-  /** The same after the end of its one process. */
+  /**
+   * Returns a copy of a single-process worker after that process has exited. Exit code 0 means success.
+   */
   public ObservedWorker ended(int exitCode, Instant at) {
     return in(
         exitCode == 0
@@ -71,17 +94,23 @@ public record ObservedWorker(
                 at, List.of(new WorkerPhase.ContainerExit(ONLY_CONTAINER, exitCode)), List.of()));
   }
 
-  /** Whether it has ended. */
+  /**
+   * Returns whether the worker has succeeded or failed.
+   */
   public boolean hasEnded() {
     return phase instanceof WorkerPhase.Ended;
   }
 
-  /** Whether it is there and nobody has asked it to stop. */
+  /**
+   * Returns whether the worker has neither ended nor been asked to stop.
+   */
   public boolean isActive() {
     return !hasEnded() && stopAskedAt == null;
   }
 
-  /** Whether it was asked to stop and has not ended. */
+  /**
+   * Returns whether the worker was asked to stop and has not ended yet.
+   */
   public boolean isTerminating() {
     return !hasEnded() && stopAskedAt != null;
   }
@@ -90,7 +119,9 @@ public record ObservedWorker(
     return place.index();
   }
 
-  /** Since when it is ready; null if it is not. */
+  /**
+   * Returns when the worker became ready, or null if it is not ready.
+   */
   @Nullable Instant readySince() {
     return phase instanceof WorkerPhase.Running running ? running.readySince() : null;
   }
@@ -103,16 +134,22 @@ public record ObservedWorker(
     return phase instanceof WorkerPhase.Succeeded;
   }
 
-  /** When it ended, or was asked to if it has not yet. */
+  /**
+   * Returns when the worker ended. If it has not ended, returns when it was asked to stop, or else when it was created.
+   */
   Instant end() {
     return phase instanceof WorkerPhase.Ended ended
         ? ended.at()
         : Objects.requireNonNullElse(stopAskedAt, createdAt);
   }
 
-  /** What is said of a worker, or the pattern for it; the status is True, False or Unknown. */
+  /**
+   * A condition of a worker's pod, or a pattern that a failure rule compares with such conditions. The status is True, False or Unknown.
+   */
   public record PodCondition(String type, String status) {
-    /** The worker was ended by something that is not its own fault: an eviction, a lost machine. */
+    /**
+     * The condition of a worker that was ended from outside, for example by an eviction or the loss of its machine.
+     */
     public static final PodCondition DISRUPTION_TARGET =
         new PodCondition("DisruptionTarget", "True");
   }

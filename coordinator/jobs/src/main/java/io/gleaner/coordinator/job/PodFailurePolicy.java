@@ -11,14 +11,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the failure of a worker means to its Job. Kubernetes: {@code spec.podFailurePolicy}.
- *
- * @param rules the first one that matches decides; if none does, the failure counts as usual
+ * Rules that decide how a failed worker affects its Job. This is Kubernetes' {@code spec.podFailurePolicy}.
+ * @param rules the first matching rule decides; if none matches, the failure counts against the back-off limit
  */
 public record PodFailurePolicy(List<Rule> rules) {
   /**
-   * What the exit codes of Gleaner's own workers mean: no new start would help after wrong usage or
-   * a failed Job; a worker that stopped gracefully or was disrupted is replaced and not counted.
+   * The policy for Gleaner's own workers. Exit codes 2 (wrong usage) and 3 (Job failed) fail the Job, because a new worker would end in the same way. A worker that stopped gracefully (75) or was disrupted is replaced without being counted.
    */
   public static final PodFailurePolicy OF_WORKERS =
       new PodFailurePolicy(
@@ -28,10 +26,14 @@ public record PodFailurePolicy(List<Rule> rules) {
               Rule.exitCodes(Action.IGNORE, Operator.IN, ExitCode.STOPPED.code()),
               Rule.condition(Action.IGNORE, PodCondition.DISRUPTION_TARGET)));
 
-  /** What a worker's end leads to, and the sentence that says what matched. */
+  /**
+   * The action of the rule that matched a failed worker, and a message that describes the match.
+   */
   record Match(Action action, String message) {}
 
-  /** What a worker's end matches; nothing as long as nobody knows how it ended, or that it has. */
+  /**
+   * Returns the first rule that matches a failed worker. The result is empty if no rule matches or the worker is not in the Failed phase.
+   */
   Optional<Match> match(ObservedWorker worker) {
     for (int i = 0; i < rules.size() && worker.phase() instanceof Failed failed; i++) {
       Action action = rules.get(i).action();
@@ -44,30 +46,42 @@ public record PodFailurePolicy(List<Rule> rules) {
     return Optional.empty();
   }
 
-  /** What a matching failure leads to. */
+  /**
+   * What the controller does when a rule matches a failed worker.
+   */
   public enum Action implements KubernetesWord {
-    /** It counts for nothing but the delay before the replacement. */
+    /**
+     * The failure does not count against any limit, but it still lengthens the back-off before the replacement.
+     */
     IGNORE,
     FAIL_JOB,
-    /** The worker's index fails at once; needs backoffLimitPerIndex. */
+    /**
+     * The worker's index fails at once, without retries. This requires backoffLimitPerIndex.
+     */
     FAIL_INDEX,
     COUNT
   }
 
-  /** Whether the listed exit codes are meant, or all others. */
+  /**
+   * Whether a rule matches the listed exit codes or all other exit codes.
+   */
   public enum Operator implements KubernetesWord {
     IN,
     NOT_IN
   }
 
-  /** One rule: about exit codes, else null, or about conditions, else empty. */
+  /**
+   * A rule that matches either exit codes or pod conditions. In a rule on conditions, {@code onExitCodes} is null; in a rule on exit codes, {@code onPodConditions} is empty.
+   */
   public record Rule(
       Action action, @Nullable OnExitCodes onExitCodes, List<PodCondition> onPodConditions) {
     public Rule {
       onPodConditions = onPodConditions == null ? List.of() : onPodConditions;
     }
 
-    /** A rule about the exit codes of any container. */
+    /**
+     * Returns a rule that matches the exit codes of any container.
+     */
     public static Rule exitCodes(Action action, Operator operator, Integer... values) {
       return new Rule(action, new OnExitCodes(null, operator, List.of(values)), List.of());
     }
@@ -90,7 +104,10 @@ public record PodFailurePolicy(List<Rule> rules) {
     }
   }
 
-  /** Which exit codes a rule is about: a container's, or any's if it is null. 0 never matches. */
+  /**
+   * The exit codes that a rule matches. Exit code 0 never matches.
+   * @param containerName the container whose exit code is checked, or null for any container
+   */
   public record OnExitCodes(
       @Nullable String containerName, Operator operator, List<Integer> values) {
     boolean matches(ContainerExit exit) {

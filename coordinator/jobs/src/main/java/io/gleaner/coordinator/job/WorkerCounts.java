@@ -6,16 +6,20 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** How many workers, or which indexes, have succeeded and failed. */
+/**
+ * Counts the workers, or the indexes of an Indexed Job, that have succeeded and failed.
+ */
 final class WorkerCounts {
-  /** Adds up what has ended, with what the status has not counted yet. */
-  static void take(JobRound round) {
-    List<ObservedWorker> fresh =
+  /**
+   * Adds the workers that ended and are not yet counted in the status to the round's totals, and updates the back-off.
+   */
+  static void update(JobRound round) {
+    List<ObservedWorker> unsettled =
         round.workers.stream()
-            .filter(worker -> !round.isSettled(worker) && isOfJob(round.spec, worker))
+            .filter(worker -> !round.isSettled(worker) && belongsToJob(round.spec, worker))
             .toList();
-    List<ObservedWorker> succeeded = fresh.stream().filter(ObservedWorker::hasSucceeded).toList();
-    List<ObservedWorker> failed = fresh.stream().filter(w -> hasFailed(round.spec, w)).toList();
+    List<ObservedWorker> succeeded = unsettled.stream().filter(ObservedWorker::hasSucceeded).toList();
+    List<ObservedWorker> failed = unsettled.stream().filter(w -> hasFailed(round.spec, w)).toList();
     round.failures =
         round.failed + (int) failed.stream().filter(w -> countsFailure(round.spec, w)).count();
     if (round.spec.isIndexed()) {
@@ -27,20 +31,24 @@ final class WorkerCounts {
     }
     if (round.spec.backoffLimitPerIndex() == null) {
       round.failedIndexes = null;
-      round.backoff = round.backoff.after(succeeded, failed);
+      round.backoff = round.backoff.replacementSlot(succeeded, failed);
     } else if (round.spec.isIndexed()) {
-      // A failed worker is fresh until it is replaced, and each index has its own delays.
-      takeFailedIndexes(round, failed, round.spec.backoffLimitPerIndex());
+      // The Job-wide back-off is not updated here: each index has its own, and a failed worker stays unsettled until it is replaced.
+      updateFailedIndexes(round, failed, round.spec.backoffLimitPerIndex());
     }
   }
 
-  /** Whether a worker counts for the Job at all: one of an index that is gone does not. */
-  static boolean isOfJob(JobSpec spec, ObservedWorker worker) {
+  /**
+   * Returns whether a worker counts for the Job. In an Indexed Job, it does not if its index is missing or out of range, as happens after scaling down.
+   */
+  static boolean belongsToJob(JobSpec spec, ObservedWorker worker) {
     Integer index = worker.index();
     return !spec.isIndexed() || (index != null && index < spec.indexes());
   }
 
-  /** One that somebody else asked to stop has failed at once, unless it keeps its place. */
+  /**
+   * Returns whether a worker counts as failed. A terminating worker already does, unless the Job waits for workers to end before it replaces them.
+   */
   static boolean hasFailed(JobSpec spec, ObservedWorker worker) {
     return worker.phase() instanceof Failed
         || (!spec.replacesOnlyEnded() && worker.isTerminating());
@@ -55,8 +63,8 @@ final class WorkerCounts {
         workers.stream().map(ObservedWorker::index).filter(Objects::nonNull).toList());
   }
 
-  private static void takeFailedIndexes(JobRound round, List<ObservedWorker> failed, int limit) {
-    // The last failure of an index: the policy says so, or it is out of retries.
+  private static void updateFailedIndexes(JobRound round, List<ObservedWorker> failed, int limit) {
+    // An index has failed for good if its worker matches a FailIndex rule or has used up the index's retries.
     List<ObservedWorker> last =
         failed.stream()
             .filter(
@@ -68,8 +76,7 @@ final class WorkerCounts {
     IndexRanges before = Objects.requireNonNullElse(round.failedIndexes, IndexRanges.NONE);
     IndexRanges now = before.below(round.spec.indexes()).with(indexes(last));
     round.failedIndexes = now;
-    // The last failed worker of each index that is to be tried again: its replacement takes over
-    // how often the index has failed, so it must be known until then.
+    // Remember the last failed worker of each index that will be retried, because its replacement inherits the index's failure counts from it.
     IndexRanges taken = round.completedIndexes.with(now).with(indexes(round.active));
     for (ObservedWorker worker : failed) {
       Integer index = worker.index();
@@ -87,30 +94,31 @@ final class WorkerCounts {
     return worker.place().failures() + worker.place().ignoredFailures();
   }
 
-  static CompletionSlot after(JobSpec spec, ObservedWorker failed) {
+  static CompletionSlot replacementSlot(JobSpec spec, ObservedWorker failed) {
     CompletionSlot place = failed.place();
     return countsFailure(spec, failed)
         ? new CompletionSlot(place.index(), place.failures() + 1, place.ignoredFailures())
         : new CompletionSlot(place.index(), place.failures(), place.ignoredFailures() + 1);
   }
 
-  /** The delays of one index, which count ignored failures too. */
+  /**
+   * Returns the back-off for the failed worker's index. Ignored failures lengthen it too.
+   */
   static Backoff backoff(ObservedWorker failed) {
     return new Backoff(attempts(failed) + 1, failed.end());
   }
 
   /**
-   * Takes workers into the counts of the status, each of them once. When the Job fails, all count
-   * as failed that have not ended, at once; when it succeeds, none of them counts.
+   * Marks finished workers as settled and adds their failures to the status, so that each is counted once. If the Job is failing, workers that are still running count as failed immediately. If it is succeeding, they do not count.
    */
   static void settle(JobRound round, @Nullable JobEnding ending) {
     boolean fails = ending != null && ending.isFailure();
     for (ObservedWorker worker : round.workers) {
       boolean failed = hasFailed(round.spec, worker);
       boolean waits = failed && worker.equals(round.awaitingReplacement.get(worker.index()));
-      boolean over = ending != null || worker.hasSucceeded() || (failed && !waits);
-      if (over && round.settle(worker)) {
-        boolean counts = isOfJob(round.spec, worker) && countsFailure(round.spec, worker);
+      boolean finished = ending != null || worker.hasSucceeded() || (failed && !waits);
+      if (finished && round.settle(worker)) {
+        boolean counts = belongsToJob(round.spec, worker) && countsFailure(round.spec, worker);
         round.failed += counts && !worker.hasSucceeded() && (failed || fails) ? 1 : 0;
       }
     }

@@ -14,23 +14,27 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** How many workers run: which are stopped, how many are started, and when. */
+/**
+ * Decides how many workers a Job should have, which ones to stop, and when to start new ones.
+ */
 final class WorkerScaling {
-  private static final Comparator<ObservedWorker> FIRST_TO_GO =
+  private static final Comparator<ObservedWorker> STOP_ORDER =
       Comparator.comparing((ObservedWorker worker) -> !worker.isPending())
           .thenComparing(ObservedWorker::readySince, nullsFirst(reverseOrder()))
           .thenComparing(ObservedWorker::restarts, reverseOrder())
           .thenComparing(ObservedWorker::createdAt, reverseOrder())
           .thenComparing(ObservedWorker::index, nullsLast(reverseOrder()));
 
-  /** Starts or stops what is missing or too many; never both at once. */
+  /**
+   * Stops surplus workers or starts missing ones, but never does both in one reconciliation.
+   */
   static void scale(JobRound round) {
     int active = round.active.size();
     int wanted = round.spec.suspend() ? 0 : wanted(round, active);
     List<ObservedWorker> surplus = surplus(round, active - wanted);
     for (ObservedWorker worker : surplus) {
       round.stop(worker);
-      // Nobody wants it any more: its end shall say nothing about the Job.
+      // The controller stops this worker on purpose, so its exit must not count as a success or failure.
       round.settle(worker);
     }
     int held = round.spec.replacesOnlyEnded() ? round.terminating : 0;
@@ -40,7 +44,7 @@ final class WorkerScaling {
     }
     if (round.spec.isIndexed()) {
       startIndexes(round, missing);
-    } else if (!isHeldUp(round, round.backoff)) {
+    } else if (!isBackingOff(round, round.backoff)) {
       for (int i = 0; i < missing; i++) {
         round.start(CompletionSlot.ANY);
       }
@@ -53,59 +57,55 @@ final class WorkerScaling {
       int left = Math.max(0, completions - round.succeeded);
       return Math.min(left, round.spec.parallelism());
     }
-    // After the first success the others find out by themselves that all is done: whoever runs may
-    // run on, whatever parallelism says, and nobody is started.
+    // In a work queue, the first success means that the queue is empty, and the other workers will exit by themselves. So none is stopped, even above parallelism, and none is started.
     return round.succeeded > 0 ? active : round.spec.parallelism();
   }
 
-  private static boolean isHeldUp(JobRound round, Backoff backoff) {
-    Instant over = backoff.over();
-    return over != null && round.waitsFor(over);
+  private static boolean isBackingOff(JobRound round, Backoff backoff) {
+    Instant nextStartAt = backoff.nextStartAt();
+    return nextStartAt != null && round.waitsFor(nextStartAt);
   }
 
   /**
-   * Starts the lowest indexes that nobody works on. One that waits for its delay keeps the ones
-   * above it waiting too, if parallelism has no room for both.
+   * Starts workers for the lowest indexes that are unfinished and have no worker. An index that is waiting for its back-off still uses up one unit of parallelism, so it can delay higher indexes.
    */
   private static void startIndexes(JobRound round, int missing) {
-    if (round.spec.backoffLimitPerIndex() == null && isHeldUp(round, round.backoff)) {
+    if (round.spec.backoffLimitPerIndex() == null && isBackingOff(round, round.backoff)) {
       return;
     }
-    boolean kept = round.spec.replacesOnlyEnded();
-    List<ObservedWorker> there =
-        round.workers.stream().filter(it -> it.isActive() || (kept && it.isTerminating())).toList();
+    boolean waitsForExit = round.spec.replacesOnlyEnded();
+    List<ObservedWorker> occupying =
+        round.workers.stream().filter(it -> it.isActive() || (waitsForExit && it.isTerminating())).toList();
     IndexRanges failed = Objects.requireNonNullElse(round.failedIndexes, IndexRanges.NONE);
-    IndexRanges taken = round.completedIndexes.with(failed).with(WorkerCounts.indexes(there));
+    IndexRanges taken = round.completedIndexes.with(failed).with(WorkerCounts.indexes(occupying));
     for (int index : taken.missing(missing, round.spec.indexes())) {
       ObservedWorker before = round.awaitingReplacement.get(index);
       if (before == null) {
         round.start(CompletionSlot.of(index));
-      } else if (!isHeldUp(round, WorkerCounts.backoff(before))) {
-        round.start(WorkerCounts.after(round.spec, before));
+      } else if (!isBackingOff(round, WorkerCounts.backoff(before))) {
+        round.start(WorkerCounts.replacementSlot(round.spec, before));
       }
     }
   }
 
   /**
-   * The active workers that are too many, in the order in which they are stopped: first, however
-   * many they are, those of indexes that are gone or taken twice. Kubernetes: {@code
-   * activePodsForRemoval}.
+   * Returns the active workers to stop, in order, like Kubernetes' {@code activePodsForRemoval}. Workers with an out-of-range or duplicate index come first and are always included, even if they are more than {@code tooMany}.
    */
   private static List<ObservedWorker> surplus(JobRound round, int tooMany) {
     List<ObservedWorker> order = new ArrayList<>(round.active);
-    // Of two that are alike in everything, the one that was observed later goes first.
+    // The sort is stable, so of two otherwise equal workers, the one started later is stopped first.
     Collections.reverse(order);
-    order.sort(FIRST_TO_GO);
-    Set<ObservedWorker> useless = new HashSet<>();
+    order.sort(STOP_ORDER);
+    Set<ObservedWorker> badIndex = new HashSet<>();
     Set<@Nullable Integer> taken = new HashSet<>();
-    // From the end: of several with one index the last to go stays.
+    // Iterate backwards, so that among workers with the same index, the one that would be stopped last is kept.
     for (int i = order.size() - 1; i >= 0 && round.spec.isIndexed(); i--) {
       ObservedWorker worker = order.get(i);
-      if (!WorkerCounts.isOfJob(round.spec, worker) || !taken.add(worker.index())) {
-        useless.add(worker);
+      if (!WorkerCounts.belongsToJob(round.spec, worker) || !taken.add(worker.index())) {
+        badIndex.add(worker);
       }
     }
-    order.sort(Comparator.comparing(worker -> !useless.contains(worker)));
-    return order.subList(0, Math.max(useless.size(), Math.min(order.size(), tooMany)));
+    order.sort(Comparator.comparing(worker -> !badIndex.contains(worker)));
+    return order.subList(0, Math.max(badIndex.size(), Math.min(order.size(), tooMany)));
   }
 }

@@ -1,4 +1,6 @@
-/** The Job controller: what to do about a Job's workers, decided by pure functions. */
+/**
+ * The Job controller: pure functions that decide which of a Job's workers to start and stop.
+ */
 @NullMarked
 package io.gleaner.coordinator.job;
 

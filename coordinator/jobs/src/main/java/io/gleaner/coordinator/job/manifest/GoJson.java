@@ -16,9 +16,11 @@ import com.fasterxml.jackson.databind.type.LogicalType;
 import io.gleaner.failure.GleanerException;
 import java.util.stream.Collectors;
 
-/** JSON and records, as strictly bound to each other as JSON and Go's structures. */
+/**
+ * Converts between JSON and records as strictly as Kubernetes does for its Go structs: unknown fields are rejected, and no value is coerced to another type.
+ */
 public final class GoJson {
-  private static final JsonMapper FIELDS =
+  private static final JsonMapper STRICT_MAPPER =
       JsonMapper.builder()
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
@@ -32,8 +34,10 @@ public final class GoJson {
               JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
           .build();
 
-  /** An API server shows a structure by the names that its fields have in Go. */
-  private static final JsonMapper SHOWN =
+  /**
+   * Writes field names in UpperCamelCase, because the API server's error messages show a struct with its Go field names.
+   */
+  private static final JsonMapper GO_NAMES_MAPPER =
       JsonMapper.builder()
           .propertyNamingStrategy(PropertyNamingStrategies.UPPER_CAMEL_CASE)
           .build();
@@ -41,24 +45,25 @@ public final class GoJson {
   private GoJson() {}
 
   /**
-   * Reads the object at a path, as {@code spec}. An unknown field, or one of a wrong type, is named
-   * by an error in the configuration.
+   * Converts a JSON object to a record.
+   * @param path where the object is in the manifest, such as {@code spec}; used in error messages
+   * @throws GleanerException a configuration error that names the field, if a field is unknown or has the wrong type
    */
   public static <T> T read(String path, JsonNode sent, Class<T> type) {
     try {
       if (sent.isObject()) {
-        return FIELDS.convertValue(sent, type);
+        return STRICT_MAPPER.convertValue(sent, type);
       }
     } catch (IllegalArgumentException e) {
       if (!(e.getCause() instanceof MismatchedInputException mismatch)) {
         throw e;
       }
       String field = mismatch.getPath().stream().map(GoJson::step).collect(Collectors.joining());
-      String wrong =
+      String problem =
           mismatch instanceof UnrecognizedPropertyException
               ? "there is no such field"
               : "expected " + mismatch.getTargetType().getSimpleName();
-      throw GleanerException.configuration("%s%s: %s.".formatted(path, field, wrong));
+      throw GleanerException.configuration("%s%s: %s.".formatted(path, field, problem));
     }
     throw GleanerException.configuration("%s: expected an object, not %s.".formatted(path, sent));
   }
@@ -67,13 +72,17 @@ public final class GoJson {
     return step.getFieldName() == null ? "[" + step.getIndex() + "]" : "." + step.getFieldName();
   }
 
-  /** The fields of a record that are set. */
+  /**
+   * Converts a record to JSON, omitting null fields.
+   */
   public static ObjectNode write(Object value) {
-    return FIELDS.valueToTree(value);
+    return STRICT_MAPPER.valueToTree(value);
   }
 
-  /** A value as messages of an API server have it. */
+  /**
+   * Converts a value to the JSON form that the API server uses in its error messages.
+   */
   static JsonNode shown(Object value) {
-    return SHOWN.valueToTree(value);
+    return GO_NAMES_MAPPER.valueToTree(value);
   }
 }

@@ -10,9 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code spec} of a batch/v1 Job as JSON: as its author wrote it, or with defaults. */
+/**
+ * Reads the JSON {@code spec} of a batch/v1 Job and fills in its defaults.
+ */
 public final class JobSpecJson {
-  /** Kubernetes' JobSpec as it is sent, in the order that Go has it in. */
+  /**
+   * Kubernetes' JobSpec as a client sends it, with the fields in the order of the Go struct.
+   */
   private record SentJobSpec(
       @Nullable Integer parallelism,
       @Nullable Integer completions,
@@ -49,10 +53,9 @@ public final class JobSpecJson {
       @Nullable String succeededIndexes, @Nullable Integer succeededCount) {}
 
   /**
-   * What may change in the template of a suspended Job, beside the resources of each container.
-   * Kubernetes 1.36: {@code validatePodTemplateUpdate} (KEP 2926, KEP 5440).
+   * The template fields that may be changed while a Job is suspended, in addition to each container's resources. See {@code validatePodTemplateUpdate} in Kubernetes 1.36 (KEP 2926, KEP 5440).
    */
-  private static final List<String> OPEN_IN_TEMPLATE =
+  private static final List<String> MUTABLE_TEMPLATE_FIELDS =
       List.of(
           "/metadata/labels",
           "/metadata/annotations",
@@ -64,26 +67,25 @@ public final class JobSpecJson {
   private JobSpecJson() {}
 
   /**
-   * A copy of the spec as the API server stores it: with every field set that has a default. Throws
-   * as {@link GoJson#read}. Kubernetes: {@code SetDefaults_Job}.
+   * Returns a copy of the spec with all defaults filled in, as the API server would store it. This corresponds to Kubernetes' {@code SetDefaults_Job}. A malformed spec causes the same exception as in {@link GoJson#read}.
    */
   public static ObjectNode withDefaults(JsonNode sent) {
     JsonNodeFactory json = JsonNodeFactory.instance;
     ObjectNode spec = GoJson.write(GoJson.read("spec", sent, SentJobSpec.class));
     fillCounts(spec);
-    // With a limit of its own for each index, the limit for all is as good as none.
+    // With backoffLimitPerIndex, the Job-wide backoffLimit is unlimited by default.
     int limit =
         spec.has("backoffLimitPerIndex") ? Integer.MAX_VALUE : JobSpec.DEFAULT_BACKOFF_LIMIT;
     spec.putIfAbsent("backoffLimit", json.numberNode(limit));
     spec.putIfAbsent("manualSelector", json.booleanNode(false));
     spec.putIfAbsent("completionMode", json.textNode("NonIndexed"));
     spec.putIfAbsent("suspend", json.booleanNode(false));
-    // A podFailurePolicy wants to know how a worker ended before it is replaced.
+    // A podFailurePolicy needs to know how a worker ended, so the replacement must wait until then.
     String replacement = spec.has("podFailurePolicy") ? "Failed" : "TerminatingOrFailed";
     spec.putIfAbsent("podReplacementPolicy", json.textNode(replacement));
     for (String policy : List.of("podFailurePolicy", "successPolicy")) {
-      if (spec.get(policy) instanceof ObjectNode there) {
-        there.putIfAbsent("rules", json.arrayNode());
+      if (spec.get(policy) instanceof ObjectNode policyJson) {
+        policyJson.putIfAbsent("rules", json.arrayNode());
       }
     }
     for (JsonNode rule : spec.path("podFailurePolicy").path("rules")) {
@@ -97,8 +99,7 @@ public final class JobSpecJson {
   }
 
   /**
-   * Fills in defaults that must be kept with a Job, as the API server keeps them: completions is 1
-   * only if neither it nor parallelism was given, so it would change when parallelism is set later.
+   * Fills in the defaults of parallelism and completions, which must be stored with the Job. Completions defaults to 1 only if neither field is given, so without storing it, setting parallelism later would change it.
    */
   public static void fillCounts(ObjectNode spec) {
     if (!spec.has("parallelism")) {
@@ -112,7 +113,9 @@ public final class JobSpecJson {
         .get(Character.toUpperCase(field.charAt(0)) + field.substring(1));
   }
 
-  /** What the controller is to do, of a spec without an error by {@link JobValidation}. */
+  /**
+   * Converts a JSON spec to the controller's {@link JobSpec}. The spec must have passed {@link JobValidation}.
+   */
   public static JobSpec read(JsonNode sent) {
     ObjectNode spec = withDefaults(sent);
     spec.set("restartPolicy", spec.at("/template/spec/restartPolicy"));
@@ -120,33 +123,34 @@ public final class JobSpecJson {
         "spec", spec.without(List.of("selector", "manualSelector", "template")), JobSpec.class);
   }
 
-  /** Whether the template may change: the Job never started, or is suspended and has stopped. */
+  /**
+   * Returns whether the Job's template may be changed: either the Job has not started, or it is suspended and has no active worker.
+   */
   public static boolean isTemplateOpen(JobStatus status) {
     return status.startTime() == null
         || (status.is(ConditionType.SUSPENDED) && status.active() == 0);
   }
 
   /**
-   * A copy of the spec before a change, with all that may change as it is after it: what then still
-   * differs must not.
+   * Returns a copy of {@code before} in which the template fields that a suspended Job may change have their values from {@code after}. Any remaining difference between the two templates is a forbidden change.
    */
   public static JsonNode carried(JsonNode before, JsonNode after) {
     ObjectNode spec = before.deepCopy();
     if (!(spec.path("template") instanceof ObjectNode template)) {
       return spec;
     }
-    List<String> open = new ArrayList<>(OPEN_IN_TEMPLATE);
+    List<String> mutable = new ArrayList<>(MUTABLE_TEMPLATE_FIELDS);
     for (String list : List.of("/spec/containers/", "/spec/initContainers/")) {
       for (int i = 0; template.at(list + i).isObject(); i++) {
-        open.add(list + i + "/resources/requests");
-        open.add(list + i + "/resources/limits");
+        mutable.add(list + i + "/resources/requests");
+        mutable.add(list + i + "/resources/limits");
       }
     }
-    open.forEach(field -> take(template, after.path("template"), field));
+    mutable.forEach(field -> copyField(template, after.path("template"), field));
     return spec;
   }
 
-  private static void take(ObjectNode template, JsonNode wanted, String field) {
+  private static void copyField(ObjectNode template, JsonNode wanted, String field) {
     int slash = field.lastIndexOf('/');
     String parent = field.substring(0, slash);
     ObjectNode object = template.withObject(parent);

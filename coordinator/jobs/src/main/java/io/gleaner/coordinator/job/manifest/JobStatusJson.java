@@ -15,16 +15,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Job's status to and from JSON: the fields of Kubernetes' JobStatus, and in {@value #CONTROLLER}
- * what the controller must remember, which is nobody else's business.
+ * Converts a Job's status to and from JSON. The JSON has the fields of Kubernetes' JobStatus, plus the controller's private state in the field {@value #CONTROLLER}.
  */
 public final class JobStatusJson {
-  /** The field that is not Kubernetes'; to be left out where a person looks. */
+  /**
+   * The name of the field that holds the controller's private state. Kubernetes has no such field, so omit it from output for users.
+   */
   public static final String CONTROLLER = "controller";
 
   private JobStatusJson() {}
 
-  /** The status as JSON; a count of 0 is left out, as Kubernetes does. */
+  /**
+   * Converts a status to JSON. As in Kubernetes, active, succeeded and failed are omitted when they are 0.
+   */
   public static ObjectNode write(JobStatus status) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     count(json, "active", status.active());
@@ -47,7 +50,7 @@ public final class JobStatusJson {
     ObjectNode controller = json.putObject(CONTROLLER);
     count(controller, "failures", status.backoff().failures());
     put(controller, "lastFailure", status.backoff().lastFailure());
-    // In order: equal statuses are to be equal texts.
+    // The ids are sorted so that equal statuses produce identical JSON.
     status.settled().stream().sorted().forEach(controller.putArray("settled")::add);
     return json;
   }
@@ -61,7 +64,9 @@ public final class JobStatusJson {
         .put("type", condition.type().text());
   }
 
-  /** What {@link #write} wrote; of an empty object, the status of a new Job. */
+  /**
+   * Parses JSON produced by {@link #write}. An empty object yields the status of a new Job.
+   */
   public static JobStatus read(JsonNode json) {
     JsonNode controller = json.path(CONTROLLER);
     Stream<String> settled = controller.path("settled").valueStream().map(JsonNode::textValue);
@@ -95,14 +100,18 @@ public final class JobStatusJson {
     }
   }
 
-  /** Sets a time, if there is one. */
+  /**
+   * Sets a field to a time in ISO 8601 format, or does nothing if the time is null.
+   */
   public static void put(ObjectNode json, String name, @Nullable Instant time) {
     if (time != null) {
       json.put(name, time.toString());
     }
   }
 
-  /** A time as {@link #put} has set it; null if there is none. */
+  /**
+   * Reads a time field written by {@link #put}, or returns null if the field is absent.
+   */
   public static @Nullable Instant time(JsonNode json, String name) {
     return json.has(name) ? Instant.parse(json.get(name).textValue()) : null;
   }

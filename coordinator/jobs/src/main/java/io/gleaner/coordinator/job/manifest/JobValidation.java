@@ -9,14 +9,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What the API server refuses in a Job, in its order and its words. Kubernetes: {@code ValidateJob}
- * and {@code ValidateJobUpdate}.
+ * Validates a Job and reports the same errors, in the same order, as the Kubernetes API server's {@code ValidateJob} and {@code ValidateJobUpdate}.
  */
 public final class JobValidation {
-  /** So many indexes may run at once, and fail; with more completions there are other limits. */
-  private static final int MANY = 100_000;
+  /**
+   * The maximum of parallelism and maxFailedIndexes in an Indexed Job. Lower limits apply if the Job has more completions than this and sets backoffLimitPerIndex.
+   */
+  private static final int MAX_INDEXES = 100_000;
 
-  private static final int MOST_WITH_MANY_COMPLETIONS = 10_000;
+  private static final int MAX_INDEXES_WITH_MANY_COMPLETIONS = 10_000;
   private static final String RESTART_POLICY = "spec.template.spec.restartPolicy";
 
   private final ObjectNode spec;
@@ -26,7 +27,9 @@ public final class JobValidation {
     this.spec = JobSpecJson.withDefaults(sent);
   }
 
-  /** What is wrong with a new Job, if anything; throws as {@link JobSpecJson#withDefaults}. */
+  /**
+   * Returns the validation errors of a new Job, or an empty list if it is valid. A malformed spec causes the same exception as in {@link GoJson#read}.
+   */
   public static List<ValidationError> ofNew(String name, JsonNode sent) {
     JobValidation validation = new JobValidation(sent);
     validation.errors.name(name);
@@ -36,8 +39,7 @@ public final class JobValidation {
   }
 
   /**
-   * What is wrong with a change, if anything: whatever is refused of a new Job, but its name, and
-   * changes of fields that stay as they are. Throws as {@link JobSpecJson#withDefaults}.
+   * Returns the validation errors of an update to a Job. The new spec is checked like that of a new Job, and its immutable fields must not have changed; {@code metadata.name} is not checked again. A malformed spec causes the same exception as in {@link GoJson#read}.
    */
   public static List<ValidationError> ofChanged(String name, JsonNode before, JsonNode after) {
     JobValidation validation = new JobValidation(after);
@@ -56,7 +58,7 @@ public final class JobValidation {
     podReplacementPolicy();
     restartPolicy();
     if (spec.get("manualSelector").booleanValue() && !spec.has("selector")) {
-      // Whoever makes the selector has to make one; without, none of the pods would be the Job's.
+      // With manualSelector, the user must supply the selector. Without one, no pod would belong to the Job.
       errors.required("spec.selector", "");
       String detail = "`selector` does not match template `labels`";
       errors.invalid("spec.template.metadata.labels", spec.nullNode(), detail);
@@ -99,19 +101,19 @@ public final class JobValidation {
     boolean counted = spec.has("completions");
     int completions = spec.path("completions").intValue();
     int maxFailed = spec.path("maxFailedIndexes").intValue();
-    String most = "spec.maxFailedIndexes";
+    String maxFailedField = "spec.maxFailedIndexes";
     errors.require(counted, "spec.completions", "when completion mode is Indexed");
-    atMost("parallelism", MANY, " when completion mode is Indexed");
-    boolean borne = !counted || !spec.has("maxFailedIndexes") || maxFailed <= completions;
-    errors.must(borne, most, maxFailed, "must be less than or equal to completions");
-    atMost("maxFailedIndexes", MANY, "");
-    if (completions > MANY && spec.has("backoffLimitPerIndex")) {
-      String above = "must be specified when completions is above " + MANY;
-      errors.require(spec.has("maxFailedIndexes"), most, above);
+    atMost("parallelism", MAX_INDEXES, " when completion mode is Indexed");
+    boolean withinCompletions = !counted || !spec.has("maxFailedIndexes") || maxFailed <= completions;
+    errors.must(withinCompletions, maxFailedField, maxFailed, "must be less than or equal to completions");
+    atMost("maxFailedIndexes", MAX_INDEXES, "");
+    if (completions > MAX_INDEXES && spec.has("backoffLimitPerIndex")) {
+      String above = "must be specified when completions is above " + MAX_INDEXES;
+      errors.require(spec.has("maxFailedIndexes"), maxFailedField, above);
       String when =
-          " when completions are above " + MANY + " and used with backoff limit per index";
-      atMost("parallelism", MOST_WITH_MANY_COMPLETIONS, when);
-      atMost("maxFailedIndexes", MOST_WITH_MANY_COMPLETIONS, when);
+          " when completions are above " + MAX_INDEXES + " and used with backoff limit per index";
+      atMost("parallelism", MAX_INDEXES_WITH_MANY_COMPLETIONS, when);
+      atMost("maxFailedIndexes", MAX_INDEXES_WITH_MANY_COMPLETIONS, when);
     }
   }
 
@@ -134,10 +136,10 @@ public final class JobValidation {
     List<String> known = List.of("OnFailure", "Never");
     String policy = spec.at("/template/spec/restartPolicy").asText();
     if (policy.isEmpty() || policy.equals("Always")) {
-      // A pod's own default is Always.
+      // A missing restartPolicy defaults to Always, which a Job does not allow.
       errors.required(RESTART_POLICY, "valid values: \"OnFailure\", \"Never\"");
     } else if (!known.contains(policy)) {
-      // No pod has it, and no Job's pod has it.
+      // The API server reports an unknown value twice: once for pods in general, and once for Jobs.
       errors.oneOf(RESTART_POLICY, policy, List.of("Always", "OnFailure", "Never"));
       errors.oneOf(RESTART_POLICY, policy, known);
     } else if (spec.has("podFailurePolicy") && !policy.equals("Never")) {
@@ -146,7 +148,9 @@ public final class JobValidation {
     }
   }
 
-  /** The pods of an Indexed Job are called by its name and their index. */
+  /**
+   * Checks that the longest pod hostname of an Indexed Job, which is {@code NAME-INDEX}, is a valid DNS label.
+   */
   private void hostname(String name) {
     int completions = spec.path("completions").intValue();
     String longest = name + "-" + (completions - 1);
@@ -162,7 +166,7 @@ public final class JobValidation {
     } else if (spec.has("completions")
         && !completions.equals(before.get("completions"))
         && !completions.equals(spec.get("parallelism"))) {
-      // Both may change together, to the same number.
+      // In an Indexed Job, completions may change only if its new value equals parallelism.
       String detail = "can only be modified in tandem with spec.parallelism";
       errors.invalid("spec.completions", completions, detail);
     }
@@ -175,7 +179,7 @@ public final class JobValidation {
   }
 
   private void immutable(ObjectNode before, String field) {
-    // By their texts: Jackson tells equal numbers apart by the types that hold them.
+    // Values are compared as text, because Jackson treats an int and a long of the same value as different.
     Comparator<JsonNode> values = Comparator.comparing(JsonNode::toString);
     if (!before.path(field).equals(values, spec.path(field))) {
       errors.invalid("spec." + field, JobSpecJson.shown(spec, field), "field is immutable");

@@ -9,17 +9,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What is refused in a Job's {@code podFailurePolicy} and {@code successPolicy}. */
+/**
+ * Validates a Job's {@code podFailurePolicy} and {@code successPolicy}, and adds the problems to {@code errors}.
+ */
 record PolicyValidation(ObjectNode spec, ErrorList errors) {
-  private static final int MOST_RULES = 20;
-  private static final int MOST_VALUES = 255;
-  private static final int MOST_PATTERNS = 20;
-  private static final int LONGEST_INDEXES = 64 * 1024;
+  private static final int MAX_RULES = 20;
+  private static final int MAX_EXIT_CODES = 255;
+  private static final int MAX_PATTERNS = 20;
+  private static final int MAX_INDEXES_LENGTH = 64 * 1024;
 
   void policies() {
     JsonNode failureRules = spec.path("podFailurePolicy").path("rules");
     String path = "spec.podFailurePolicy.rules";
-    errors.atMost(path, failureRules.size(), MOST_RULES);
+    errors.atMost(path, failureRules.size(), MAX_RULES);
     for (int i = 0; i < failureRules.size(); i++) {
       failureRule(path + "[" + i + "]", failureRules.get(i));
     }
@@ -40,7 +42,7 @@ record PolicyValidation(ObjectNode spec, ErrorList errors) {
       exitCodes(path + ".onExitCodes", rule.get("onExitCodes"));
     }
     JsonNode patterns = rule.path("onPodConditions");
-    errors.atMost(path + ".onPodConditions", patterns.size(), MOST_PATTERNS);
+    errors.atMost(path + ".onPodConditions", patterns.size(), MAX_PATTERNS);
     for (int i = 0; i < patterns.size(); i++) {
       String field = path + ".onPodConditions[" + i + "]";
       JsonNode pattern = patterns.get(i);
@@ -78,7 +80,7 @@ record PolicyValidation(ObjectNode spec, ErrorList errors) {
       JsonNode shown = codes.has("values") ? values : spec.nullNode();
       errors.invalid(where, shown, "at least one value is required");
     }
-    errors.atMost(where, values.size(), MOST_VALUES);
+    errors.atMost(where, values.size(), MAX_EXIT_CODES);
     List<Integer> all = values.valueStream().map(JsonNode::intValue).toList();
     Set<Integer> seen = new HashSet<>();
     for (int i = 0; i < all.size(); i++) {
@@ -97,7 +99,7 @@ record PolicyValidation(ObjectNode spec, ErrorList errors) {
     JsonNode pod = spec.at("/template/spec");
     return Stream.of("containers", "initContainers")
         .flatMap(list -> pod.path(list).valueStream())
-        .anyMatch(there -> there.path("name").asText().equals(container.textValue()));
+        .anyMatch(declared -> declared.path("name").asText().equals(container.textValue()));
   }
 
   private void successPolicy(JsonNode policy) {
@@ -107,14 +109,14 @@ record PolicyValidation(ObjectNode spec, ErrorList errors) {
       return;
     }
     if (!spec.has("completions")) {
-      // That is refused already, and there is nothing to compare indexes with.
+      // The missing completions field has already been reported, and the indexes cannot be checked without it.
       return;
     }
     JsonNode rules = policy.get("rules");
     String path = "spec.successPolicy.rules";
     String detail = "at least one rules must be specified when the successPolicy is specified";
     errors.require(!rules.isEmpty(), path, detail);
-    errors.atMost(path, rules.size(), MOST_RULES);
+    errors.atMost(path, rules.size(), MAX_RULES);
     for (int i = 0; i < rules.size(); i++) {
       successRule(path + "[" + i + "]", rules.get(i), spec.get("completions").intValue());
     }
@@ -128,7 +130,7 @@ record PolicyValidation(ObjectNode spec, ErrorList errors) {
     int total = Integer.MAX_VALUE;
     if (indexes != null) {
       String field = path + ".succeededIndexes";
-      errors.notLonger(field, indexes.textValue(), LONGEST_INDEXES);
+      errors.notLonger(field, indexes.textValue(), MAX_INDEXES_LENGTH);
       total = indexes(field, indexes.textValue(), completions);
     }
     if (wanted == null) {
@@ -140,12 +142,14 @@ record PolicyValidation(ObjectNode spec, ErrorList errors) {
     notAbove(field, wanted, total, "indexes in the specified succeededIndexes field");
   }
 
-  private void notAbove(String field, JsonNode count, int most, String what) {
-    String detail = "must be less than or equal to %s (the number of %s)".formatted(most, what);
-    errors.must(count.intValue() <= most, field, count, detail);
+  private void notAbove(String field, JsonNode count, int max, String what) {
+    String detail = "must be less than or equal to %s (the number of %s)".formatted(max, what);
+    errors.must(count.intValue() <= max, field, count, detail);
   }
 
-  /** How many indexes a text names; 0 if there is something wrong with it, which is told. */
+  /**
+   * Returns the number of indexes in a text such as {@code 0,4-7}. If the text is invalid, adds an error and returns 0.
+   */
   private int indexes(String field, String text, int completions) {
     try {
       return IndexRanges.parse(text, completions).total();

@@ -5,21 +5,26 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What is refused in a manifest, as Kubernetes 1.36 says it, with the path of its field. */
+/**
+ * One problem in a manifest: the path of the field, and the message that Kubernetes 1.36 gives for it.
+ */
 public record ValidationError(String field, String message) {
-  /** Field and message. */
+  /**
+   * Returns the error as {@code field: message}.
+   */
   public String text() {
     return field + ": " + message;
   }
 
-  /** A text as such messages have it: in quotation marks, with control characters escaped. */
+  /**
+   * Quotes a string as Kubernetes' messages do: in double quotes, with control characters escaped.
+   */
   public static String quoted(String text) {
     return TextNode.valueOf(text).toString();
   }
 
   /**
-   * What the API server answers: {@code Job.batch "pi" is invalid: spec.completions: Required
-   * value: when completion mode is Indexed}.
+   * Combines errors into the message with which the API server rejects an object, such as {@code Job.batch "pi" is invalid: spec.completions: Required value: when completion mode is Indexed}.
    */
   public static String answer(String kind, String name, List<ValidationError> errors) {
     Set<String> texts = new LinkedHashSet<>(errors.stream().map(ValidationError::text).toList());

@@ -1,6 +1,5 @@
 /**
- * A Job's manifest as JSON: what an API server refuses of it, fills in, and shows. Cares for values
- * only: pure.
+ * Validates a Job's JSON manifest, fills in its defaults and formats its status, as the Kubernetes API server does. Nothing in this package performs I/O.
  */
 @NullMarked
 package io.gleaner.coordinator.job.manifest;
