@@ -14,29 +14,32 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server's URI has between its slashes: {@code
- * [user[:password]@]host[:port][,host[:port]]…}. {@link URI} knows neither several hosts nor names
- * with an underscore, which are common in compose files.
- *
- * @param user decoded, as the password is; null if there is no login
- * @param password null if the login has no colon
+ * The authority part of a server's URI: {@code [user[:password]@]host[:port][,host[:port]]…}. It is parsed here because {@link URI} supports neither multiple hosts nor host names with an underscore, which are common in Compose files.
+ * @param user the percent-decoded user name, or null if the URI has no credentials
+ * @param password the percent-decoded password, or null if the URI has none
  */
 public record Authority(@Nullable String user, @Nullable String password, List<Host> hosts) {
-  private static final int HIGHEST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
   private static final Pattern HOST =
       Pattern.compile("(\\[[0-9a-fA-F:.%]+]|[^\\s/?#@:,\\[\\]]+)(:(?<port>\\d{1,5}))?");
 
-  /** One machine: its name or address, of IPv6 without brackets, and a port from 1 to 65535. */
+  /**
+   * A host name or IP address, with a port from 1 to 65535. An IPv6 address is stored without brackets.
+   */
   public record Host(String name, int port) {
-    /** As people write it: {@code name:port}, an address of IPv6 in brackets. */
+    /**
+     * Returns {@code name:port}, with an IPv6 address in brackets.
+     */
     @Override
     public String toString() {
       return (name.indexOf(':') >= 0 ? "[" + name + "]" : name) + ":" + port;
     }
   }
 
-  /** Takes apart what is percent-encoded as in the URI; empty if it is something else. */
-  public static Optional<Authority> parse(String raw, int usualPort) {
+  /**
+   * Parses a percent-encoded authority, or returns empty if it is malformed. A host without a port gets {@code defaultPort}.
+   */
+  public static Optional<Authority> parse(String raw, int defaultPort) {
     int at = raw.lastIndexOf('@');
     List<Host> hosts = new ArrayList<>();
     for (String text : raw.substring(at + 1).split(",", -1)) {
@@ -44,8 +47,8 @@ public record Authority(@Nullable String user, @Nullable String password, List<H
       if (!host.matches()) {
         return Optional.empty();
       }
-      int port = host.group("port") == null ? usualPort : Integer.parseInt(host.group("port"));
-      if (port < 1 || port > HIGHEST_PORT) {
+      int port = host.group("port") == null ? defaultPort : Integer.parseInt(host.group("port"));
+      if (port < 1 || port > MAX_PORT) {
         return Optional.empty();
       }
       hosts.add(new Host(host.group(1).replaceAll("[\\[\\]]", ""), port));
@@ -60,25 +63,34 @@ public record Authority(@Nullable String user, @Nullable String password, List<H
     }
   }
 
-  /** Hosts as a person may see them. */
+  /**
+   * Formats hosts for messages, as a comma-separated list of {@code name:port}.
+   */
   public static String place(List<Host> hosts) {
     return hosts.stream().map(Host::toString).collect(Collectors.joining(","));
   }
 
-  /** The login as HTTP's header {@code Authorization} wants it. */
+  /**
+   * Returns the value of an HTTP {@code Authorization} header for Basic authentication with these credentials.
+   */
   public String basic() {
     String login =
         Objects.requireNonNullElse(user, "") + ":" + Objects.requireNonNullElse(password, "");
     return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Who and where, never the password. */
+  /**
+   * Returns only the hosts and ports, so that credentials never reach a log.
+   */
   @Override
   public String toString() {
     return place(hosts);
   }
 
-  /** Decodes a part of a URI. A plus is a plus; an IllegalArgumentException quotes the text. */
+  /**
+   * Percent-decodes a part of a URI, leaving plus signs unchanged.
+   * @throws IllegalArgumentException if an escape is malformed; the message may quote the text, so do not show it for a password
+   */
   public static String decoded(String text) {
     return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
   }

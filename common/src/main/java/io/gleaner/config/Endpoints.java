@@ -19,97 +19,98 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the two servers of a Job are. The URIs hold passwords; {@link #toString()} shows none.
- *
- * @param broker of RabbitMQ; or the same as the ledger's, whose Redis then has the queue too
- * @param ledger of a Redis, or its sentinels
+ * The URIs of the two servers that a Job uses. They may contain passwords, which {@link #toString()} omits.
+ * @param broker the URI of RabbitMQ, or the same URI as {@code ledger} if that Redis also holds the queue
+ * @param ledger the URI of a Redis server or of its sentinels
  */
 public record Endpoints(URI broker, URI ledger) {
-  // Environment variables that hold the URIs, or name files which do.
+  // These environment variables hold the URIs, or the paths of files that contain them.
   public static final String BROKER_VARIABLE = "GLEANER_BROKER";
   public static final String LEDGER_VARIABLE = "GLEANER_LEDGER";
   public static final String BROKER_FILE_VARIABLE = "GLEANER_BROKER_FILE";
   public static final String LEDGER_FILE_VARIABLE = "GLEANER_LEDGER_FILE";
 
-  /** All that say where the servers are, with passwords: not for the programs that run items. */
+  /**
+   * All environment variables that locate the servers. They may reveal passwords, so they must not be passed to the programs that process items.
+   */
   public static final Set<String> VARIABLES =
       Set.of(BROKER_VARIABLE, LEDGER_VARIABLE, BROKER_FILE_VARIABLE, LEDGER_FILE_VARIABLE);
 
   /**
-   * In a Job's state folder: the URI of its running coordinator's Redis, with the password. A
-   * killed coordinator leaves it behind: that it is there does not mean that the server is.
+   * The name of the file in a Job's state folder that holds the embedded Redis server's URI, including the password. A coordinator that is killed leaves the file behind, so its presence does not prove that the server is running.
    */
   public static final String EMBEDDED_FILE = "redis.uri";
 
-  /** A URI is short: a file larger than this was named by mistake. */
-  private static final long LARGEST_FILE_BYTES = 64 * 1024;
+  /**
+   * The size limit for a file that holds a URI. A larger file was most likely named by mistake.
+   */
+  private static final long MAX_FILE_BYTES = 64 * 1024;
 
   private static final List<String> BROKER_SCHEMES = List.of("amqp", "amqps");
   private static final List<String> LEDGER_SCHEMES =
       List.of("redis", "rediss", "redis-sentinel", "rediss-sentinel");
 
-  /** From two texts; a configuration error if one of them is no URI of its server. */
+  /**
+   * Parses the two URIs, and throws a configuration error if either is not valid for its kind of server.
+   */
   public static Endpoints of(String broker, String ledger) {
-    return of(new Given("The broker's URI", broker), new Given("The ledger's URI", ledger));
+    return of(new ConfiguredUri("The broker's URI", broker), new ConfiguredUri("The ledger's URI", ledger));
   }
 
-  private static Endpoints of(Given broker, Given ledger) {
+  private static Endpoints of(ConfiguredUri broker, ConfiguredUri ledger) {
     URI redis = ledger.uri(LEDGER_SCHEMES);
     return new Endpoints(
         broker.text.equals(ledger.text) ? redis : broker.uri(BROKER_SCHEMES), redis);
   }
 
   /**
-   * What the user configured. For each of the two servers the first of these that is given counts:
-   * the option, the option that names a file, the environment variable, the variable that names a
-   * file. A variable that is set but empty counts as not set.
-   *
-   * @param options the command line's, by their names; null where one was not given
-   * @return empty if neither server is configured: then the embedded ones are meant
-   * @throws GleanerException configuration, if one is missing, cannot be read, or is no URI
+   * Returns the servers that the user configured. For each server, the order of precedence is: the URI option, the file option, the URI environment variable, the file environment variable. An empty variable counts as not set.
+   * @param options the command-line options by name, with null for an option that was not given
+   * @return empty if neither server is configured, which means that the embedded servers are used
+   * @throws GleanerException a configuration error, if only one server is configured, a file cannot be read, or a URI is invalid
    */
   public static Optional<Endpoints> find(
       Map<String, @Nullable String> options, Map<String, String> env) {
     Map<String, @Nullable String> all = new HashMap<>(env);
     all.values().removeIf(""::equals);
     all.putAll(options);
-    @Nullable Given broker =
+    @Nullable ConfiguredUri broker =
         first(all, "--broker", "--broker-file", BROKER_VARIABLE, BROKER_FILE_VARIABLE);
-    @Nullable Given ledger =
+    @Nullable ConfiguredUri ledger =
         first(all, "--ledger", "--ledger-file", LEDGER_VARIABLE, LEDGER_FILE_VARIABLE);
     if (broker == null && ledger == null) {
       return Optional.empty();
     }
     if (broker == null || ledger == null) {
-      String sentence =
+      String message =
           "Only the %s is configured, the %s is not: give both (add %s or set %s), or neither"
               + " to run on the embedded servers.";
       throw GleanerException.configuration(
           broker == null
-              ? sentence.formatted("ledger", "broker", "--broker amqp://…", BROKER_VARIABLE)
-              : sentence.formatted("broker", "ledger", "--ledger redis://…", LEDGER_VARIABLE));
+              ? message.formatted("ledger", "broker", "--broker amqp://…", BROKER_VARIABLE)
+              : message.formatted("broker", "ledger", "--ledger redis://…", LEDGER_VARIABLE));
     }
     return Optional.of(of(broker, ledger));
   }
 
-  private static @Nullable Given first(Map<String, @Nullable String> all, String... sources) {
+  private static @Nullable ConfiguredUri first(Map<String, @Nullable String> all, String... sources) {
     for (String source : sources) {
       String text = all.get(source);
       if (text != null) {
         boolean file = source.endsWith("-file") || source.endsWith("_FILE");
-        return file ? contentOf(source, text) : new Given(source, text);
+        return file ? contentOf(source, text) : new ConfiguredUri(source, text);
       }
     }
     return null;
   }
 
-  private static Given contentOf(String source, String file) {
+  private static ConfiguredUri contentOf(String source, String file) {
     String named = "The file %s (%s) ".formatted(file, source);
     try {
-      boolean large = Files.size(Path.of(file)) > LARGEST_FILE_BYTES;
+      boolean large = Files.size(Path.of(file)) > MAX_FILE_BYTES;
       refuseIf(large, named + "is too large to hold just a URI.");
       String content = Files.readString(Path.of(file)).stripTrailing();
-      return new Given("The content of %s (%s)".formatted(file, source), content);
+      return new ConfiguredUri("The content of %s (%s)".formatted(file, source), content);
     } catch (NoSuchFileException e) {
       throw GleanerException.configuration(named + "does not exist.", e);
     } catch (IOException | InvalidPathException e) {
@@ -118,8 +119,10 @@ public record Endpoints(URI broker, URI ledger) {
     }
   }
 
-  /** Those of the Job's running coordinator, by {@link #EMBEDDED_FILE}; empty if it has none. */
-  // The cause of a syntax error is not passed on: it may quote the file, which holds a password.
+  /**
+   * Returns the endpoints of the Job's embedded server as recorded in {@link #EMBEDDED_FILE}, or empty if that file does not exist.
+   */
+  // The cause of a syntax error is dropped because it may quote the file, which contains a password.
   @SuppressWarnings("UnusedException")
   public static Optional<Endpoints> embedded(StateFolder folder) {
     Path file = folder.file(EMBEDDED_FILE);
@@ -138,57 +141,64 @@ public record Endpoints(URI broker, URI ledger) {
   }
 
   /**
-   * What a Job's queue is called after. Each database of a Redis has Jobs of its own, which may
-   * share a broker with those of the others; that of database 0 is called after the Job alone.
+   * Returns the base name of a Job's queue: the Job's name, plus {@code .dbN} if the ledger is in a Redis database N other than 0. The suffix lets Jobs of the same name in different databases share one broker.
    */
   public String queueOf(JobName job) {
     String database = ledger.getRawPath().replaceFirst("^/0*", "");
     return database.isEmpty() ? job.value() : job.value() + ".db" + database;
   }
 
-  /** Whether the ledger's Redis has the queue too, as the embedded one has. */
+  /**
+   * Returns whether the ledger's Redis also holds the queue, as the embedded server does.
+   */
   public boolean brokerIsRedis() {
     return broker.equals(ledger);
   }
 
-  /** Hosts and ports alone: whatever else a URI has may be secret. */
+  /**
+   * Returns only the hosts and ports, because any other part of a URI may be secret.
+   */
   @Override
   public String toString() {
-    return "broker " + place(broker) + ", ledger " + place(ledger);
+    return "broker " + hostsOf(broker) + ", ledger " + hostsOf(ledger);
   }
 
-  private static String place(URI server) {
+  private static String hostsOf(URI server) {
     return server.getRawAuthority().replaceFirst(".*@", "");
   }
 
-  /** What somebody said, and where. No sentence repeats a part of it that may be a secret. */
-  private record Given(String source, String text) {
-    /** Checks it; of the schemes that are allowed the usual one comes first. */
-    // The cause is not passed on: its message repeats the text, password included.
+  /**
+   * An unvalidated URI, with the option, variable or file that it came from. Error messages name the source and never quote the text, which may contain a password.
+   */
+  private record ConfiguredUri(String source, String text) {
+    /**
+     * Parses and validates the URI. The first two of the allowed {@code schemes} are used as examples in error messages.
+     */
+    // The cause is dropped because its message quotes the URI, including the password.
     @SuppressWarnings("UnusedException")
     URI uri(List<String> schemes) {
-      refuseIf(text.isBlank(), sentence("is empty", schemes));
+      refuseIf(text.isBlank(), message("is empty", schemes));
       URI uri;
       try {
         uri = new URI(text);
       } catch (URISyntaxException e) {
         throw GleanerException.configuration(
-            sentence("is not a URI" + encodingHint(text), schemes));
+            message("is not a URI" + encodingHint(text), schemes));
       }
       String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
-      refuseIf(!schemes.contains(scheme), sentence("has the wrong scheme", schemes));
+      refuseIf(!schemes.contains(scheme), message("has the wrong scheme", schemes));
       boolean noHost = uri.isOpaque() || uri.getRawAuthority() == null;
-      refuseIf(noHost, sentence("names no host", schemes));
-      // "amqp://user:a/b@host" parses, but as host "user": the password was cut at its slash.
+      refuseIf(noHost, message("names no host", schemes));
+      // "amqp://user:a/b@host" is a valid URI, but its host is "user", because the unescaped slash in the password ends the authority.
       String rest = uri.getRawPath() + uri.getRawQuery() + uri.getRawFragment();
       boolean named = uri.getRawFragment() == null || scheme.endsWith("-sentinel");
       refuseIf(
           rest.indexOf('@') >= 0 || !named,
-          sentence("cannot be understood" + encodingHint("@"), schemes));
-      // Any port will do here: what is usual, the server's own client knows.
+          message("cannot be understood" + encodingHint("@"), schemes));
+      // Only the syntax is checked here, so the default port does not matter. Each server's client supplies the real one.
       refuseIf(
           Authority.parse(uri.getRawAuthority(), 1).isEmpty(),
-          sentence(
+          message(
               "names no valid host (a name or an address, then perhaps ':' and a port between 1 and"
                   + " 65535; several with commas between them)"
                   + encodingHint(text),
@@ -202,9 +212,9 @@ public record Endpoints(URI broker, URI ledger) {
           : " (special characters in a user name or password must be percent-encoded, as in %40)";
     }
 
-    private String sentence(String wrong, List<String> schemes) {
+    private String message(String problem, List<String> schemes) {
       return "%s %s; it should look like %s://user:password@host:port or %s://…"
-          .formatted(source, wrong, schemes.get(0), schemes.get(1));
+          .formatted(source, problem, schemes.get(0), schemes.get(1));
     }
   }
 }

@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes folders, also on NFS. There, deleting an open file only renames it to {@code .nfsXXXX},
- * and that entry keeps its folder from being removed until the file is closed. So a folder is first
- * renamed, which frees its name at once, and what cannot go yet goes with a later removal.
+ * Removes folders in a way that also works on NFS. There, deleting an open file only renames it to {@code .nfsXXXX}, and its folder cannot be removed until the file is closed. So the folder is first renamed, which frees its name at once, and anything that cannot be deleted yet is left for a later removal.
  */
 final class FolderRemoval {
   private static final Logger LOG = LoggerFactory.getLogger(FolderRemoval.class);
 
-  /** No Job's name begins with a dot. */
+  /**
+   * The name prefix of folders that are being removed. It cannot collide with a Job's folder, because Job names never begin with a dot.
+   */
   private static final String PREFIX = ".gleaner-removed-";
 
   /** Deletes one file or empty folder. Tests replace it to imitate NFS. */
@@ -38,9 +38,8 @@ final class FolderRemoval {
   }
 
   /**
-   * Removes a folder with everything in it, and what earlier removals left beside it.
-   *
-   * @param closeFiles runs after the folder has lost its name and before its files are deleted
+   * Removes a folder with its contents, and also anything that earlier removals left in the same parent folder.
+   * @param closeFiles runs after the folder has been renamed and before its files are deleted
    */
   void remove(Path folder, Runnable closeFiles) throws IOException {
     Path renamed = renameIfPossible(folder);
@@ -73,14 +72,14 @@ final class FolderRemoval {
     try {
       deleter.deleteIfExists(path);
     } catch (IOException e) {
-      if (!(e instanceof DirectoryNotEmptyException) && !standsForOpenFile(path)) {
+      if (!(e instanceof DirectoryNotEmptyException) && !isOpenFileMarker(path)) {
         throw e;
       }
       LOG.debug("{} stays until a file is closed", path, e);
     }
   }
 
-  private static boolean standsForOpenFile(Path path) {
+  private static boolean isOpenFileMarker(Path path) {
     String name = String.valueOf(path.getFileName());
     return name.startsWith(".nfs") || name.startsWith(".fuse_hidden");
   }
@@ -90,7 +89,7 @@ final class FolderRemoval {
     try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder, glob)) {
       stream.forEach(entries::add);
     } catch (NoSuchFileException e) {
-      // Another process has removed it.
+      // Another process has already removed the folder.
     } catch (DirectoryIteratorException e) {
       throw new IOException(e.getMessage(), e);
     }

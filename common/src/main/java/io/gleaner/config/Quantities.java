@@ -7,7 +7,9 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Times, rates and sizes as people write them; a configuration error if they are none. */
+/**
+ * Parses durations, rates and sizes that users write. Each method throws a configuration error for invalid text.
+ */
 public final class Quantities {
   private static final Pattern PART = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
   private static final Pattern DURATION = Pattern.compile("(" + PART.pattern() + "){1,5}");
@@ -15,12 +17,16 @@ public final class Quantities {
   private static final Pattern SIZE =
       Pattern.compile("(\\d{1,15})(b?|([kmg])(?:i?b)?)", Pattern.CASE_INSENSITIVE);
 
-  /** Longer than anybody waits, and so short that adding it to a time cannot overflow. */
-  private static final Duration LONGEST = Duration.ofDays(36_500);
+  /**
+   * The longest accepted duration. A hundred years is more than any real timeout, and adding it to an Instant cannot overflow.
+   */
+  private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
   private Quantities() {}
 
-  /** A time as 500ms, 30s, 1h30m or 0: systems disagree on what a number without unit means. */
+  /**
+   * Parses a duration such as 500ms, 30s or 1h30m. Every value except 0 needs a unit, because tools disagree on what a bare number means.
+   */
   public static Duration duration(String text) {
     if (text.equals("0")) {
       return Duration.ZERO;
@@ -34,7 +40,7 @@ public final class Quantities {
             .results()
             .map(part -> unit(part.group(2)).multipliedBy(Long.parseLong(part.group(1))))
             .reduce(Duration.ZERO, Duration::plus);
-    refuseIf(sum.compareTo(LONGEST) > 0, "'" + text + "' is longer than 100 years.");
+    refuseIf(sum.compareTo(MAX_DURATION) > 0, "'" + text + "' is longer than 100 years.");
     return sum;
   }
 
@@ -49,10 +55,8 @@ public final class Quantities {
   }
 
   /**
-   * So many a second, a minute or an hour: 5/s, 100/m, 1000/h.
-   *
-   * @return the time from one to the next, in microseconds; a fiftieth longer than it need be,
-   *     since nothing comes exactly at its time, and a service that counts would refuse some
+   * Parses a rate per second, minute or hour, such as 5/s, 100/m or 1000/h.
+   * @return the interval between two starts, in microseconds. It includes a 2% margin, because timing jitter could otherwise exceed the limit of a rate-limited service.
    */
   public static long stepMicros(String text) {
     Matcher rate = RATE.matcher(text);
@@ -65,7 +69,9 @@ public final class Quantities {
     return (span + span / 50 + number - 1) / number;
   }
 
-  /** A number of bytes: 65536, 64k, 64KiB, 1MiB, 2g; k, m and g are always powers of 1024. */
+  /**
+   * Parses a size such as 65536, 64k, 64KiB, 1MiB or 2g into bytes. The suffixes k, m and g always mean powers of 1024.
+   */
   public static long bytes(String text) {
     Matcher size = SIZE.matcher(text);
     refuseIf(

@@ -8,41 +8,44 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Waits, at the start of a program, for servers that do not answer yet: where everything is started
- * at once, they may take longer than we do. Only what may go away by itself is waited for.
+ * Retries connections at program startup, for servers that were started at the same time and are not ready yet. Only transient errors are retried.
  */
 public final class ServerWait {
-  private final long end;
-  private final Duration pause;
+  private final long deadlineNanos;
+  private final Duration retryInterval;
   private final Consumer<String> notices;
-  private boolean told;
+  private boolean notified;
 
-  /** Waits for so long from now on, for all connections together; says once that it does. */
+  /**
+   * Creates a wait whose time limit starts now and is shared by all calls of {@link #connect}. {@code notices} receives one message when the first retry happens.
+   */
   public ServerWait(Duration limit, Consumer<String> notices) {
     this(limit, Duration.ofSeconds(1), notices);
   }
 
-  ServerWait(Duration limit, Duration pause, Consumer<String> notices) {
-    this.end = System.nanoTime() + limit.toNanos();
-    this.pause = pause;
+  ServerWait(Duration limit, Duration retryInterval, Consumer<String> notices) {
+    this.deadlineNanos = System.nanoTime() + limit.toNanos();
+    this.retryInterval = retryInterval;
     this.notices = notices;
   }
 
-  /** Connects, until it works, the time is over or the thread is interrupted: then it throws. */
+  /**
+   * Calls {@code connection} until it succeeds, and returns its result. Rethrows the last error if it is not transient, the time limit has passed or the thread is interrupted.
+   */
   public <T> T connect(Supplier<T> connection) {
     while (true) {
       try {
         return connection.get();
       } catch (GleanerException e) {
-        if (e.kind() != ErrorKind.TRANSIENT || end - System.nanoTime() <= 0) {
+        if (e.kind() != ErrorKind.TRANSIENT || deadlineNanos - System.nanoTime() <= 0) {
           throw e;
         }
-        LockSupport.parkNanos(pause.toNanos());
+        LockSupport.parkNanos(retryInterval.toNanos());
         if (Thread.currentThread().isInterrupted()) {
           throw e;
         }
-        if (!told) {
-          told = true;
+        if (!notified) {
+          notified = true;
           notices.accept(e.getMessage() + " Waiting for it.");
         }
       }

@@ -3,51 +3,66 @@ package io.gleaner.config;
 import io.gleaner.failure.GleanerException;
 import java.util.Optional;
 
-/** The largest items and results that all of their way carries, checked before anything starts. */
+/**
+ * The maximum sizes of items and results that the broker, the ledger and a worker's heap can handle. The user's limits are checked against them before a Job starts.
+ */
 public final class SizeLimits {
   /**
-   * An item and its output are one answer of Redis, which by default ends the connection of a
-   * client that listens to hints when 32 MB wait for it. RabbitMQ 4 takes messages of 16 MiB.
+   * The upper bound, in bytes, for the configurable item size limit. An item and its output travel in one Redis reply, and by default Redis disconnects a pub/sub client once 32 MB are waiting for it. RabbitMQ 4 accepts messages of up to 16 MiB.
    */
   public static final int LARGEST_ITEM = 8 << 20;
 
-  /** The same for the output of one that has a worker of its own. */
+  /**
+   * The upper bound, in bytes, for the configurable result size limit. The bound is lower for a worker that runs more than four items at once.
+   */
   public static final int LARGEST_RESULT = 16 << 20;
 
-  /** What an item and a result may have unless another limit is given, in any worker. */
+  /**
+   * The default size limit, in bytes, for both items and results. It is allowed however many items a worker runs at once.
+   */
   public static final int DEFAULT = 1 << 20;
 
-  /** A worker's heap holds the results of all its slots, some of them several times. */
-  private static final int ALL_SLOTS = 64 << 20;
+  /**
+   * The maximum total size, in bytes, of the results of all items that a worker runs at once. The worker's heap holds all of them, some in several copies.
+   */
+  private static final int MAX_BYTES_PER_WORKER = 64 << 20;
 
   private SizeLimits() {}
 
-  /** What is wrong with a limit on items, to follow its name; empty if nothing is. */
+  /**
+   * Checks an item size limit. Returns the error text, to be printed after the option's name, or empty if the limit is valid.
+   */
   public static Optional<String> wrongItem(long bytes) {
-    return wrong(bytes, LARGEST_ITEM, ": of something larger, let the item be a file's name.");
+    return checkRange(bytes, LARGEST_ITEM, ": of something larger, let the item be a file's name.");
   }
 
-  /** The same for a limit on results, where each worker runs so many items at once. */
+  /**
+   * Checks a result size limit for workers that each run {@code slots} items at once. Returns the error text, to be printed after the option's name, or empty if the limit is valid.
+   */
   public static Optional<String> wrongResult(long bytes, long slots) {
-    long most = Math.max(DEFAULT, Math.min(LARGEST_RESULT, ALL_SLOTS / Math.max(1, slots)));
-    String where = most < LARGEST_RESULT ? " with " + slots + " items at once in a worker" : "";
-    return wrong(bytes, most, where + ": write more to a file, and its name to standard output.");
+    long max = Math.max(DEFAULT, Math.min(LARGEST_RESULT, MAX_BYTES_PER_WORKER / Math.max(1, slots)));
+    String where = max < LARGEST_RESULT ? " with " + slots + " items at once in a worker" : "";
+    return checkRange(bytes, max, where + ": write more to a file, and its name to standard output.");
   }
 
-  private static Optional<String> wrong(long bytes, long most, String otherwise) {
-    String text = most % (1 << 20) == 0 ? (most >> 20) + "MiB" : most + " bytes";
-    return bytes >= 1 && bytes <= most
+  private static Optional<String> checkRange(long bytes, long max, String advice) {
+    String text = max % (1 << 20) == 0 ? (max >> 20) + "MiB" : max + " bytes";
+    return bytes >= 1 && bytes <= max
         ? Optional.empty()
-        : Optional.of("must be between 1 byte and " + text + otherwise);
+        : Optional.of("must be between 1 byte and " + text + advice);
   }
 
-  /** Whether a worker has room for so many results of that size. */
+  /**
+   * Returns whether a worker's heap has room for {@code slots} results of {@code bytes} bytes each.
+   */
   public static boolean fitsIn(long bytes, long slots) {
-    return bytes * slots <= ALL_SLOTS;
+    return bytes * slots <= MAX_BYTES_PER_WORKER;
   }
 
-  /** A configuration error, with the option as the person gave it, if something is wrong. */
-  public static void require(String option, Optional<String> wrong) {
-    GleanerException.refuseIf(wrong.isPresent(), option + " " + wrong.orElse(""));
+  /**
+   * Throws a configuration error if {@code problem} is present. The message is the option's name followed by the problem.
+   */
+  public static void require(String option, Optional<String> problem) {
+    GleanerException.refuseIf(problem.isPresent(), option + " " + problem.orElse(""));
   }
 }

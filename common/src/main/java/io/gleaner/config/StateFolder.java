@@ -15,26 +15,26 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where a Job that was started here keeps what must survive its coordinator: {@code
- * $XDG_STATE_HOME/gleaner/jobs/NAME}, by default under {@code ~/.local/state}. Only its owner may
- * look into it, since it holds passwords and the user's items. What cannot be made, written or
- * removed is a configuration error.
- *
- * @param path the folder itself, absolute; it need not exist
+ * The local folder in which a Job keeps the data that must outlive its coordinator: {@code $XDG_STATE_HOME/gleaner/jobs/NAME}, by default under {@code ~/.local/state}. Only the owner can access it, because it contains passwords and the user's items. Failures to create, write or remove files are thrown as configuration errors.
+ * @param path the folder's absolute path, which need not exist yet
  */
 public record StateFolder(JobName job, Path path) {
   private static final Set<PosixFilePermission> PRIVATE =
       PosixFilePermissions.fromString("rwx------");
 
-  /** The Job's folder by the environment; a configuration error if that names no home. */
+  /**
+   * Returns a Job's state folder as determined by XDG_STATE_HOME or HOME. Throws a configuration error if neither is an absolute path.
+   */
   public static StateFolder of(JobName job, Map<String, String> env) {
     return new StateFolder(job, root(env).resolve("jobs").resolve(job.value()));
   }
 
-  /** Where all of them are, by the XDG specification; a configuration error if no home is known. */
+  /**
+   * Returns the folder that holds all of Gleaner's local state, following the XDG Base Directory specification. Throws a configuration error if neither XDG_STATE_HOME nor HOME is an absolute path.
+   */
   public static Path root(Map<String, String> env) {
     String set = env.getOrDefault("XDG_STATE_HOME", "");
-    // The specification: a path that is not absolute is to be ignored.
+    // The XDG specification says that a relative path must be ignored.
     if (set.startsWith("/")) {
       return Path.of(set, "gleaner");
     }
@@ -45,17 +45,23 @@ public record StateFolder(JobName job, Path path) {
     return Path.of(home, ".local/state/gleaner");
   }
 
-  /** The path of a file (or folder) in it; nothing is created. */
+  /**
+   * Returns the path of an entry in the state folder, without creating it.
+   */
   public Path file(String name) {
     return path.resolve(name);
   }
 
-  /** Whether it is there: whether the Job was ever started here. */
+  /**
+   * Returns whether the folder exists, which means that the Job has been started on this machine.
+   */
   public boolean exists() {
     return Files.isDirectory(path);
   }
 
-  /** Makes the folder, for its owner alone. */
+  /**
+   * Creates the folder if necessary, makes it accessible only to its owner, and checks that it is writable.
+   */
   public StateFolder create() {
     makePrivate(path);
     GleanerException.refuseIf(
@@ -65,12 +71,16 @@ public record StateFolder(JobName job, Path path) {
     return this;
   }
 
-  /** Makes a folder in it, for its owner alone. */
+  /**
+   * Creates a subfolder that only its owner can access, and returns its path.
+   */
   public Path createFolder(String name) {
     return makePrivate(file(name));
   }
 
-  /** A note that one can do without, less the space round it; none if unreadable or empty. */
+  /**
+   * Reads a small, optional text file and strips surrounding white space. Returns empty if the file is missing, unreadable or blank.
+   */
   public Optional<String> note(String name) {
     try {
       String text = new String(Files.readAllBytes(file(name)), StandardCharsets.UTF_8);
@@ -80,7 +90,9 @@ public record StateFolder(JobName job, Path path) {
     }
   }
 
-  /** Writes a file for its owner alone, whole or not at all. Waits while the disk is full. */
+  /**
+   * Atomically writes a file that only its owner can access. If the disk is full, this waits until there is space.
+   */
   public void write(String name, String content) {
     Path target = file(name);
     try {
@@ -91,18 +103,20 @@ public record StateFolder(JobName job, Path path) {
   }
 
   private static Path replace(Path target, String content) throws IOException {
-    // Java makes such a file for its owner alone.
-    Path draft =
+    // Files.createTempFile gives access only to the owner.
+    Path temporary =
         Files.createTempFile(target.getParent(), String.valueOf(target.getFileName()), ".new");
     try {
-      Files.writeString(draft, content);
-      return Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+      Files.writeString(temporary, content);
+      return Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      Files.deleteIfExists(draft);
+      Files.deleteIfExists(temporary);
     }
   }
 
-  /** Removes a file if it is there. */
+  /**
+   * Deletes a file from the state folder if it exists.
+   */
   public void delete(String name) {
     try {
       Files.deleteIfExists(file(name));
@@ -111,15 +125,16 @@ public record StateFolder(JobName job, Path path) {
     }
   }
 
-  /** Removes the folder with all that is in it. */
+  /**
+   * Removes the state folder and everything in it.
+   */
   public void remove() {
     remove(() -> {});
   }
 
   /**
-   * Removes the folder while the caller still has files open in it, such as a lock.
-   *
-   * @param closeFiles closes them; it runs once nobody can find the folder by its name any more
+   * Removes the state folder while the caller still has files open in it, such as a lock file.
+   * @param closeFiles closes those files; it runs after the folder has been renamed, so other processes can no longer find it
    */
   public void remove(Runnable closeFiles) {
     if (!exists()) {
@@ -136,8 +151,8 @@ public record StateFolder(JobName job, Path path) {
   private static Path makePrivate(Path folder) {
     try {
       if (!Files.isDirectory(folder)) {
-        FileAttribute<?> ours = PosixFilePermissions.asFileAttribute(PRIVATE);
-        DiskSpace.insist(folder, () -> Files.createDirectories(folder, ours));
+        FileAttribute<?> ownerOnly = PosixFilePermissions.asFileAttribute(PRIVATE);
+        DiskSpace.insist(folder, () -> Files.createDirectories(folder, ownerOnly));
       }
       if (!Files.getPosixFilePermissions(folder).equals(PRIVATE)) {
         Files.setPosixFilePermissions(folder, PRIVATE);

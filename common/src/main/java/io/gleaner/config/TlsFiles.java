@@ -17,15 +17,15 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The PEM files that a server's URI names for TLS, as RabbitMQ's does: {@code
- * ?cacertfile=…&certfile=…&keyfile=…}.
- *
- * @param authorities the certificates of whom to trust; null: Java's trust store
- * @param certificate our own certificate, with those between it and its authority; null: none
- * @param key its key, in PKCS #8 without a password; null as the certificate is
+ * The PEM files for TLS that a server's URI names in its query, using RabbitMQ's parameters: {@code ?cacertfile=…&certfile=…&keyfile=…}.
+ * @param authorities the CA certificates to trust, or null to use Java's trust store
+ * @param certificate the client certificate and its intermediate certificates, or null for none
+ * @param key the client's unencrypted PKCS #8 private key; null exactly when {@code certificate} is null
  */
 public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
-  /** Java's trust store, no certificate of our own. */
+  /**
+   * The default settings: Java's trust store and no client certificate.
+   */
   public static final TlsFiles NONE = new TlsFiles(null, null, null);
 
   private static final String AUTHORITIES = "cacertfile";
@@ -33,11 +33,9 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
   private static final String KEY = "keyfile";
 
   /**
-   * Reads a URI's query, percent-encoded. A configuration error, which never quotes it, if it says
-   * something else, or a file cannot be read.
-   *
-   * @param server what the URI is of, the beginning of every error's sentence
-   * @param tls whether the URI asks for TLS
+   * Parses the percent-encoded query of a server's URI. Throws a configuration error if a parameter is unknown or a file cannot be read. The error never quotes the whole query, which may contain a secret.
+   * @param server names the server at the start of error messages
+   * @param tls whether the URI's scheme uses TLS
    */
   public static TlsFiles parse(String server, @Nullable String query, boolean tls) {
     if (query == null || query.isEmpty()) {
@@ -65,13 +63,17 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
     return new TlsFiles(files.get(AUTHORITIES), certificate, key);
   }
 
-  /** Whether nothing is said that Java's own settings do not say. */
+  /**
+   * Returns whether no file is configured, so that Java's default TLS settings apply.
+   */
   public boolean isEmpty() {
-    // Not equals(NONE): the first equals of a record is linked at run time, which slows the start.
+    // This avoids equals(NONE), because the first call of a record's equals is linked at run time, which slows startup.
     return authorities == null && certificate == null;
   }
 
-  /** For clients of Java's own TLS; a configuration error if a file is not what it should be. */
+  /**
+   * Builds an SSLContext from these files, for clients that use the JDK's TLS. Throws a configuration error if a file has invalid content.
+   */
   public SSLContext context(String server) {
     try {
       SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
@@ -87,7 +89,9 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
     }
   }
 
-  /** Puts the files into the settings of a client. */
+  /**
+   * Adds the configured CA certificates and client certificate to a Netty TLS builder.
+   */
   public void applyTo(SslContextBuilder builder) {
     if (authorities != null) {
       builder.trustManager(authorities.toFile());
@@ -104,7 +108,7 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
         : message;
   }
 
-  // The cause may quote the query.
+  // The cause is dropped because it may quote the URI's query.
   @SuppressWarnings("UnusedException")
   private static Path file(String server, String name, String value) {
     Path file;

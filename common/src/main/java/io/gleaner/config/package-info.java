@@ -1,4 +1,6 @@
-/** What a user configures: a Job's name, where the servers are, where a run keeps its state. */
+/**
+ * Parses and validates what a user configures: Job names, server URIs, sizes, durations and the location of the state folder.
+ */
 @NullMarked
 package io.gleaner.config;
 

@@ -18,22 +18,32 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
-/** Writes that wait while their disk is full. The person is told once, however many wait. */
+/**
+ * Retries writes while the disk is full. The user is notified once, even if several writes are waiting.
+ */
 public final class DiskSpace {
-  /** A write that leaves nothing behind where it fails, or goes on there when repeated. */
+  /**
+   * A write that is safe to retry: after a failure, it has either left nothing behind or continues where it stopped.
+   */
   @FunctionalInterface
   public interface Write<T> {
-    /** Writes. */
+    /**
+     * Performs the write and returns its result.
+     */
     T write() throws IOException;
   }
 
-  private static final Duration MOMENT = Duration.ofMillis(500);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
-  /** What a Redis needs to start, and to write for a while. */
-  private static final int ROOM_BYTES = 1 << 20;
+  /**
+   * The free space that Redis needs in order to start and to keep writing for a while.
+   */
+  private static final int MIN_FREE_BYTES = 1 << 20;
 
-  /** The C library's texts for ENOSPC and EDQUOT; Java has no other sign of them. */
-  private static final List<String> FULL =
+  /**
+   * The C library's messages for ENOSPC and EDQUOT. Java exposes these errors only through their text.
+   */
+  private static final List<String> DISK_FULL_MESSAGES =
       List.of("No space left on device", "Disk quota exceeded");
 
   private static volatile Consumer<Duration> pause = DiskSpace::sleep;
@@ -44,17 +54,18 @@ public final class DiskSpace {
   private DiskSpace() {}
 
   /**
-   * Says how this program waits from now on; before, it sleeps, and a signal ends it.
-   *
-   * @param moment waits for so long; throws if the program is to stop instead
-   * @param person hears a sentence when the waiting begins, and when there is room again
+   * Sets how this process waits for disk space and reports it. By default, it sleeps and prints to standard error.
+   * @param sleeper waits for the given duration, and throws if the program should stop instead
+   * @param listener receives one message when waiting begins and another when space is available again
    */
-  public static void waitBy(Consumer<Duration> moment, Consumer<String> person) {
-    pause = moment;
-    notices = person;
+  public static void waitBy(Consumer<Duration> sleeper, Consumer<String> listener) {
+    pause = sleeper;
+    notices = listener;
   }
 
-  /** Repeats a write for as long as {@code target}, a path or a name, has no room for it. */
+  /**
+   * Runs a write, and retries it for as long as it fails because the disk is full. {@code target} is the path or description shown in the message to the user.
+   */
   public static <T> T insist(Object target, Write<T> write) throws IOException {
     boolean waited = false;
     boolean written = false;
@@ -69,51 +80,57 @@ public final class DiskSpace {
             throw e;
           }
           if (!waited) {
-            // Throws if the program is stopping already: then there is nothing to tell.
+            // This throws if the program is already stopping, in which case no message should be printed.
             pause.accept(Duration.ZERO);
-            begin(target, e);
+            beginWaiting(target, e);
             waited = true;
           }
         }
-        pause.accept(MOMENT);
+        pause.accept(RETRY_INTERVAL);
       }
     } finally {
       if (waited) {
-        end(written);
+        endWaiting(written);
       }
     }
   }
 
-  /** Opens a file to read and write it; makes it if need be, and waits for room for that. */
+  /**
+   * Opens a file for reading and writing, creating it if necessary. If the disk is too full to create it, this waits.
+   */
   public static FileChannel open(Path file) throws IOException {
     return insist(file, () -> FileChannel.open(file, CREATE, READ, WRITE));
   }
 
-  /** Whether something waits for room now: what else is in trouble is so for that reason. */
+  /**
+   * Returns whether any write is currently waiting for disk space. If so, the full disk is the likely cause of other errors too.
+   */
   public static synchronized boolean isAwaited() {
     return waiters > 0;
   }
 
-  /** Throws if there is no room in a folder for more than a few writes. */
+  /**
+   * Checks that the folder has at least 1 MiB of free space by writing a temporary file, and throws if that fails.
+   */
   public static void require(Path folder) throws IOException {
     Path probe = folder.resolve("room.new");
     try {
-      Files.write(probe, new byte[ROOM_BYTES]);
+      Files.write(probe, new byte[MIN_FREE_BYTES]);
     } finally {
       Files.deleteIfExists(probe);
     }
   }
 
-  private static synchronized void begin(Object target, IOException why) {
+  private static synchronized void beginWaiting(Object target, IOException cause) {
     waiters++;
     if (waiters == 1) {
       notices.accept(
           "disk full: there is no room for %s (%s). Waiting until there is."
-              .formatted(target, reason(why)));
+              .formatted(target, reason(cause)));
     }
   }
 
-  private static synchronized void end(boolean written) {
+  private static synchronized void endWaiting(boolean written) {
     waiters--;
     if (waiters == 0 && written) {
       notices.accept("there is room again: going on.");
@@ -122,11 +139,13 @@ public final class DiskSpace {
 
   private static boolean isFull(IOException error) {
     String text = String.valueOf(error.getMessage());
-    return FULL.stream().anyMatch(text::contains) || isSaidOfFullDevice(text);
+    return DISK_FULL_MESSAGES.stream().anyMatch(text::contains) || matchesDevFullError(text);
   }
 
-  /** The C library may speak another language. */
-  private static boolean isSaidOfFullDevice(String text) {
+  /**
+   * Returns whether an error message contains the one that writing to /dev/full produces. This recognizes ENOSPC when the C library's messages are not in English.
+   */
+  private static boolean matchesDevFullError(String text) {
     try {
       Files.write(Path.of("/dev/full"), new byte[1], WRITE);
       return false;
@@ -135,7 +154,9 @@ public final class DiskSpace {
     }
   }
 
-  /** What a file system's error says, for a person. */
+  /**
+   * Returns a short explanation of an I/O error for use in a message, such as "permission denied".
+   */
   public static String reason(IOException error) {
     if (error instanceof NoSuchFileException) {
       return "no such file or folder";
@@ -151,8 +172,8 @@ public final class DiskSpace {
     return reason != null ? reason : error.getClass().getSimpleName();
   }
 
-  private static void sleep(Duration moment) {
-    LockSupport.parkNanos(moment.toNanos());
+  private static void sleep(Duration duration) {
+    LockSupport.parkNanos(duration.toNanos());
     if (Thread.currentThread().isInterrupted()) {
       throw new IllegalStateException("interrupted while waiting for room on a full disk");
     }

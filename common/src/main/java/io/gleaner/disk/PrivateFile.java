@@ -11,22 +11,23 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Where an attempt writes its item's file, until it is known whether the attempt counts: {@code
- * FOLDER/.gleaner.JOB.INDEX/TOKEN/NAME} for {@code FOLDER/NAME}. It has the same name, by whose
- * ending many programs choose what they write, and the same file system, so that one rename puts it
- * in place.
+ * The temporary file to which one attempt writes an item's output file until the attempt is known to count. For the target {@code FOLDER/NAME}, its path is {@code FOLDER/.gleaner.JOB.INDEX/TOKEN/NAME}. It keeps the target's name because many programs choose their output format by the extension, and it is on the same file system so that an atomic rename can move it into place.
  */
 public record PrivateFile(Path path) {
   private static final String PREFIX = ".gleaner.";
-  private static final int MOST_TRIES = 100;
+  private static final int MAX_TRIES = 100;
 
-  /** That of an attempt, for a file that belongs to {@code target}. */
+  /**
+   * Returns the temporary file for {@code target} that belongs to the attempt with the given item index and fencing token.
+   */
   public static PrivateFile of(Path target, String job, long index, long token) {
-    Path ofItem = target.resolveSibling(PREFIX + job + "." + index);
-    return new PrivateFile(ofItem.resolve(Long.toString(token)).resolve(target.getFileName()));
+    Path itemFolder = target.resolveSibling(PREFIX + job + "." + index);
+    return new PrivateFile(itemFolder.resolve(Long.toString(token)).resolve(target.getFileName()));
   }
 
-  /** The one of an item that has this path; empty if the path is another file's. */
+  /**
+   * Returns the temporary file at {@code path}, or empty if the path does not have the form of a temporary file of this Job and item.
+   */
   public static Optional<PrivateFile> at(Path path, String job, long index) {
     boolean ours =
         path.getNameCount() > 3
@@ -34,74 +35,88 @@ public record PrivateFile(Path path) {
     return ours ? Optional.of(new PrivateFile(path)) : Optional.empty();
   }
 
-  /** Where it belongs. */
+  /**
+   * Returns the final path to which this temporary file is moved.
+   */
   public Path target() {
-    return ofItem().resolveSibling(path.getFileName());
+    return itemFolder().resolveSibling(path.getFileName());
   }
 
-  /** Makes the folders that it is in. */
+  /**
+   * Creates the parent folders of this temporary file.
+   */
   public void makeFolders() throws IOException {
     for (int tries = 1; ; tries++) {
       try {
-        Path unused = Files.createDirectories(ofAttempt());
+        Path unused = Files.createDirectories(attemptFolder());
         return;
       } catch (NoSuchFileException e) {
-        // Another attempt at the item has just ended, and has removed what was empty.
-        if (tries == MOST_TRIES) {
+        // Another attempt at the same item has just ended and removed the empty parent folder, so try again.
+        if (tries == MAX_TRIES) {
           throw e;
         }
       }
     }
   }
 
-  /** Puts it in place; false if it is there already. Throws if it never was here, or is removed. */
+  /**
+   * Atomically moves this temporary file to its target. Returns false if the file is gone but its folder remains, which means that it was already moved. Throws if the folder does not exist either.
+   */
   public boolean moveHome() throws IOException {
     try {
       Path unused = Files.move(path, target(), StandardCopyOption.ATOMIC_MOVE);
       return true;
     } catch (NoSuchFileException e) {
-      if (!Files.isDirectory(ofAttempt())) {
+      if (!Files.isDirectory(attemptFolder())) {
         throw e;
       }
       return false;
     }
   }
 
-  /** Removes it with its folder, and the item's unless another attempt has something there. */
+  /**
+   * Removes this attempt's temporary folder. The item's folder is removed too, unless another attempt still uses it.
+   */
   public void remove() {
-    remove(ofAttempt());
-    delete(ofItem());
+    remove(attemptFolder());
+    delete(itemFolder());
   }
 
-  /** Removes what all attempts at the item have left. */
+  /**
+   * Removes the temporary files of all attempts at this item.
+   */
   public void removeAll() {
-    remove(ofItem());
+    remove(itemFolder());
   }
 
-  /** Removes from a folder what attempts at any item of a Job have left. */
+  /**
+   * Removes from a folder the temporary files of all items of a Job.
+   */
   public static void removeAll(Path folder, String job) {
     try (DirectoryStream<Path> items = Files.newDirectoryStream(folder, PREFIX + job + ".*")) {
       items.forEach(PrivateFile::remove);
     } catch (IOException e) {
-      // The folder is gone, and all that was in it.
+      // The folder cannot be listed, normally because it has been removed with everything in it.
     }
   }
 
-  private Path ofAttempt() {
+  private Path attemptFolder() {
     return Objects.requireNonNull(path.getParent());
   }
 
-  private Path ofItem() {
-    return Objects.requireNonNull(ofAttempt().getParent());
+  private Path itemFolder() {
+    return Objects.requireNonNull(attemptFolder().getParent());
   }
 
-  /** Whoever still writes there was superseded, and removes it when it ends. */
+  /**
+   * Deletes a file tree and ignores errors. An attempt that is still writing there has been superseded, and cleans up when it ends.
+   */
   private static void remove(Path tree) {
     if (Files.isDirectory(tree, LinkOption.NOFOLLOW_LINKS)) {
       try (DirectoryStream<Path> inside = Files.newDirectoryStream(tree)) {
         inside.forEach(PrivateFile::remove);
       } catch (IOException e) {
-        // Gone meanwhile.
+        // Another process has removed the folder in the meantime.
       }
     }
     delete(tree);
@@ -111,7 +126,7 @@ public record PrivateFile(Path path) {
     try {
       Files.deleteIfExists(file);
     } catch (IOException e) {
-      // Not empty, or not ours to remove: it is hidden, and harms nobody.
+      // The folder is not empty, or permission is denied. A leftover hidden folder does no harm.
     }
   }
 }

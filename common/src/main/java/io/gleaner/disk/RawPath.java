@@ -8,15 +8,16 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 
 /**
- * Files by names that are bytes. Java makes a path of a text by the locale's charset, which may not
- * have what a file's name has: with {@code LANG=C} that is everything but ASCII. A URI has bytes.
+ * Converts between paths and file names given as raw bytes. Java encodes a path string in the locale's charset, which cannot represent every file name: with {@code LANG=C}, it supports only ASCII. This class uses file URIs, which can hold any byte.
  */
 public final class RawPath {
   private static final HexFormat ESCAPED = HexFormat.of().withPrefix("%");
 
   private RawPath() {}
 
-  /** The file of a name without a NUL; a relative one is taken from the current folder. */
+  /**
+   * Returns the path for a file name, which must not contain NUL. A relative name is resolved against the working directory.
+   */
   public static Path of(Bytes name) {
     String text = name.latin1();
     String whole = text.startsWith("/") ? text : name(Path.of("")).latin1() + "/" + text;
@@ -24,7 +25,9 @@ public final class RawPath {
     return Path.of(URI.create("file:///" + ESCAPED.formatHex(rest.array())));
   }
 
-  /** The whole name of a file that is no folder, or of a folder without a slash at the end. */
+  /**
+   * Returns a file's absolute path as bytes. The path of a folder has no trailing slash.
+   */
   public static Bytes name(Path file) {
     String escaped = file.toUri().getRawPath().replace("+", "%2B");
     String name = URLDecoder.decode(escaped, StandardCharsets.ISO_8859_1);

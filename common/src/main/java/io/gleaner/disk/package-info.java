@@ -1,4 +1,6 @@
-/** Full disks: what is written waits until there is room. */
+/**
+ * File utilities: writes that wait while the disk is full, temporary output files, and file names given as raw bytes.
+ */
 @NullMarked
 package io.gleaner.disk;
 

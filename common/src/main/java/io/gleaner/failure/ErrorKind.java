@@ -1,13 +1,23 @@
 package io.gleaner.failure;
 
-/** What may be done about an error; adapters decide it once, at the edge. */
+/**
+ * Classifies an error by how it should be handled. The adapter that first catches an error chooses the kind, and other code relies on that choice.
+ */
 public enum ErrorKind {
-  /** May go away by itself: worth another try. */
+  /**
+   * The error may clear up by itself, so the operation is worth retrying.
+   */
   TRANSIENT,
-  /** Will not go away: not worth another try. */
+  /**
+   * The error will not clear up, so retrying is pointless.
+   */
   PERMANENT,
-  /** A person must change a setting, an option or an input. */
+  /**
+   * The user must change a setting, an option or the input.
+   */
   CONFIGURATION,
-  /** Something that must never be has been seen: a bug in Gleaner. */
+  /**
+   * Gleaner has reached a state that should be impossible, which indicates a bug.
+   */
   INVARIANT_BROKEN
 }

@@ -1,20 +1,32 @@
 package io.gleaner.failure;
 
-/** Exit codes of every Gleaner program. Manifests map 2 and 3 to FailJob, and 75 to Ignore. */
+/**
+ * The exit codes of all Gleaner programs. In the Kubernetes manifests, the podFailurePolicy maps 2 and 3 to FailJob, and 75 to Ignore.
+ */
 public enum ExitCode {
   /** The Job is complete. */
   COMPLETE(0),
-  /** An error of its own, worth a new start. */
+  /**
+   * The program itself ran into an error, and starting it again may help.
+   */
   ERROR(1),
-  /** Wrong usage or configuration: not worth a new start. */
+  /**
+   * The command line or configuration is wrong, so starting the program again will not help.
+   */
   USAGE(2),
   /** The Job failed. */
   JOB_FAILED(3),
-  /** Stopped gracefully before the end (EX_TEMPFAIL of sysexits.h). */
+  /**
+   * The program stopped gracefully before the Job finished. The number is EX_TEMPFAIL from sysexits.h.
+   */
   STOPPED(75),
-  /** Interrupted by the person at the terminal (128 + SIGINT). */
+  /**
+   * The user interrupted the program with Ctrl-C (128 + SIGINT).
+   */
   INTERRUPTED(130),
-  /** Ended by SIGTERM the hard way (128 + SIGTERM). */
+  /**
+   * SIGTERM ended the program without a graceful stop (128 + SIGTERM).
+   */
   TERMINATED(143);
 
   private final int code;
@@ -23,12 +35,16 @@ public enum ExitCode {
     this.code = code;
   }
 
-  /** The number that the process exits with. */
+  /**
+   * Returns the numeric exit status.
+   */
   public int code() {
     return code;
   }
 
-  /** The exit code for an error that reached the top of a program. */
+  /**
+   * Returns the exit code for an exception that ends the program: {@link #USAGE} for a configuration error, and {@link #ERROR} for any other.
+   */
   public static ExitCode of(Exception error) {
     return error instanceof GleanerException known && known.kind() == ErrorKind.CONFIGURATION
         ? USAGE

@@ -1,13 +1,14 @@
 package io.gleaner.failure;
 
 /**
- * Something about a server or a machine that is not as it should be.
- *
- * @param what a sentence without its end: what is wrong, and what comes of it
- * @param remedy what changes it: a command, mostly
+ * A problem found in the setup of a server or machine, with its fix.
+ * @param what the problem and its consequence, as a sentence without the final period
+ * @param remedy how to fix the problem, usually a command
  */
 public record Finding(String what, String remedy) {
-  /** What is wrong, and how to mend it. */
+  /**
+   * Returns the problem followed by its fix, for display to the user.
+   */
   @Override
   public String toString() {
     return what + ". To mend it: " + remedy;

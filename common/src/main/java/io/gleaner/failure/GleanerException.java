@@ -4,58 +4,75 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one unchecked exception of Gleaner. Its message is a sentence for a person: what was wrong,
- * where, and what to do. Expected outcomes are values, never exceptions.
+ * The base of Gleaner's unchecked exceptions. The message is written for the user and says what went wrong, where, and what to do. Expected outcomes are returned as values and never thrown.
  */
 public class GleanerException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final ErrorKind kind;
 
-  /** An error without an underlying cause. */
+  /**
+   * Creates an error without an underlying cause.
+   */
   public GleanerException(ErrorKind kind, String message) {
     this(kind, message, null);
   }
 
-  /** An error that an adapter has translated from {@code cause}. */
+  /**
+   * Creates an error that wraps a lower-level {@code cause}, which may be null.
+   */
   public GleanerException(ErrorKind kind, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.kind = kind;
   }
 
-  /** An error that may go away by itself. */
+  /**
+   * Returns a transient error, for an operation that may succeed if it is retried.
+   */
   public static GleanerException unreachable(String message, @Nullable Throwable cause) {
     return new GleanerException(ErrorKind.TRANSIENT, message, cause);
   }
 
-  /** An error that a person must mend in the configuration or the input. */
+  /**
+   * Returns an error that the user must fix in the configuration or the input.
+   */
   public static GleanerException configuration(String message) {
     return configuration(message, null);
   }
 
-  /** The same, translated from {@code cause}. */
+  /**
+   * Returns an error that the user must fix in the configuration or the input, with its underlying cause.
+   */
   public static GleanerException configuration(String message, @Nullable Throwable cause) {
     return new GleanerException(ErrorKind.CONFIGURATION, message, cause);
   }
 
-  /** An error that a person must mend, if something is wrong. */
-  public static void refuseIf(boolean wrong, String message) {
-    if (wrong) {
+  /**
+   * Throws a configuration error with the given message if {@code invalid} is true.
+   */
+  public static void refuseIf(boolean invalid, String message) {
+    if (invalid) {
       throw configuration(message);
     }
   }
 
-  /** An error that will not go away by itself. */
+  /**
+   * Returns a permanent error, for an operation that is not worth retrying.
+   */
   public static GleanerException permanent(String message) {
     return permanent(message, null);
   }
 
-  /** The same, translated from {@code cause}. */
+  /**
+   * Returns a permanent error with its underlying cause, for an operation that is not worth retrying.
+   */
   public static GleanerException permanent(String message, @Nullable Throwable cause) {
     return new GleanerException(ErrorKind.PERMANENT, message, cause);
   }
 
-  /** The first of a kind among an error and what is behind it; null if there is none. */
+  /**
+   * Returns the first exception of the given type in the chain of {@code error} and its causes, or null if there is none.
+   */
   public static <T extends Throwable> @Nullable T behind(@Nullable Throwable error, Class<T> kind) {
     for (Throwable each = error; each != null; each = each.getCause()) {
       if (kind.isInstance(each)) {
@@ -65,7 +82,9 @@ public class GleanerException extends RuntimeException {
     return null;
   }
 
-  /** What the last of the errors behind one says, or else its name. */
+  /**
+   * Returns the message of an error's root cause, or the root cause's class name if it has no message.
+   */
   public static String rootMessage(Throwable error) {
     Throwable cause = error.getCause();
     return cause != null
@@ -73,7 +92,9 @@ public class GleanerException extends RuntimeException {
         : Objects.requireNonNullElse(error.getMessage(), error.getClass().getSimpleName());
   }
 
-  /** What may be done about it. */
+  /**
+   * Returns the kind of this error, which tells callers whether to retry.
+   */
   public ErrorKind kind() {
     return kind;
   }

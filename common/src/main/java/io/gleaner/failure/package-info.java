@@ -1,4 +1,6 @@
-/** Kinds of failure and the exit codes that they become. */
+/**
+ * Gleaner's exceptions, the kinds of error, and the exit codes that they map to.
+ */
 @NullMarked
 package io.gleaner.failure;
 

@@ -18,10 +18,14 @@ import java.util.regex.Pattern;
  * user's commands get all of these back.
  */
 public final class CallerEnvironment {
-  /** Holds the caller's soft limit on open files. The JVM raises its own to the hard limit. */
+  /**
+   * The environment variable that holds the caller's soft limit on open files. It must be saved because the JVM raises its own soft limit to the hard limit.
+   */
   public static final String OPEN_FILES = "GLEANER_CALLER_OPEN_FILES";
 
-  /** Holds the id of the process that was called, then the descriptors above 2 that it got. */
+  /**
+   * The environment variable that holds the id of the process that the user started, followed by the file descriptors above 2 that it inherited.
+   */
   public static final String DESCRIPTORS = "GLEANER_CALLER_DESCRIPTORS";
 
   private static final String SAVED = "GLEANER_SAVED_";
@@ -50,11 +54,9 @@ public final class CallerEnvironment {
   }
 
   /**
-   * Does for a worker that is started directly what {@code bin/gleaner} would have done.
-   *
-   * @param variables what the worker gets on top of the {@linkplain #restore restored} environment;
-   *     changed in place
-   * @param javaHandler whether the worker runs the user's Java code, which keeps its Java options
+   * Adjusts the environment of a worker that is started without {@code bin/gleaner}, in the way that script would.
+   * @param variables the variables that the worker gets in addition to the {@linkplain #restore restored} environment; this map is modified
+   * @param javaHandler whether the worker runs the user's Java code, in which case it keeps the user's Java options
    */
   public static void prepareForWorker(Map<String, String> variables, boolean javaHandler) {
     prepareForWorker(System.getenv(), variables, javaHandler);
@@ -102,8 +104,7 @@ public final class CallerEnvironment {
   }
 
   /**
-   * Applies those of the removed Java options that describe the machine: trust stores, proxies,
-   * temporary folders and the time zone. Properties from {@code GLEANER_JAVA_OPTS} are kept.
+   * Sets the system properties that describe the machine, taking them from the Java options that {@code bin/gleaner} removed. These are trust stores, proxies, temporary folders and the time zone. A property set in {@code GLEANER_JAVA_OPTS} takes precedence.
    */
   public static void applyMachineProperties() {
     Map<String, String> properties = machineProperties(System.getenv());
@@ -127,7 +128,9 @@ public final class CallerEnvironment {
     return properties;
   }
 
-  /** A class of its own, so that most starts compile no pattern. */
+  /**
+   * Extracts machine-related system properties from Java options. This is a separate class so that its patterns are compiled only when there are such options.
+   */
   private static final class MachineProperties {
     private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*+\"|'[^']*+'|\\S)++");
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"|'([^']*)'");

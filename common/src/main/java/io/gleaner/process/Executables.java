@@ -9,11 +9,15 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Programs that are installed on this machine. */
+/**
+ * Finds executable programs on this machine.
+ */
 public final class Executables {
   private Executables() {}
 
-  /** Returns whether a name on the PATH, or a path with a slash, is that of a program. */
+  /**
+   * Returns whether the program exists and is executable. A name without a slash is looked up on the PATH of {@code env}.
+   */
   public static boolean exists(String program, Map<String, String> env) {
     try {
       return program.contains("/")
@@ -24,7 +28,9 @@ public final class Executables {
     }
   }
 
-  /** The first program of this name on the PATH of an environment. */
+  /**
+   * Returns the first executable file of this name on the PATH of {@code env}. Relative PATH entries are ignored.
+   */
   public static Optional<Path> onPath(String name, Map<String, String> env) {
     return Stream.of(env.getOrDefault("PATH", "").split(Pattern.quote(File.pathSeparator)))
         .filter(folder -> folder.startsWith("/"))

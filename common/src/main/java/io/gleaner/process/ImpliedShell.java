@@ -10,8 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a command needs a shell that was not asked for: it is one string, or it calls an
- * exported function. A command that can run without a shell never gets one.
+ * Decides whether a command must run in a shell although the user did not ask for one. That is the case if the command is a script in a single string, or calls an exported shell function. A command that can run without a shell never gets one.
  */
 public final class ImpliedShell {
   private static final Pattern SYNTAX = Pattern.compile("[\\s|&;<>`]|\\$\\(");
@@ -28,7 +27,7 @@ public final class ImpliedShell {
     }
     String first = command.get(0);
     int assignments = assignments(command, env);
-    // 'A=1 prog' {} is a script, while 'A=1 2' prog sets a variable.
+    // In ['A=1 prog', '{}'] the first word is a script, whereas in ['A=1 2', 'prog'] it sets a variable for prog.
     if (assignments > 0
         && SPACE.matcher(first).find()
         && !Executables.exists(command.get(assignments), env)) {
@@ -42,7 +41,9 @@ public final class ImpliedShell {
         || (SYNTAX.matcher(program).find() && !mayBePath(program, style, env));
   }
 
-  /** Returns whether the command needs a shell on any machine, whatever files it has. */
+  /**
+   * Returns whether the command's syntax alone shows that it needs a shell, regardless of which files exist on the machine.
+   */
   public static boolean isCertain(List<String> command) {
     String first = command.isEmpty() ? "" : command.get(0);
     return SYNTAX.matcher(first).find()
@@ -62,14 +63,18 @@ public final class ImpliedShell {
     return count;
   }
 
-  /** Returns whether a word such as {@code rate={}/run} names programs in folders that exist. */
+  /**
+   * Returns whether a word such as {@code rate={}/run} is a path and not an assignment. It is a path if an existing file's name starts with the text before the placeholder.
+   */
   private static boolean isInExistingFolder(String word) {
     return word.contains("/")
         && word.contains("{")
         && startsFileName(word.substring(0, word.indexOf('{')));
   }
 
-  /** Returns whether a word with spaces or operators could name a program for some item. */
+  /**
+   * Returns whether a word that contains spaces or shell operators could be a program's path once its placeholders are replaced.
+   */
   private static boolean mayBePath(String word, CommandStyle style, Map<String, String> env) {
     Matcher placeholder = Pattern.compile("\\{|" + Pattern.quote(style.item())).matcher(word);
     if (!placeholder.find() || !(word.contains("/") || word.startsWith("{"))) {
@@ -86,7 +91,9 @@ public final class ImpliedShell {
         && (!SYNTAX.matcher(outside).find() || spaceInFileName(word, outside));
   }
 
-  /** Tells {@code {}/my tool} from {@code ./{} input} and {@code {1} {2}}. */
+  /**
+   * Returns whether the space in a word is part of a file name, as in {@code {}/my tool}, and does not separate arguments, as in {@code ./{} input} or {@code {1} {2}}.
+   */
   private static boolean spaceInFileName(String word, String outside) {
     return outside.contains("/") && !word.contains("} ") && !word.contains(" {");
   }

@@ -10,42 +10,40 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Finds and kills what a dead worker or program has left: every process whose environment names it,
- * as {@code GLEANER_WORKER=<id>}. So its processes end before its leases do.
+ * Kills the processes that a dead worker or command left running. They are recognized by an inherited environment variable, such as {@code GLEANER_WORKER=<id>}. This ensures that a worker's processes end before its leases do, and so before its items run again.
  */
 public final class LeftoverProcesses {
   private static final String WORKER = "GLEANER_WORKER";
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
   private static final long PAUSE_NANOS = 2_000_000;
 
   private LeftoverProcesses() {}
 
   /**
-   * Kills (SIGKILL) every process of a worker but this one, again until none is left. Does nothing
-   * where there is no /proc; processes of other users cannot be seen unless this one is root's.
-   *
-   * @return how many there were at once
-   * @throws GleanerException transient, if some have not ended within 10 seconds
+   * Sends SIGKILL to all processes of a worker, except the current process, and repeats until none is left. Does nothing on a system without /proc. Other users' processes are found only when running as root.
+   * @return the largest number of processes found in one pass
+   * @throws GleanerException a transient error, if some processes are still alive after 10 seconds
    */
   public static int kill(String workerId) {
     long startedAt = System.nanoTime();
-    int most = 0;
+    int maxFound = 0;
     for (int left = killOnce(WORKER, workerId); left > 0; left = killOnce(WORKER, workerId)) {
-      most = Math.max(most, left);
-      if (System.nanoTime() - startedAt > PATIENCE.toNanos()) {
+      maxFound = Math.max(maxFound, left);
+      if (System.nanoTime() - startedAt > KILL_TIMEOUT.toNanos()) {
         throw GleanerException.unreachable(
             left + " processes of worker " + workerId + " do not end, though killed", null);
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }
-    return most;
+    return maxFound;
   }
 
-  /** Kills all processes but this that have the variable; says how many, so call it until 0. */
+  /**
+   * Sends SIGKILL to every other process whose environment contains {@code name=value}, and returns how many were found. They may have forked meanwhile, so call this until it returns 0.
+   */
   public static int killOnce(String name, String value) {
     Bytes variable = Bytes.utf8(name + "=" + value);
-    // A handle remembers the start time, so that it never kills a process that got the number after
-    // the environment was read.
+    // A ProcessHandle records the start time, so it never kills a new process that reused the pid after the environment was read.
     List<ProcessHandle> found =
         ProcessHandle.allProcesses()
             .filter(process -> !process.equals(ProcessHandle.current()) && has(process, variable))

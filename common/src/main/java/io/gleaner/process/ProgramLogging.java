@@ -13,20 +13,27 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.Reporter;
 
 /**
- * One logger for every program of Gleaner: sentences for people, on standard error. It is code, and
- * named to slf4j, because to look for a provider and a configuration would open every jar.
+ * Sets up logging for all Gleaner programs: plain messages on standard error. It is configured in code and registered with SLF4J by name, because searching for a provider and a configuration file would open every jar at startup.
  */
 public final class ProgramLogging extends LogbackServiceProvider {
-  /** The system property that names the level of Gleaner's own loggers; WARN without it. */
+  /**
+   * The system property that sets the level of Gleaner's own loggers. The default level is WARN.
+   */
   static final String LEVEL_PROPERTY = "gleaner.log";
 
-  /** Logback's own property: whoever sets it has a configuration of their own. */
+  /**
+   * Logback's system property for a configuration file. If the user sets it, that file replaces Gleaner's logging setup.
+   */
   static final String OTHER_CONFIGURATION = "logback.configurationFile";
 
-  /** For slf4j. */
+  /**
+   * Called by SLF4J through reflection.
+   */
   public ProgramLogging() {}
 
-  /** Has this process log so; before anybody asks for a logger. */
+  /**
+   * Selects this class as the SLF4J provider, unless the user has their own Logback configuration. Call this before the first logger is created.
+   */
   public static void install() {
     if (System.getProperty(OTHER_CONFIGURATION) == null) {
       System.setProperty(LoggerFactory.PROVIDER_PROPERTY_KEY, ProgramLogging.class.getName());
@@ -44,18 +51,22 @@ public final class ProgramLogging extends LogbackServiceProvider {
 
   private static void configure(LoggerContext logging) {
     logging.getLogger("ROOT").setLevel(Level.ERROR);
-    Sentences sentences = new Sentences();
-    sentences.setContext(logging);
-    sentences.start();
-    logging.getLogger("ROOT").addAppender(sentences);
+    MessageAppender appender = new MessageAppender();
+    appender.setContext(logging);
+    appender.start();
+    logging.getLogger("ROOT").addAppender(appender);
     logging
         .getLogger("io.gleaner")
         .setLevel(Level.toLevel(System.getProperty(LEVEL_PROPERTY), Level.WARN));
   }
 
-  /** The same for other programs on these libraries: logback finds it, or would log everything. */
+  /**
+   * Applies Gleaner's logging setup to programs that use these libraries without calling {@link #install}. Logback discovers this class as a service; without it, Logback would print every debug message.
+   */
   public static final class Found extends ContextAwareBase implements Configurator {
-    /** For logback. */
+    /**
+     * Called by Logback's service loader.
+     */
     public Found() {}
 
     @Override
@@ -68,8 +79,10 @@ public final class ProgramLogging extends LogbackServiceProvider {
     }
   }
 
-  /** Writes a line with the message, without the stack trace of what it is about. */
-  private static final class Sentences extends AppenderBase<ILoggingEvent> {
+  /**
+   * Writes each log message to standard error with the prefix "gleaner: " and without a stack trace.
+   */
+  private static final class MessageAppender extends AppenderBase<ILoggingEvent> {
     @Override
     protected void append(ILoggingEvent event) {
       String line =

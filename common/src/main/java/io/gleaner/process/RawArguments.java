@@ -12,19 +12,22 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * This process's arguments as the bytes that they were given as. What Java hands to {@code main}
- * was decoded in the locale's charset, which loses what that charset does not have.
+ * Recovers this process's arguments as the original bytes. Java decodes the arguments of {@code main} in the locale's charset, which loses any bytes that are invalid in that charset.
  */
 public final class RawArguments {
   private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
 
-  /** From the first to the last byte that is not. */
+  /**
+   * Matches the span from the first to the last non-ASCII byte.
+   */
   private static final Pattern NOT_ASCII =
       Pattern.compile("[\\x80-\\xff](.*[\\x80-\\xff])?", Pattern.DOTALL);
 
   private RawArguments() {}
 
-  /** The last arguments as bytes; the decoded ones in UTF-8 where the system does not show them. */
+  /**
+   * Returns the original bytes of {@code decoded}, which must be the last arguments of this process. If they cannot be found in /proc, returns the strings encoded as UTF-8.
+   */
   public static List<Bytes> last(List<String> decoded) {
     return last(all(), decoded);
   }
@@ -33,16 +36,15 @@ public final class RawArguments {
     int from = all.size() - decoded.size();
     return from > 0
             && IntStream.range(0, decoded.size())
-                .allMatch(i -> same(all.get(from + i), decoded.get(i)))
+                .allMatch(i -> couldDecodeTo(all.get(from + i), decoded.get(i)))
         ? List.copyOf(all.subList(from, all.size()))
         : decoded.stream().map(Bytes::utf8).toList();
   }
 
   /**
-   * Whether this may have become that: every charset of a locale has ASCII in it, so what stands
-   * before the first and after the last byte that is not ASCII must be the same.
+   * Returns whether {@code decoded} could be the result of decoding {@code raw}. Every locale's charset includes ASCII, so the text before the first and after the last non-ASCII byte must be equal.
    */
-  private static boolean same(Bytes raw, String decoded) {
+  private static boolean couldDecodeTo(Bytes raw, String decoded) {
     Matcher parts = NOT_ASCII.matcher(raw.latin1());
     if (!parts.find()) {
       return raw.latin1().equals(decoded);
@@ -57,19 +59,23 @@ public final class RawArguments {
   private static List<Bytes> all() {
     try {
       return split(Files.readAllBytes(COMMAND_LINE));
-    } catch (IOException notHere) {
+    } catch (IOException noProcFileSystem) {
       return List.of();
     }
   }
 
-  /** Words that each end with a NUL, as in /proc's command lines and in a command file. */
+  /**
+   * Splits NUL-terminated words, the format of /proc's command lines and of Gleaner's command files.
+   */
   public static List<Bytes> split(byte[] words) {
     String[] parts = Bytes.wrap(words).latin1().split("\0", -1);
-    // Nothing comes after the last NUL.
+    // Drop the empty string after the last NUL.
     return Arrays.stream(parts).limit(parts.length - 1).map(Bytes::latin1).toList();
   }
 
-  /** The opposite of {@link #split}. */
+  /**
+   * Concatenates words, ending each with a NUL. This is the inverse of {@link #split}.
+   */
   public static byte[] join(List<Bytes> words) {
     String joined = words.stream().map(word -> word.latin1() + "\0").collect(Collectors.joining());
     return Bytes.latin1(joined).array();

@@ -6,8 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles signals by name. A shutdown hook cannot tell one signal from another, and the compiler
- * warns of {@code sun.misc.Signal}, so that class is called by reflection.
+ * Installs handlers for signals by name. A shutdown hook cannot distinguish signals, so this uses {@code sun.misc.Signal}, through reflection to avoid a compiler warning.
  */
 public final class Signals {
   /** The signals with which batch schedulers announce that a job is about to be killed. */
@@ -50,7 +49,9 @@ public final class Signals {
     }
   }
 
-  /** Sends this process a signal that has a handler. Returns false if this JVM cannot. */
+  /**
+   * Sends the named signal to this process, which must have a handler for it. Returns false if that is not possible in this JVM.
+   */
   public static boolean raise(String name) {
     try {
       Class<?> type = Class.forName("sun.misc.Signal");
@@ -62,7 +63,9 @@ public final class Signals {
     }
   }
 
-  /** Makes a scheduler's warning act as SIGTERM, unless the caller has chosen to ignore it. */
+  /**
+   * Makes SIGUSR1, SIGUSR2 and SIGXCPU, which batch schedulers send before they kill a job, act like SIGTERM. A signal that was set to be ignored when this process started stays ignored.
+   */
   public static void stopOnSchedulerWarnings() {
     for (String warning : SCHEDULER_WARNINGS) {
       install(warning, () -> raise("TERM"), /* unlessIgnored= */ true);

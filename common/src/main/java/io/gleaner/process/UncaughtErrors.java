@@ -4,48 +4,52 @@ import io.gleaner.failure.ExitCode;
 import java.util.function.Consumer;
 
 /**
- * Ends the program when one of its threads ends by an error that nobody has caught, such as a lack
- * of memory. The others would wait for that thread for ever. A handler's own threads may end as
- * they like.
+ * Halts the program when one of its threads dies of an uncaught exception, such as an OutOfMemoryError, because the other threads would otherwise wait for it forever. Threads started by a user's Java handler are exempt, except for errors of the JVM itself.
  */
 public final class UncaughtErrors {
   private UncaughtErrors() {}
 
-  /** Sees to it from now on, and tells the person. */
-  public static void onUncaughtErrors(Consumer<String> person) {
+  /**
+   * Installs the default handler for uncaught exceptions. It passes a message for the user to {@code reporter} and then halts the JVM with exit code 1.
+   */
+  public static void onUncaughtErrors(Consumer<String> reporter) {
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, error) -> {
-          if (isOfHandler(thread) && !(error instanceof VirtualMachineError)) {
-            // As Java does it. Whether the handler waits for that thread is its own affair.
+          if (isHandlerThread(thread) && !(error instanceof VirtualMachineError)) {
+            // Print the exception as the JVM would, and continue. The user's handler is responsible for its own threads.
             System.err.print("Exception in thread \"" + thread.getName() + "\" ");
             error.printStackTrace();
             return;
           }
           try {
-            person.accept(sentence(thread, error));
+            reporter.accept(message(thread, error));
             if (!(error instanceof OutOfMemoryError)) {
               error.printStackTrace();
             }
           } finally {
-            // What is held by others ends with this process, by guards and leases.
+            // No cleanup is needed: the guard process kills running commands, and the leases expire.
             Runtime.getRuntime().halt(ExitCode.ERROR.code());
           }
         });
   }
 
-  /** For an error that somebody else's code catches and hands on, so that nobody would see it. */
+  /**
+   * Passes an error to the current thread's uncaught exception handler. Use this where a library would otherwise catch the error and hide it.
+   */
   public static void say(Error error) {
     Thread thread = Thread.currentThread();
     thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
   }
 
-  /** Handlers in Java are loaded apart, and their threads inherit that from the first one. */
-  private static boolean isOfHandler(Thread thread) {
+  /**
+   * Returns whether a user's Java handler started the thread. Handlers have their own class loader, which their threads inherit as the context class loader.
+   */
+  private static boolean isHandlerThread(Thread thread) {
     ClassLoader loader = thread.getContextClassLoader();
     return loader != null && loader != UncaughtErrors.class.getClassLoader();
   }
 
-  private static String sentence(Thread thread, Throwable error) {
+  private static String message(Thread thread, Throwable error) {
     return error instanceof OutOfMemoryError
         ? "out of memory ("
             + error.getMessage()

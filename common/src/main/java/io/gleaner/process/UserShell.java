@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 public final class UserShell {
   private static final String FUNCTION = "BASH_FUNC_";
 
-  /** Syntax that bash has and a plain sh rejects or, worse, reads in another way. */
+  /**
+   * Matches bash syntax that a plain sh rejects or silently interprets differently.
+   */
   private static final Pattern BASH_SYNTAX =
       Pattern.compile(
           "[<>]\\(|&>|\\|&|<<<|\\[\\[ |\\w=\\(|(^|\\s)\\$'|\\{\\w+\\.\\.|\\{[\\w.]*,[\\w.,]*}"
@@ -21,8 +23,7 @@ public final class UserShell {
   private UserShell() {}
 
   /**
-   * Returns the name or path of the shell for a script: bash if functions are exported, else the
-   * user's shell if it has the POSIX syntax, else sh. Bash replaces sh for a script that needs it.
+   * Returns the name or path of the shell that should run a script. The default is the user's shell (PARALLEL_SHELL or SHELL) if it has POSIX syntax, and otherwise /bin/sh. Bash is used instead if the environment has exported functions, or if the default is sh and the script uses bash syntax.
    */
   public static String choose(String script, Map<String, String> env) {
     String own =
@@ -39,7 +40,7 @@ public final class UserShell {
 
   /** Returns whether bash's {@code export -f} has put a function into the environment. */
   public static boolean isExportedFunction(String name, Map<String, String> env) {
-    // The second form is that of Red Hat's older versions of bash.
+    // Older Red Hat versions of bash use the suffix "()" instead of "%%".
     return env.containsKey(FUNCTION + name + "%%") || env.containsKey(FUNCTION + name + "()");
   }
 

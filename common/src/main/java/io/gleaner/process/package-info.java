@@ -1,4 +1,6 @@
-/** This process and its threads, how it logs and fails, and processes that others have left. */
+/**
+ * Operating system support: this process's arguments, environment, signals, threads and logging, the choice of a shell, and the cleanup of processes that dead workers left behind.
+ */
 @NullMarked
 package io.gleaner.process;
 

@@ -10,8 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Parses as much of the grammar of sh and bash as decides what a placeholder's word means. It
- * reports no syntax errors: the shell does that.
+ * Parses just enough of the grammar of sh and bash to determine the context of each placeholder. It does not report syntax errors, because the shell does that when it runs the script.
  */
 final class CommandParser {
   /** Reserved words after which a command may begin. */
@@ -142,7 +141,7 @@ final class CommandParser {
       cases--;
       inCasePattern = false;
     } else if (inCasePattern || inDoubleBrackets) {
-      // An unquoted value could be an operator, a reserved word or a regular expression here.
+      // In a case pattern or inside [[ ]], the shell could read an unquoted value as an operator, a reserved word or a regular expression.
       joinValues(word);
       word.slots.forEach(slot -> slot.restrict(Unquoted.NOTHING));
       if (inDoubleBrackets) {
@@ -179,7 +178,9 @@ final class CommandParser {
     word.slots.forEach(slot -> slot.joinsValues = true);
   }
 
-  /** Looks at a complete simple command for words that the shell interprets a second time. */
+  /**
+   * Finishes the current simple command. It marks placeholders that are the program to run, or that the shell evaluates a second time, as in {@code let}, {@code trap} and {@code sh -c}.
+   */
   private void endCommand() {
     if (command.isEmpty()) {
       return;

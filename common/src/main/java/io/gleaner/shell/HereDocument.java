@@ -14,8 +14,7 @@ record HereDocument(Token delimiter, boolean stripsTabs) {
   private static final Pattern QUOTE = Pattern.compile("['\"\\\\]");
 
   /**
-   * Reads the body and its last line. Variables do not work under a quoted delimiter, so such a
-   * body is escaped and gets an unquoted delimiter if it has a placeholder.
+   * Reads the here-document's body and its closing delimiter line. The shell expands no variables if the delimiter is quoted, so such a body is rewritten when it contains a placeholder: its text is escaped, and it gets an unquoted delimiter.
    */
   void read(Source in, Token out) {
     StringBuilder lines = new StringBuilder();

@@ -9,13 +9,17 @@ public final class ShellCall {
   private static final Pattern SHELL =
       Pattern.compile("(r?ba|da|a|[mo]?k|pdk|z|ya|po)?sh(-?[0-9.]+)?");
 
-  /** Programs that run the rest of their arguments, and whose own are options and numbers. */
+  /**
+   * Wrapper programs that run their remaining arguments as a command. Their own arguments are only options, numbers and assignments.
+   */
   private static final Set<String> PREFIXES =
       words(
           "chrt command doas env exec ionice nice nohup numactl setsid srun stdbuf sudo taskset"
               + " time timeout");
 
-  /** Other programs that start a command which is given in their arguments. */
+  /**
+   * Programs that run a command given somewhere in their arguments, possibly after operands of their own, such as an image name.
+   */
   private static final Set<String> LAUNCHERS =
       words(
           "apptainer busybox chroot conda docker find flock kubectl mamba micromamba nsenter podman"
@@ -24,8 +28,10 @@ public final class ShellCall {
   /** Programs whose option -c takes a script for the user's shell. */
   private static final Set<String> SCRIPT_TAKERS = words("flock runuser script sg su");
 
-  /** Programs that print their arguments, or join them for a shell on another machine. */
-  private static final Set<String> NO_LAUNCHERS = words("echo printf grep egrep rg ssh rsh");
+  /**
+   * Programs that never start a local shell named in their arguments: they print or search for that text, or send it to another machine.
+   */
+  private static final Set<String> NON_LAUNCHERS = words("echo printf grep egrep rg ssh rsh");
 
   private static final Pattern OWN_ARGUMENT = Pattern.compile("(?s)-.*|[0-9][\\w.,-]*|\\w+=.*");
   private static final Pattern OPTIONS = Pattern.compile("[-+][A-Za-z]+");
@@ -45,7 +51,7 @@ public final class ShellCall {
       first++;
     }
     String program = first < words.size() ? name(words.get(first)) : "";
-    if (NO_LAUNCHERS.contains(program)) {
+    if (NON_LAUNCHERS.contains(program)) {
       return -1;
     }
     boolean launcher = PREFIXES.contains(program) || LAUNCHERS.contains(program);
@@ -54,7 +60,7 @@ public final class ShellCall {
         return -1;
       }
       int script = isShell(words.get(i)) ? afterOptions(words, i + 1) : -1;
-      // After an unknown program, "sh -c x" may be three arguments of its own.
+      // After an unknown program, "sh -c x" may just be three ordinary arguments, so x counts as a script only if it contains shell syntax.
       if (script >= 0 && (i == first || launcher || SYNTAX.matcher(words.get(script)).find())) {
         return script;
       }
@@ -84,7 +90,9 @@ public final class ShellCall {
     return takesScript && at < words.size() ? at : -1;
   }
 
-  /** Returns whether the last word is the command, as in {@code nice timeout 5 WORD}. */
+  /**
+   * Returns whether the words are only wrapper programs and their arguments, followed by the program to run, as in {@code nice timeout 5 PROGRAM}.
+   */
   static boolean runsLastWord(List<String> words) {
     return PREFIXES.contains(name(words.get(0)))
         && words.subList(0, words.size() - 1).stream()

@@ -8,22 +8,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A script for a POSIX shell with placeholders, which are replaced so that values stay data.
- *
- * <p>A value that has anything but letters, digits and {@code ./+-_} is assigned to a variable at
- * the start of the script, and its placeholder expands that variable. So even where the parser is
- * wrong about the quoting, the shell never parses a value as code.
- *
- * <p>In all texts each character is a byte, except for the {@link #MARKER}.
+ * A POSIX shell script with placeholders, which are replaced so that the shell treats the values as data.
+ * <p>A value that contains anything other than letters, digits and {@code ./+-_} is assigned to a variable at the start of the script, and its placeholder expands that variable. So even if the parser misjudges the quoting, the shell never parses a value as code.
+ * <p>In all strings of this class, each character represents one byte, except for the {@link #MARKER}.
  */
 public final class ShellScript {
-  /** Stands for a placeholder in the text that is parsed. */
+  /**
+   * The private-use character that marks each placeholder in the text of a script.
+   */
   public static final char MARKER = '\uE000';
 
   private static final Pattern ASSIGNMENT = Pattern.compile("(?s)[A-Za-z_]\\w*=.*");
   private static final Pattern PLAIN_WORD = Pattern.compile("[\\w@%+:,./\\uE000-]+");
 
-  /** Values that have always been put into the script of {@code sh -c} as they are. */
+  /**
+   * Matches values that are inserted unquoted into the script of {@code sh -c}, for compatibility with earlier releases.
+   */
   private static final Pattern HARMLESS = Pattern.compile("[\\w@%+=:,./\\x80-\\xff-]+");
 
   private final String text;
@@ -45,8 +45,7 @@ public final class ShellScript {
   }
 
   /**
-   * Parses a script that the user gives to a shell, as in {@code sh -c SCRIPT}. A placeholder in
-   * the place of a command is code there: {@code sh -c '{} >log'} runs each item.
+   * Parses a script that the user passes to a shell explicitly, as in {@code sh -c SCRIPT}. In such a script, a placeholder in command position is run as code, so {@code sh -c '{} >log'} runs each item as a command.
    */
   public static ShellScript ofShellCall(String text) {
     return new ShellScript(text, true);
@@ -57,7 +56,9 @@ public final class ShellScript {
     return ASSIGNMENT.matcher(word).matches();
   }
 
-  /** Quotes a word, which may have markers, so that a shell reads it as it is. */
+  /**
+   * Quotes a word if necessary, so that a shell reads it literally. The word may contain placeholder markers.
+   */
   public static String quote(String word) {
     return PLAIN_WORD.matcher(word).matches() ? word : Slot.Quoting.NONE.literal(word);
   }
@@ -73,7 +74,9 @@ public final class ShellScript {
     return slots.stream().anyMatch(slot -> isCode(slot, values.get(slot.index), commandsAreCode));
   }
 
-  /** Returns whether a value is kept whole that the shell would have split or expanded. */
+  /**
+   * Returns whether any value at an unquoted placeholder gets quoted, where plain text substitution would have let the shell split or expand it.
+   */
   public boolean protectsValue(List<Values> values) {
     return slots.stream()
         .filter(slot -> slot.quoting == Slot.Quoting.NONE && !slot.joinsValues)
@@ -83,21 +86,22 @@ public final class ShellScript {
 
   /**
    * Returns the script to run, given the values of each placeholder in order.
-   *
-   * @throws GleanerException configuration, if the shell would evaluate a value
+   * @throws GleanerException a configuration error, if the shell would evaluate a value as code
    */
   public String toRun(List<Values> values) {
     return render(values, false);
   }
 
-  /** Returns a script that does the same, with values quoted in place where that is possible. */
+  /**
+   * Returns a more readable equivalent of {@link #toRun} for display. Values are quoted in place instead of being assigned to variables, where that is safe.
+   */
   public String toShow(List<Values> values) {
     return render(values, true);
   }
 
   private String render(List<Values> values, boolean inPlace) {
-    if (commandsAreCode && slots.stream().allMatch(slot -> needsNoCare(slot, values))) {
-      // This also keeps scripts working that build a name from a value, as in $prefix{}.
+    if (commandsAreCode && slots.stream().allMatch(slot -> needsNoQuoting(slot, values))) {
+      // No value needs quoting, so substitute the text directly. This also supports scripts that build a variable name from a value, as in $prefix{}.
       StringBuilder script = new StringBuilder();
       String[] pieces = text.split(String.valueOf(MARKER), -1);
       for (int i = 0; i < pieces.length; i++) {
@@ -110,7 +114,7 @@ public final class ShellScript {
     return rendering.assignments() + rendering.script;
   }
 
-  private static boolean needsNoCare(Slot slot, List<Values> all) {
+  private static boolean needsNoQuoting(Slot slot, List<Values> all) {
     Values values = all.get(slot.index);
     return isHarmless(values)
         && !values.repeatsWord()
@@ -127,7 +131,9 @@ public final class ShellScript {
     return commandsAreCode && slot.isCommand && values.verbatim();
   }
 
-  /** The script for one item, while it is written. */
+  /**
+   * Builds the text of the script for one item.
+   */
   private final class Rendering {
     private final StringBuilder script = new StringBuilder();
     private final Map<String, String> variables = new LinkedHashMap<>();
@@ -139,7 +145,9 @@ public final class ShellScript {
       this.inPlace = inPlace;
     }
 
-    /** Writes a part; {@code repetition} selects a value while a word is repeated, else is -1. */
+    /**
+     * Appends a part to the script. While a word is repeated once per value, {@code repetition} is the index of the current value; otherwise it is -1.
+     */
     void write(Part part, int repetition) {
       if (part instanceof Part.Text source) {
         script.append(source.source());
@@ -172,7 +180,9 @@ public final class ShellScript {
       return count;
     }
 
-    /** Returns the text for a slot; {@code nested} in a second shell, which lacks our variables. */
+    /**
+     * Returns the text that replaces a placeholder. {@code nested} is true inside the script of a nested shell, which cannot see the outer script's variables.
+     */
     private String replacement(Slot slot, Values own, boolean nested) {
       if (isCode(slot, own, commandsAreCode || nested)) {
         return own.joined();
@@ -210,7 +220,7 @@ public final class ShellScript {
     }
 
     String assignments() {
-      // An exported function reads the variables in another process.
+      // An exported function runs in another process, so the variables that it reads must be exported too.
       String start = text.contains("export -f") ? "export " : "";
       return variables.isEmpty()
           ? ""

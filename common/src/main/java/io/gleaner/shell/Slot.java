@@ -4,7 +4,9 @@ import io.gleaner.failure.GleanerException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The place of one placeholder in a script. The parser fills it in as it learns the context. */
+/**
+ * The position of one placeholder in a script, with its shell context. The parser sets the fields as it discovers that context.
+ */
 final class Slot implements Part {
   /** The quoting that is in force at a placeholder. */
   enum Quoting {
@@ -23,12 +25,16 @@ final class Slot implements Part {
       this.after = after;
     }
 
-    /** Returns the source text that expands a variable here, without splitting or globbing. */
+    /**
+     * Returns shell text that expands the variable under this quoting, without word splitting or globbing.
+     */
     String reference(String variable) {
       return before + "${" + variable + "}" + after;
     }
 
-    /** Returns the source text that means the value here. */
+    /**
+     * Returns the value escaped so that the shell reads it literally under this quoting.
+     */
     String literal(String value) {
       return switch (this) {
         case NONE -> "'" + SINGLE.literal(value) + "'";
@@ -41,7 +47,9 @@ final class Slot implements Part {
     }
   }
 
-  /** The values that mean themselves at a placeholder without any quoting. */
+  /**
+   * The set of values that can be inserted at a placeholder as they are, without quoting or escaping.
+   */
   enum Unquoted {
     PLAIN("[\\w./+-]+"),
     DIGITS("[0-9]+"),
@@ -58,7 +66,9 @@ final class Slot implements Part {
     }
   }
 
-  /** The values that a place accepts. Shells evaluate some places however they are quoted. */
+  /**
+   * The set of values that are allowed at a placeholder. In some contexts, such as arithmetic, the shell evaluates a value however it is quoted, so other values are rejected.
+   */
   enum Accepted {
     ANYTHING("(?s).*", ""),
     NUMBER(
@@ -84,32 +94,48 @@ final class Slot implements Part {
     }
   }
 
-  /** The position among the script's placeholders, from 0. */
+  /**
+   * The zero-based position of this placeholder among those of the script.
+   */
   final int index;
 
   final Quoting quoting;
   Unquoted unquoted = Unquoted.PLAIN;
   Accepted accepted = Accepted.ANYTHING;
 
-  /** Whether only a variable is safe here, because shells disagree about quoted text. */
+  /**
+   * Whether the value must be passed in a variable, because shells differ in how they read quoted text in this context.
+   */
   boolean needsVariable;
 
-  /** Whether the parser has rewritten the text around it, so that the source does not fit it. */
+  /**
+   * Whether the parser has rewritten the text around this placeholder, so that its quoting no longer matches the original script.
+   */
   boolean rewritten;
 
-  /** Whether several values become one word here, as in an assignment. */
+  /**
+   * Whether multiple values are joined into one word at this placeholder, as in an assignment.
+   */
   boolean joinsValues;
 
-  /** Whether it is the whole first word of a command. */
+  /**
+   * Whether this placeholder is the entire first word of a command.
+   */
   boolean startsCommand;
 
-  /** Whether it is the command that runs: the first word, or the last after {@code nice} or so. */
+  /**
+   * Whether this placeholder names the program to run: it is the first word of a command, or the last word after a wrapper such as {@code nice}.
+   */
   boolean isCommand;
 
-  /** Whether a redirection operator follows directly, which takes digits for a descriptor. */
+  /**
+   * Whether this placeholder's word is directly followed by {@code <} or {@code >}. The shell would read an unquoted number there as a file descriptor.
+   */
   boolean beforeRedirection;
 
-  /** Its place in the script of a second shell, if the word around it is such a script. */
+  /**
+   * The same placeholder as a nested shell sees it, if it is inside a script such as that of {@code sh -c}. It is null otherwise.
+   */
   @Nullable Slot inner;
 
   Slot(int index, Quoting quoting) {
@@ -117,14 +143,18 @@ final class Slot implements Part {
     this.quoting = quoting;
   }
 
-  /** Narrows the values that may stand here without quoting. */
+  /**
+   * Limits the values that can be inserted without quoting. The stricter of the old and the new limit applies.
+   */
   void restrict(Unquoted limit) {
     if (limit.compareTo(unquoted) > 0) {
       unquoted = limit;
     }
   }
 
-  /** Narrows the values that are accepted here. */
+  /**
+   * Limits the values that are allowed at this placeholder, unless a limit is already set.
+   */
   void restrict(Accepted limit) {
     if (accepted == Accepted.ANYTHING) {
       accepted = limit;

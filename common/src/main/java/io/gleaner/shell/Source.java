@@ -5,9 +5,13 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A position in the text of a script, and the placeholders that have been read so far. */
+/**
+ * A cursor in the text of a script. It also collects the placeholders that have been read so far.
+ */
 final class Source {
-  /** What {@link #peek} returns outside the text. No byte has this value. */
+  /**
+   * The character that {@link #peek} returns outside the text. It cannot occur in a script, whose characters represent bytes.
+   */
   static final char END = '\uFFFF';
 
   final String text;
@@ -23,7 +27,9 @@ final class Source {
     this.slots = slots;
   }
 
-  /** Returns a source for a piece that is parsed separately, such as a here-document. */
+  /**
+   * Returns a cursor for text that is parsed separately, such as a here-document. Its placeholders are added to this cursor's list.
+   */
   Source piece(String piece) {
     return new Source(piece, slots);
   }
@@ -44,7 +50,9 @@ final class Source {
     return text.startsWith(prefix, at);
   }
 
-  /** Returns the length of the pattern's match at this position, or 0. */
+  /**
+   * Returns the length of the pattern's match at the cursor, or 0 if it does not match there.
+   */
   int lengthOf(Pattern pattern) {
     Matcher match = pattern.matcher(text).region(at, text.length());
     return match.lookingAt() ? match.end() - at : 0;
@@ -57,12 +65,16 @@ final class Source {
     return text.substring(from, at);
   }
 
-  /** Consumes the text if it comes next and returns it; else returns the empty string. */
+  /**
+   * Consumes and returns {@code expected} if it comes next, and otherwise returns the empty string.
+   */
   String takeIf(String expected) {
     return isAt(expected) ? take(expected.length()) : "";
   }
 
-  /** Consumes a marker and adds its slot to a token. */
+  /**
+   * Consumes the placeholder marker at the cursor, creates a slot for it, and adds the slot to the token.
+   */
   Slot takeSlot(Token token, Slot.Quoting quoting) {
     at++;
     Slot slot = new Slot(slots.size(), quoting);
@@ -71,7 +83,9 @@ final class Source {
     return slot;
   }
 
-  /** Returns whether the "((" that is {@code ahead} closes with "))", and so is no subshell. */
+  /**
+   * Returns whether an arithmetic expression starts {@code ahead} characters after the cursor. That is the case if "((" is closed by "))"; otherwise it opens two subshells.
+   */
   boolean isArithmetic(int ahead) {
     if (!text.startsWith("((", at + ahead)) {
       return false;

@@ -5,13 +5,19 @@ import java.util.List;
 
 /** Collects the parts of a word, or of a whole script, while it is parsed. */
 final class Token {
-  /** The placeholders that make up the value, without those inside a command substitution. */
+  /**
+   * The placeholders in this word, excluding those inside a command substitution.
+   */
   final List<Slot> slots = new ArrayList<>();
 
-  /** The value after quote removal: a marker for each slot, and a letter for each expansion. */
+  /**
+   * The word after quote removal. Each placeholder appears as a marker, and each shell expansion as the letter x.
+   */
   final StringBuilder value = new StringBuilder();
 
-  /** The text as it was typed; set once a word is complete. */
+  /**
+   * The word as the user typed it. It is empty until the whole word has been parsed.
+   */
   String source = "";
 
   private final List<Part> parts = new ArrayList<>();
@@ -32,7 +38,9 @@ final class Token {
     value.append(ShellScript.MARKER);
   }
 
-  /** Returns the slots that were added since there were {@code count} of them. */
+  /**
+   * Returns the slots that were added after the first {@code count}.
+   */
   List<Slot> slotsSince(int count) {
     return slots.subList(count, slots.size());
   }
@@ -47,7 +55,9 @@ final class Token {
     return new Part.Word(parts, slots);
   }
 
-  /** Replaces all that was collected, also in a word that {@link #toWord} has returned. */
+  /**
+   * Replaces this token's parts with the given text. The change also affects any word that {@link #toWord} has already returned.
+   */
   void replace(String source) {
     parts.clear();
     parts.add(new Part.Text(source));

@@ -59,7 +59,7 @@ final class WordParser {
       } else if (WORD_ENDS.indexOf(c) >= 0) {
         break;
       } else if (c == MARKER) {
-        // In {1..N} and [N], dots and dashes have a meaning.
+        // After an opening brace or bracket, as in {1..N} and [N], dots and dashes are special, so only digits may stay unquoted.
         in.takeSlot(out, Quoting.NONE).restrict(inBrackets ? Unquoted.DIGITS : Unquoted.PLAIN);
       } else {
         inBrackets |= c == '{' || c == '[';
@@ -75,14 +75,14 @@ final class WordParser {
   }
 
   private boolean isExtendedGlob(int wordStart) {
-    // "!(command)" negates a subshell.
+    // At the start of a word, "!(command)" is a negated subshell and not a glob.
     return "@?*+".indexOf(in.peek(-1)) >= 0 || (in.peek(-1) == '!' && in.at > wordStart + 1);
   }
 
   /** Reads one character, quoted string or expansion outside quotes. */
   private void unquoted() {
     if (in.peek() == '\\' && in.peek(1) == MARKER) {
-      // The backslash would quote the value's first character, which is quoted anyway.
+      // Drop a backslash before a placeholder. It would only escape the value's first character, and the value is quoted anyway.
       in.at++;
       in.takeSlot(out, Quoting.NONE).rewritten = true;
     } else if (in.peek() == '\\') {
@@ -129,7 +129,7 @@ final class WordParser {
       quoted(Quoting.HERE_DOCUMENT);
     }
     for (Slot slot : in.slots.subList(slots, in.slots.size())) {
-      // Any text could be the delimiter, even between the quotes of a command substitution.
+      // A value inserted as text could contain the delimiter line and end the here-document, even inside quotes, so it must go in a variable.
       slot.needsVariable = true;
       slot.restrict(Unquoted.NOTHING);
     }
@@ -209,7 +209,7 @@ final class WordParser {
       out.append(in.take(1));
     } else {
       String name = in.take(in.lengthOf(NAME));
-      // A value must not lengthen the variable's name.
+      // Put braces around a variable name that a placeholder follows, so that the value does not become part of the name.
       out.append(in.peek() == MARKER && !name.isEmpty() ? "{" + name + "}" : name);
     }
   }
@@ -219,7 +219,9 @@ final class WordParser {
     out.append(in.takeIf(")"));
   }
 
-  /** Rewrites `…` with a placeholder as $(…), which has no second level of escapes. */
+  /**
+   * Reads a command substitution in backquotes. If it contains a placeholder, it is rewritten as {@code $(…)}, which needs no second level of escaping.
+   */
   private void backquoted(Quoting quoting) {
     String escapable = quoting == Quoting.DOUBLE ? "\\`$\"" : "\\`$";
     StringBuilder command = new StringBuilder();
@@ -252,7 +254,9 @@ final class WordParser {
     evaluated('(', ')', Accepted.NUMBER);
   }
 
-  /** Reads from an opening bracket to its match; the shell evaluates what is between them. */
+  /**
+   * Reads from an opening bracket to the matching closing one. The shell evaluates the text between them, so placeholders there allow only the {@code accepted} values.
+   */
   private void evaluated(char open, char close, Accepted accepted) {
     int slots = out.slots.size();
     int depth = 0;

@@ -1,4 +1,6 @@
-/** Puts values into the scripts of POSIX shells so that they stay data. */
+/**
+ * Substitutes values into POSIX shell scripts in such a way that the shell treats them as data and not as code.
+ */
 @NullMarked
 package io.gleaner.shell;
 
