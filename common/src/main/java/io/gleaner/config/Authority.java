@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authority part of a server's URI: {@code [user[:password]@]host[:port][,host[:port]]…}. It is parsed here because {@link URI} supports neither multiple hosts nor host names with an underscore, which are common in Compose files.
+ * The authority part of a server's URI: {@code [user[:password]@]host[:port][,host[:port]]…}. It is
+ * parsed here because {@link URI} supports neither multiple hosts nor host names with an
+ * underscore, which are common in Compose files.
+ *
  * @param user the percent-decoded user name, or null if the URI has no credentials
  * @param password the percent-decoded password, or null if the URI has none
  */
@@ -24,12 +27,11 @@ public record Authority(@Nullable String user, @Nullable String password, List<H
       Pattern.compile("(\\[[0-9a-fA-F:.%]+]|[^\\s/?#@:,\\[\\]]+)(:(?<port>\\d{1,5}))?");
 
   /**
-   * A host name or IP address, with a port from 1 to 65535. An IPv6 address is stored without brackets.
+   * A host name or IP address, with a port from 1 to 65535. An IPv6 address is stored without
+   * brackets.
    */
   public record Host(String name, int port) {
-    /**
-     * Returns {@code name:port}, with an IPv6 address in brackets.
-     */
+    /** Returns {@code name:port}, with an IPv6 address in brackets. */
     @Override
     public String toString() {
       return (name.indexOf(':') >= 0 ? "[" + name + "]" : name) + ":" + port;
@@ -37,7 +39,8 @@ public record Authority(@Nullable String user, @Nullable String password, List<H
   }
 
   /**
-   * Parses a percent-encoded authority, or returns empty if it is malformed. A host without a port gets {@code defaultPort}.
+   * Parses a percent-encoded authority, or returns empty if it is malformed. A host without a port
+   * gets {@code defaultPort}.
    */
   public static Optional<Authority> parse(String raw, int defaultPort) {
     int at = raw.lastIndexOf('@');
@@ -63,15 +66,14 @@ public record Authority(@Nullable String user, @Nullable String password, List<H
     }
   }
 
-  /**
-   * Formats hosts for messages, as a comma-separated list of {@code name:port}.
-   */
+  /** Formats hosts for messages, as a comma-separated list of {@code name:port}. */
   public static String place(List<Host> hosts) {
     return hosts.stream().map(Host::toString).collect(Collectors.joining(","));
   }
 
   /**
-   * Returns the value of an HTTP {@code Authorization} header for Basic authentication with these credentials.
+   * Returns the value of an HTTP {@code Authorization} header for Basic authentication with these
+   * credentials.
    */
   public String basic() {
     String login =
@@ -79,9 +81,7 @@ public record Authority(@Nullable String user, @Nullable String password, List<H
     return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * Returns only the hosts and ports, so that credentials never reach a log.
-   */
+  /** Returns only the hosts and ports, so that credentials never reach a log. */
   @Override
   public String toString() {
     return place(hosts);
@@ -89,7 +89,9 @@ public record Authority(@Nullable String user, @Nullable String password, List<H
 
   /**
    * Percent-decodes a part of a URI, leaving plus signs unchanged.
-   * @throws IllegalArgumentException if an escape is malformed; the message may quote the text, so do not show it for a password
+   *
+   * @throws IllegalArgumentException if an escape is malformed; the message may quote the text, so
+   *     do not show it for a password
    */
   public static String decoded(String text) {
     return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);

@@ -19,8 +19,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The URIs of the two servers that a Job uses. They may contain passwords, which {@link #toString()} omits.
- * @param broker the URI of RabbitMQ, or the same URI as {@code ledger} if that Redis also holds the queue
+ * The URIs of the two servers that a Job uses. They may contain passwords, which {@link
+ * #toString()} omits.
+ *
+ * @param broker the URI of RabbitMQ, or the same URI as {@code ledger} if that Redis also holds the
+ *     queue
  * @param ledger the URI of a Redis server or of its sentinels
  */
 public record Endpoints(URI broker, URI ledger) {
@@ -31,19 +34,20 @@ public record Endpoints(URI broker, URI ledger) {
   public static final String LEDGER_FILE_VARIABLE = "GLEANER_LEDGER_FILE";
 
   /**
-   * All environment variables that locate the servers. They may reveal passwords, so they must not be passed to the programs that process items.
+   * All environment variables that locate the servers. They may reveal passwords, so they must not
+   * be passed to the programs that process items.
    */
   public static final Set<String> VARIABLES =
       Set.of(BROKER_VARIABLE, LEDGER_VARIABLE, BROKER_FILE_VARIABLE, LEDGER_FILE_VARIABLE);
 
   /**
-   * The name of the file in a Job's state folder that holds the embedded Redis server's URI, including the password. A coordinator that is killed leaves the file behind, so its presence does not prove that the server is running.
+   * The name of the file in a Job's state folder that holds the embedded Redis server's URI,
+   * including the password. A coordinator that is killed leaves the file behind, so its presence
+   * does not prove that the server is running.
    */
   public static final String EMBEDDED_FILE = "redis.uri";
 
-  /**
-   * The size limit for a file that holds a URI. A larger file was most likely named by mistake.
-   */
+  /** The size limit for a file that holds a URI. A larger file was most likely named by mistake. */
   private static final long MAX_FILE_BYTES = 64 * 1024;
 
   private static final List<String> BROKER_SCHEMES = List.of("amqp", "amqps");
@@ -51,10 +55,13 @@ public record Endpoints(URI broker, URI ledger) {
       List.of("redis", "rediss", "redis-sentinel", "rediss-sentinel");
 
   /**
-   * Parses the two URIs, and throws a configuration error if either is not valid for its kind of server.
+   * Parses the two URIs, and throws a configuration error if either is not valid for its kind of
+   * server.
    */
   public static Endpoints of(String broker, String ledger) {
-    return of(new ConfiguredUri("The broker's URI", broker), new ConfiguredUri("The ledger's URI", ledger));
+    return of(
+        new ConfiguredUri("The broker's URI", broker),
+        new ConfiguredUri("The ledger's URI", ledger));
   }
 
   private static Endpoints of(ConfiguredUri broker, ConfiguredUri ledger) {
@@ -64,10 +71,14 @@ public record Endpoints(URI broker, URI ledger) {
   }
 
   /**
-   * Returns the servers that the user configured. For each server, the order of precedence is: the URI option, the file option, the URI environment variable, the file environment variable. An empty variable counts as not set.
+   * Returns the servers that the user configured. For each server, the order of precedence is: the
+   * URI option, the file option, the URI environment variable, the file environment variable. An
+   * empty variable counts as not set.
+   *
    * @param options the command-line options by name, with null for an option that was not given
    * @return empty if neither server is configured, which means that the embedded servers are used
-   * @throws GleanerException a configuration error, if only one server is configured, a file cannot be read, or a URI is invalid
+   * @throws GleanerException a configuration error, if only one server is configured, a file cannot
+   *     be read, or a URI is invalid
    */
   public static Optional<Endpoints> find(
       Map<String, @Nullable String> options, Map<String, String> env) {
@@ -93,7 +104,8 @@ public record Endpoints(URI broker, URI ledger) {
     return Optional.of(of(broker, ledger));
   }
 
-  private static @Nullable ConfiguredUri first(Map<String, @Nullable String> all, String... sources) {
+  private static @Nullable ConfiguredUri first(
+      Map<String, @Nullable String> all, String... sources) {
     for (String source : sources) {
       String text = all.get(source);
       if (text != null) {
@@ -120,9 +132,11 @@ public record Endpoints(URI broker, URI ledger) {
   }
 
   /**
-   * Returns the endpoints of the Job's embedded server as recorded in {@link #EMBEDDED_FILE}, or empty if that file does not exist.
+   * Returns the endpoints of the Job's embedded server as recorded in {@link #EMBEDDED_FILE}, or
+   * empty if that file does not exist.
    */
-  // The cause of a syntax error is dropped because it may quote the file, which contains a password.
+  // The cause of a syntax error is dropped because it may quote the file, which contains a
+  // password.
   @SuppressWarnings("UnusedException")
   public static Optional<Endpoints> embedded(StateFolder folder) {
     Path file = folder.file(EMBEDDED_FILE);
@@ -141,23 +155,21 @@ public record Endpoints(URI broker, URI ledger) {
   }
 
   /**
-   * Returns the base name of a Job's queue: the Job's name, plus {@code .dbN} if the ledger is in a Redis database N other than 0. The suffix lets Jobs of the same name in different databases share one broker.
+   * Returns the base name of a Job's queue: the Job's name, plus {@code .dbN} if the ledger is in a
+   * Redis database N other than 0. The suffix lets Jobs of the same name in different databases
+   * share one broker.
    */
   public String queueOf(JobName job) {
     String database = ledger.getRawPath().replaceFirst("^/0*", "");
     return database.isEmpty() ? job.value() : job.value() + ".db" + database;
   }
 
-  /**
-   * Returns whether the ledger's Redis also holds the queue, as the embedded server does.
-   */
+  /** Returns whether the ledger's Redis also holds the queue, as the embedded server does. */
   public boolean brokerIsRedis() {
     return broker.equals(ledger);
   }
 
-  /**
-   * Returns only the hosts and ports, because any other part of a URI may be secret.
-   */
+  /** Returns only the hosts and ports, because any other part of a URI may be secret. */
   @Override
   public String toString() {
     return "broker " + hostsOf(broker) + ", ledger " + hostsOf(ledger);
@@ -168,11 +180,13 @@ public record Endpoints(URI broker, URI ledger) {
   }
 
   /**
-   * An unvalidated URI, with the option, variable or file that it came from. Error messages name the source and never quote the text, which may contain a password.
+   * An unvalidated URI, with the option, variable or file that it came from. Error messages name
+   * the source and never quote the text, which may contain a password.
    */
   private record ConfiguredUri(String source, String text) {
     /**
-     * Parses and validates the URI. The first two of the allowed {@code schemes} are used as examples in error messages.
+     * Parses and validates the URI. The first two of the allowed {@code schemes} are used as
+     * examples in error messages.
      */
     // The cause is dropped because its message quotes the URI, including the password.
     @SuppressWarnings("UnusedException")
@@ -182,20 +196,21 @@ public record Endpoints(URI broker, URI ledger) {
       try {
         uri = new URI(text);
       } catch (URISyntaxException e) {
-        throw GleanerException.configuration(
-            message("is not a URI" + encodingHint(text), schemes));
+        throw GleanerException.configuration(message("is not a URI" + encodingHint(text), schemes));
       }
       String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
       refuseIf(!schemes.contains(scheme), message("has the wrong scheme", schemes));
       boolean noHost = uri.isOpaque() || uri.getRawAuthority() == null;
       refuseIf(noHost, message("names no host", schemes));
-      // "amqp://user:a/b@host" is a valid URI, but its host is "user", because the unescaped slash in the password ends the authority.
+      // "amqp://user:a/b@host" is a valid URI, but its host is "user", because the unescaped slash
+      // in the password ends the authority.
       String rest = uri.getRawPath() + uri.getRawQuery() + uri.getRawFragment();
       boolean named = uri.getRawFragment() == null || scheme.endsWith("-sentinel");
       refuseIf(
           rest.indexOf('@') >= 0 || !named,
           message("cannot be understood" + encodingHint("@"), schemes));
-      // Only the syntax is checked here, so the default port does not matter. Each server's client supplies the real one.
+      // Only the syntax is checked here, so the default port does not matter. Each server's client
+      // supplies the real one.
       refuseIf(
           Authority.parse(uri.getRawAuthority(), 1).isEmpty(),
           message(

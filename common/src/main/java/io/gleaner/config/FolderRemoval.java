@@ -15,13 +15,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes folders in a way that also works on NFS. There, deleting an open file only renames it to {@code .nfsXXXX}, and its folder cannot be removed until the file is closed. So the folder is first renamed, which frees its name at once, and anything that cannot be deleted yet is left for a later removal.
+ * Removes folders in a way that also works on NFS. There, deleting an open file only renames it to
+ * {@code .nfsXXXX}, and its folder cannot be removed until the file is closed. So the folder is
+ * first renamed, which frees its name at once, and anything that cannot be deleted yet is left for
+ * a later removal.
  */
 final class FolderRemoval {
   private static final Logger LOG = LoggerFactory.getLogger(FolderRemoval.class);
 
   /**
-   * The name prefix of folders that are being removed. It cannot collide with a Job's folder, because Job names never begin with a dot.
+   * The name prefix of folders that are being removed. It cannot collide with a Job's folder,
+   * because Job names never begin with a dot.
    */
   private static final String PREFIX = ".gleaner-removed-";
 
@@ -38,7 +42,9 @@ final class FolderRemoval {
   }
 
   /**
-   * Removes a folder with its contents, and also anything that earlier removals left in the same parent folder.
+   * Removes a folder with its contents, and also anything that earlier removals left in the same
+   * parent folder.
+   *
    * @param closeFiles runs after the folder has been renamed and before its files are deleted
    */
   void remove(Path folder, Runnable closeFiles) throws IOException {

@@ -6,9 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/**
- * Reads what the build packages with the classes: resource files and the jar's version.
- */
+/** Reads what the build packages with the classes: resource files and the jar's version. */
 public final class PackagedFile {
   private PackagedFile() {}
 
@@ -20,9 +18,7 @@ public final class PackagedFile {
     return new String[] {"gleaner " + (version == null ? "(not from a jar)" : version)};
   }
 
-  /**
-   * Returns the content of a UTF-8 resource in the same package as the given class.
-   */
+  /** Returns the content of a UTF-8 resource in the same package as the given class. */
   public static String text(Class<?> owner, String name) {
     // Class.getResourceAsStream is avoided because it searches every JDK module first.
     String path = owner.getPackageName().replace('.', '/') + "/" + name;

@@ -8,7 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses durations, rates and sizes that users write. Each method throws a configuration error for invalid text.
+ * Parses durations, rates and sizes that users write. Each method throws a configuration error for
+ * invalid text.
  */
 public final class Quantities {
   private static final Pattern PART = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
@@ -18,14 +19,16 @@ public final class Quantities {
       Pattern.compile("(\\d{1,15})(b?|([kmg])(?:i?b)?)", Pattern.CASE_INSENSITIVE);
 
   /**
-   * The longest accepted duration. A hundred years is more than any real timeout, and adding it to an Instant cannot overflow.
+   * The longest accepted duration. A hundred years is more than any real timeout, and adding it to
+   * an Instant cannot overflow.
    */
   private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
   private Quantities() {}
 
   /**
-   * Parses a duration such as 500ms, 30s or 1h30m. Every value except 0 needs a unit, because tools disagree on what a bare number means.
+   * Parses a duration such as 500ms, 30s or 1h30m. Every value except 0 needs a unit, because tools
+   * disagree on what a bare number means.
    */
   public static Duration duration(String text) {
     if (text.equals("0")) {
@@ -56,7 +59,9 @@ public final class Quantities {
 
   /**
    * Parses a rate per second, minute or hour, such as 5/s, 100/m or 1000/h.
-   * @return the interval between two starts, in microseconds. It includes a 2% margin, because timing jitter could otherwise exceed the limit of a rate-limited service.
+   *
+   * @return the interval between two starts, in microseconds. It includes a 2% margin, because
+   *     timing jitter could otherwise exceed the limit of a rate-limited service.
    */
   public static long stepMicros(String text) {
     Matcher rate = RATE.matcher(text);
@@ -70,7 +75,8 @@ public final class Quantities {
   }
 
   /**
-   * Parses a size such as 65536, 64k, 64KiB, 1MiB or 2g into bytes. The suffixes k, m and g always mean powers of 1024.
+   * Parses a size such as 65536, 64k, 64KiB, 1MiB or 2g into bytes. The suffixes k, m and g always
+   * mean powers of 1024.
    */
   public static long bytes(String text) {
     Matcher size = SIZE.matcher(text);

@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Retries connections at program startup, for servers that were started at the same time and are not ready yet. Only transient errors are retried.
+ * Retries connections at program startup, for servers that were started at the same time and are
+ * not ready yet. Only transient errors are retried.
  */
 public final class ServerWait {
   private final long deadlineNanos;
@@ -17,7 +18,8 @@ public final class ServerWait {
   private boolean notified;
 
   /**
-   * Creates a wait whose time limit starts now and is shared by all calls of {@link #connect}. {@code notices} receives one message when the first retry happens.
+   * Creates a wait whose time limit starts now and is shared by all calls of {@link #connect}.
+   * {@code notices} receives one message when the first retry happens.
    */
   public ServerWait(Duration limit, Consumer<String> notices) {
     this(limit, Duration.ofSeconds(1), notices);
@@ -30,7 +32,8 @@ public final class ServerWait {
   }
 
   /**
-   * Calls {@code connection} until it succeeds, and returns its result. Rethrows the last error if it is not transient, the time limit has passed or the thread is interrupted.
+   * Calls {@code connection} until it succeeds, and returns its result. Rethrows the last error if
+   * it is not transient, the time limit has passed or the thread is interrupted.
    */
   public <T> T connect(Supplier<T> connection) {
     while (true) {

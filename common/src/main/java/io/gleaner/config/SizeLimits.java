@@ -4,43 +4,53 @@ import io.gleaner.failure.GleanerException;
 import java.util.Optional;
 
 /**
- * The maximum sizes of items and results that the broker, the ledger and a worker's heap can handle. The user's limits are checked against them before a Job starts.
+ * The maximum sizes of items and results that the broker, the ledger and a worker's heap can
+ * handle. The user's limits are checked against them before a Job starts.
  */
 public final class SizeLimits {
   /**
-   * The upper bound, in bytes, for the configurable item size limit. An item and its output travel in one Redis reply, and by default Redis disconnects a pub/sub client once 32 MB are waiting for it. RabbitMQ 4 accepts messages of up to 16 MiB.
+   * The upper bound, in bytes, for the configurable item size limit. An item and its output travel
+   * in one Redis reply, and by default Redis disconnects a pub/sub client once 32 MB are waiting
+   * for it. RabbitMQ 4 accepts messages of up to 16 MiB.
    */
   public static final int LARGEST_ITEM = 8 << 20;
 
   /**
-   * The upper bound, in bytes, for the configurable result size limit. The bound is lower for a worker that runs more than four items at once.
+   * The upper bound, in bytes, for the configurable result size limit. The bound is lower for a
+   * worker that runs more than four items at once.
    */
   public static final int LARGEST_RESULT = 16 << 20;
 
   /**
-   * The default size limit, in bytes, for both items and results. It is allowed however many items a worker runs at once.
+   * The default size limit, in bytes, for both items and results. It is allowed however many items
+   * a worker runs at once.
    */
   public static final int DEFAULT = 1 << 20;
 
   /**
-   * The maximum total size, in bytes, of the results of all items that a worker runs at once. The worker's heap holds all of them, some in several copies.
+   * The maximum total size, in bytes, of the results of all items that a worker runs at once. The
+   * worker's heap holds all of them, some in several copies.
    */
   private static final int MAX_BYTES_PER_WORKER = 64 << 20;
 
   private SizeLimits() {}
 
   /**
-   * Checks an item size limit. Returns the error text, to be printed after the option's name, or empty if the limit is valid.
+   * Checks an item size limit. Returns the error text, to be printed after the option's name, or
+   * empty if the limit is valid.
    */
   public static Optional<String> wrongItem(long bytes) {
-    return checkRange(bytes, LARGEST_ITEM, ": of something larger, let the item be a file's name.");
+    return checkRange(
+        bytes, LARGEST_ITEM, ": of something larger, let the item be a file's name.");
   }
 
   /**
-   * Checks a result size limit for workers that each run {@code slots} items at once. Returns the error text, to be printed after the option's name, or empty if the limit is valid.
+   * Checks a result size limit for workers that each run {@code slots} items at once. Returns the
+   * error text, to be printed after the option's name, or empty if the limit is valid.
    */
   public static Optional<String> wrongResult(long bytes, long slots) {
-    long max = Math.max(DEFAULT, Math.min(LARGEST_RESULT, MAX_BYTES_PER_WORKER / Math.max(1, slots)));
+    long max =
+        Math.max(DEFAULT, Math.min(LARGEST_RESULT, MAX_BYTES_PER_WORKER / Math.max(1, slots)));
     String where = max < LARGEST_RESULT ? " with " + slots + " items at once in a worker" : "";
     return checkRange(bytes, max, where + ": write more to a file, and its name to standard output.");
   }
@@ -60,7 +70,8 @@ public final class SizeLimits {
   }
 
   /**
-   * Throws a configuration error if {@code problem} is present. The message is the option's name followed by the problem.
+   * Throws a configuration error if {@code problem} is present. The message is the option's name
+   * followed by the problem.
    */
   public static void require(String option, Optional<String> problem) {
     GleanerException.refuseIf(problem.isPresent(), option + " " + problem.orElse(""));

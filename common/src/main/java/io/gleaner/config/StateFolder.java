@@ -15,7 +15,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The local folder in which a Job keeps the data that must outlive its coordinator: {@code $XDG_STATE_HOME/gleaner/jobs/NAME}, by default under {@code ~/.local/state}. Only the owner can access it, because it contains passwords and the user's items. Failures to create, write or remove files are thrown as configuration errors.
+ * The local folder in which a Job keeps the data that must outlive its coordinator: {@code
+ * $XDG_STATE_HOME/gleaner/jobs/NAME}, by default under {@code ~/.local/state}. Only the owner can
+ * access it, because it contains passwords and the user's items. Failures to create, write or
+ * remove files are thrown as configuration errors.
+ *
  * @param path the folder's absolute path, which need not exist yet
  */
 public record StateFolder(JobName job, Path path) {
@@ -23,14 +27,17 @@ public record StateFolder(JobName job, Path path) {
       PosixFilePermissions.fromString("rwx------");
 
   /**
-   * Returns a Job's state folder as determined by XDG_STATE_HOME or HOME. Throws a configuration error if neither is an absolute path.
+   * Returns a Job's state folder as determined by XDG_STATE_HOME or HOME. Throws a configuration
+   * error if neither is an absolute path.
    */
   public static StateFolder of(JobName job, Map<String, String> env) {
     return new StateFolder(job, root(env).resolve("jobs").resolve(job.value()));
   }
 
   /**
-   * Returns the folder that holds all of Gleaner's local state, following the XDG Base Directory specification. Throws a configuration error if neither XDG_STATE_HOME nor HOME is an absolute path.
+   * Returns the folder that holds all of Gleaner's local state, following the XDG Base Directory
+   * specification. Throws a configuration error if neither XDG_STATE_HOME nor HOME is an absolute
+   * path.
    */
   public static Path root(Map<String, String> env) {
     String set = env.getOrDefault("XDG_STATE_HOME", "");
@@ -45,9 +52,7 @@ public record StateFolder(JobName job, Path path) {
     return Path.of(home, ".local/state/gleaner");
   }
 
-  /**
-   * Returns the path of an entry in the state folder, without creating it.
-   */
+  /** Returns the path of an entry in the state folder, without creating it. */
   public Path file(String name) {
     return path.resolve(name);
   }
@@ -60,7 +65,8 @@ public record StateFolder(JobName job, Path path) {
   }
 
   /**
-   * Creates the folder if necessary, makes it accessible only to its owner, and checks that it is writable.
+   * Creates the folder if necessary, makes it accessible only to its owner, and checks that it is
+   * writable.
    */
   public StateFolder create() {
     makePrivate(path);
@@ -71,15 +77,14 @@ public record StateFolder(JobName job, Path path) {
     return this;
   }
 
-  /**
-   * Creates a subfolder that only its owner can access, and returns its path.
-   */
+  /** Creates a subfolder that only its owner can access, and returns its path. */
   public Path createFolder(String name) {
     return makePrivate(file(name));
   }
 
   /**
-   * Reads a small, optional text file and strips surrounding white space. Returns empty if the file is missing, unreadable or blank.
+   * Reads a small, optional text file and strips surrounding white space. Returns empty if the file
+   * is missing, unreadable or blank.
    */
   public Optional<String> note(String name) {
     try {
@@ -91,7 +96,8 @@ public record StateFolder(JobName job, Path path) {
   }
 
   /**
-   * Atomically writes a file that only its owner can access. If the disk is full, this waits until there is space.
+   * Atomically writes a file that only its owner can access. If the disk is full, this waits until
+   * there is space.
    */
   public void write(String name, String content) {
     Path target = file(name);
@@ -114,9 +120,7 @@ public record StateFolder(JobName job, Path path) {
     }
   }
 
-  /**
-   * Deletes a file from the state folder if it exists.
-   */
+  /** Deletes a file from the state folder if it exists. */
   public void delete(String name) {
     try {
       Files.deleteIfExists(file(name));
@@ -125,16 +129,16 @@ public record StateFolder(JobName job, Path path) {
     }
   }
 
-  /**
-   * Removes the state folder and everything in it.
-   */
+  /** Removes the state folder and everything in it. */
   public void remove() {
     remove(() -> {});
   }
 
   /**
    * Removes the state folder while the caller still has files open in it, such as a lock file.
-   * @param closeFiles closes those files; it runs after the folder has been renamed, so other processes can no longer find it
+   *
+   * @param closeFiles closes those files; it runs after the folder has been renamed, so other
+   *     processes can no longer find it
    */
   public void remove(Runnable closeFiles) {
     if (!exists()) {

@@ -17,15 +17,16 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The PEM files for TLS that a server's URI names in its query, using RabbitMQ's parameters: {@code ?cacertfile=…&certfile=…&keyfile=…}.
+ * The PEM files for TLS that a server's URI names in its query, using RabbitMQ's parameters: {@code
+ * ?cacertfile=…&certfile=…&keyfile=…}.
+ *
  * @param authorities the CA certificates to trust, or null to use Java's trust store
  * @param certificate the client certificate and its intermediate certificates, or null for none
- * @param key the client's unencrypted PKCS #8 private key; null exactly when {@code certificate} is null
+ * @param key the client's unencrypted PKCS #8 private key; null exactly when {@code certificate} is
+ *     null
  */
 public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
-  /**
-   * The default settings: Java's trust store and no client certificate.
-   */
+  /** The default settings: Java's trust store and no client certificate. */
   public static final TlsFiles NONE = new TlsFiles(null, null, null);
 
   private static final String AUTHORITIES = "cacertfile";
@@ -33,7 +34,10 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
   private static final String KEY = "keyfile";
 
   /**
-   * Parses the percent-encoded query of a server's URI. Throws a configuration error if a parameter is unknown or a file cannot be read. The error never quotes the whole query, which may contain a secret.
+   * Parses the percent-encoded query of a server's URI. Throws a configuration error if a parameter
+   * is unknown or a file cannot be read. The error never quotes the whole query, which may contain
+   * a secret.
+   *
    * @param server names the server at the start of error messages
    * @param tls whether the URI's scheme uses TLS
    */
@@ -47,8 +51,7 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
       refuseIf(
           !Set.of(AUTHORITIES, CERTIFICATE, KEY).contains(name),
           server
-              + "'s URI has a parameter after its question mark that is none of cacertfile,"
-              + " certfile and keyfile.");
+              + "'s URI has a parameter after its question mark that is none of cacertfile, certfile and keyfile.");
       files.put(name, file(server, name, parameter.substring(name.length()).replaceFirst("=", "")));
     }
     Path certificate = files.get(CERTIFICATE);
@@ -63,16 +66,16 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
     return new TlsFiles(files.get(AUTHORITIES), certificate, key);
   }
 
-  /**
-   * Returns whether no file is configured, so that Java's default TLS settings apply.
-   */
+  /** Returns whether no file is configured, so that Java's default TLS settings apply. */
   public boolean isEmpty() {
-    // This avoids equals(NONE), because the first call of a record's equals is linked at run time, which slows startup.
+    // This avoids equals(NONE), because the first call of a record's equals is linked at run time,
+    // which slows startup.
     return authorities == null && certificate == null;
   }
 
   /**
-   * Builds an SSLContext from these files, for clients that use the JDK's TLS. Throws a configuration error if a file has invalid content.
+   * Builds an SSLContext from these files, for clients that use the JDK's TLS. Throws a
+   * configuration error if a file has invalid content.
    */
   public SSLContext context(String server) {
     try {
@@ -89,9 +92,7 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
     }
   }
 
-  /**
-   * Adds the configured CA certificates and client certificate to a Netty TLS builder.
-   */
+  /** Adds the configured CA certificates and client certificate to a Netty TLS builder. */
   public void applyTo(SslContextBuilder builder) {
     if (authorities != null) {
       builder.trustManager(authorities.toFile());

@@ -1,5 +1,6 @@
 /**
- * Parses and validates what a user configures: Job names, server URIs, sizes, durations and the location of the state folder.
+ * Parses and validates what a user configures: Job names, server URIs, sizes, durations and the
+ * location of the state folder.
  */
 @NullMarked
 package io.gleaner.config;

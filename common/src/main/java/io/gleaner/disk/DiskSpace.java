@@ -19,29 +19,28 @@ import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retries writes while the disk is full. The user is notified once, even if several writes are waiting.
+ * Retries writes while the disk is full. The user is notified once, even if several writes are
+ * waiting.
  */
 public final class DiskSpace {
   /**
-   * A write that is safe to retry: after a failure, it has either left nothing behind or continues where it stopped.
+   * A write that is safe to retry: after a failure, it has either left nothing behind or continues
+   * where it stopped.
    */
   @FunctionalInterface
   public interface Write<T> {
-    /**
-     * Performs the write and returns its result.
-     */
+    /** Performs the write and returns its result. */
     T write() throws IOException;
   }
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
-  /**
-   * The free space that Redis needs in order to start and to keep writing for a while.
-   */
+  /** The free space that Redis needs in order to start and to keep writing for a while. */
   private static final int MIN_FREE_BYTES = 1 << 20;
 
   /**
-   * The C library's messages for ENOSPC and EDQUOT. Java exposes these errors only through their text.
+   * The C library's messages for ENOSPC and EDQUOT. Java exposes these errors only through their
+   * text.
    */
   private static final List<String> DISK_FULL_MESSAGES =
       List.of("No space left on device", "Disk quota exceeded");
@@ -54,9 +53,12 @@ public final class DiskSpace {
   private DiskSpace() {}
 
   /**
-   * Sets how this process waits for disk space and reports it. By default, it sleeps and prints to standard error.
+   * Sets how this process waits for disk space and reports it. By default, it sleeps and prints to
+   * standard error.
+   *
    * @param sleeper waits for the given duration, and throws if the program should stop instead
-   * @param listener receives one message when waiting begins and another when space is available again
+   * @param listener receives one message when waiting begins and another when space is available
+   *     again
    */
   public static void waitBy(Consumer<Duration> sleeper, Consumer<String> listener) {
     pause = sleeper;
@@ -64,7 +66,8 @@ public final class DiskSpace {
   }
 
   /**
-   * Runs a write, and retries it for as long as it fails because the disk is full. {@code target} is the path or description shown in the message to the user.
+   * Runs a write, and retries it for as long as it fails because the disk is full. {@code target}
+   * is the path or description shown in the message to the user.
    */
   public static <T> T insist(Object target, Write<T> write) throws IOException {
     boolean waited = false;
@@ -80,7 +83,8 @@ public final class DiskSpace {
             throw e;
           }
           if (!waited) {
-            // This throws if the program is already stopping, in which case no message should be printed.
+            // This throws if the program is already stopping, in which case no message should be
+            // printed.
             pause.accept(Duration.ZERO);
             beginWaiting(target, e);
             waited = true;
@@ -96,21 +100,24 @@ public final class DiskSpace {
   }
 
   /**
-   * Opens a file for reading and writing, creating it if necessary. If the disk is too full to create it, this waits.
+   * Opens a file for reading and writing, creating it if necessary. If the disk is too full to
+   * create it, this waits.
    */
   public static FileChannel open(Path file) throws IOException {
     return insist(file, () -> FileChannel.open(file, CREATE, READ, WRITE));
   }
 
   /**
-   * Returns whether any write is currently waiting for disk space. If so, the full disk is the likely cause of other errors too.
+   * Returns whether any write is currently waiting for disk space. If so, the full disk is the
+   * likely cause of other errors too.
    */
   public static synchronized boolean isAwaited() {
     return waiters > 0;
   }
 
   /**
-   * Checks that the folder has at least 1 MiB of free space by writing a temporary file, and throws if that fails.
+   * Checks that the folder has at least 1 MiB of free space by writing a temporary file, and throws
+   * if that fails.
    */
   public static void require(Path folder) throws IOException {
     Path probe = folder.resolve("room.new");
@@ -143,7 +150,8 @@ public final class DiskSpace {
   }
 
   /**
-   * Returns whether an error message contains the one that writing to /dev/full produces. This recognizes ENOSPC when the C library's messages are not in English.
+   * Returns whether an error message contains the one that writing to /dev/full produces. This
+   * recognizes ENOSPC when the C library's messages are not in English.
    */
   private static boolean matchesDevFullError(String text) {
     try {

@@ -11,14 +11,19 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The temporary file to which one attempt writes an item's output file until the attempt is known to count. For the target {@code FOLDER/NAME}, its path is {@code FOLDER/.gleaner.JOB.INDEX/TOKEN/NAME}. It keeps the target's name because many programs choose their output format by the extension, and it is on the same file system so that an atomic rename can move it into place.
+ * The temporary file to which one attempt writes an item's output file until the attempt is known
+ * to count. For the target {@code FOLDER/NAME}, its path is {@code
+ * FOLDER/.gleaner.JOB.INDEX/TOKEN/NAME}. It keeps the target's name because many programs choose
+ * their output format by the extension, and it is on the same file system so that an atomic rename
+ * can move it into place.
  */
 public record PrivateFile(Path path) {
   private static final String PREFIX = ".gleaner.";
   private static final int MAX_TRIES = 100;
 
   /**
-   * Returns the temporary file for {@code target} that belongs to the attempt with the given item index and fencing token.
+   * Returns the temporary file for {@code target} that belongs to the attempt with the given item
+   * index and fencing token.
    */
   public static PrivateFile of(Path target, String job, long index, long token) {
     Path itemFolder = target.resolveSibling(PREFIX + job + "." + index);
@@ -26,7 +31,8 @@ public record PrivateFile(Path path) {
   }
 
   /**
-   * Returns the temporary file at {@code path}, or empty if the path does not have the form of a temporary file of this Job and item.
+   * Returns the temporary file at {@code path}, or empty if the path does not have the form of a
+   * temporary file of this Job and item.
    */
   public static Optional<PrivateFile> at(Path path, String job, long index) {
     boolean ours =
@@ -35,23 +41,20 @@ public record PrivateFile(Path path) {
     return ours ? Optional.of(new PrivateFile(path)) : Optional.empty();
   }
 
-  /**
-   * Returns the final path to which this temporary file is moved.
-   */
+  /** Returns the final path to which this temporary file is moved. */
   public Path target() {
     return itemFolder().resolveSibling(path.getFileName());
   }
 
-  /**
-   * Creates the parent folders of this temporary file.
-   */
+  /** Creates the parent folders of this temporary file. */
   public void makeFolders() throws IOException {
     for (int tries = 1; ; tries++) {
       try {
         Path unused = Files.createDirectories(attemptFolder());
         return;
       } catch (NoSuchFileException e) {
-        // Another attempt at the same item has just ended and removed the empty parent folder, so try again.
+        // Another attempt at the same item has just ended and removed the empty parent folder, so
+        // try again.
         if (tries == MAX_TRIES) {
           throw e;
         }
@@ -60,7 +63,9 @@ public record PrivateFile(Path path) {
   }
 
   /**
-   * Atomically moves this temporary file to its target. Returns false if the file is gone but its folder remains, which means that it was already moved. Throws if the folder does not exist either.
+   * Atomically moves this temporary file to its target. Returns false if the file is gone but its
+   * folder remains, which means that it was already moved. Throws if the folder does not exist
+   * either.
    */
   public boolean moveHome() throws IOException {
     try {
@@ -75,23 +80,20 @@ public record PrivateFile(Path path) {
   }
 
   /**
-   * Removes this attempt's temporary folder. The item's folder is removed too, unless another attempt still uses it.
+   * Removes this attempt's temporary folder. The item's folder is removed too, unless another
+   * attempt still uses it.
    */
   public void remove() {
     remove(attemptFolder());
     delete(itemFolder());
   }
 
-  /**
-   * Removes the temporary files of all attempts at this item.
-   */
+  /** Removes the temporary files of all attempts at this item. */
   public void removeAll() {
     remove(itemFolder());
   }
 
-  /**
-   * Removes from a folder the temporary files of all items of a Job.
-   */
+  /** Removes from a folder the temporary files of all items of a Job. */
   public static void removeAll(Path folder, String job) {
     try (DirectoryStream<Path> items = Files.newDirectoryStream(folder, PREFIX + job + ".*")) {
       items.forEach(PrivateFile::remove);
@@ -109,7 +111,8 @@ public record PrivateFile(Path path) {
   }
 
   /**
-   * Deletes a file tree and ignores errors. An attempt that is still writing there has been superseded, and cleans up when it ends.
+   * Deletes a file tree and ignores errors. An attempt that is still writing there has been
+   * superseded, and cleans up when it ends.
    */
   private static void remove(Path tree) {
     if (Files.isDirectory(tree, LinkOption.NOFOLLOW_LINKS)) {

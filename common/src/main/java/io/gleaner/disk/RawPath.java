@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 
 /**
- * Converts between paths and file names given as raw bytes. Java encodes a path string in the locale's charset, which cannot represent every file name: with {@code LANG=C}, it supports only ASCII. This class uses file URIs, which can hold any byte.
+ * Converts between paths and file names given as raw bytes. Java encodes a path string in the
+ * locale's charset, which cannot represent every file name: with {@code LANG=C}, it supports only
+ * ASCII. This class uses file URIs, which can hold any byte.
  */
 public final class RawPath {
   private static final HexFormat ESCAPED = HexFormat.of().withPrefix("%");
@@ -16,7 +18,8 @@ public final class RawPath {
   private RawPath() {}
 
   /**
-   * Returns the path for a file name, which must not contain NUL. A relative name is resolved against the working directory.
+   * Returns the path for a file name, which must not contain NUL. A relative name is resolved
+   * against the working directory.
    */
   public static Path of(Bytes name) {
     String text = name.latin1();
@@ -25,9 +28,7 @@ public final class RawPath {
     return Path.of(URI.create("file:///" + ESCAPED.formatHex(rest.array())));
   }
 
-  /**
-   * Returns a file's absolute path as bytes. The path of a folder has no trailing slash.
-   */
+  /** Returns a file's absolute path as bytes. The path of a folder has no trailing slash. */
   public static Bytes name(Path file) {
     String escaped = file.toUri().getRawPath().replace("+", "%2B");
     String name = URLDecoder.decode(escaped, StandardCharsets.ISO_8859_1);

@@ -1,5 +1,6 @@
 /**
- * File utilities: writes that wait while the disk is full, temporary output files, and file names given as raw bytes.
+ * File utilities: writes that wait while the disk is full, temporary output files, and file names
+ * given as raw bytes.
  */
 @NullMarked
 package io.gleaner.disk;

@@ -4,74 +4,66 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base of Gleaner's unchecked exceptions. The message is written for the user and says what went wrong, where, and what to do. Expected outcomes are returned as values and never thrown.
+ * The base of Gleaner's unchecked exceptions. The message is written for the user and says what
+ * went wrong, where, and what to do. Expected outcomes are returned as values and never thrown.
  */
 public class GleanerException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final ErrorKind kind;
 
-  /**
-   * Creates an error without an underlying cause.
-   */
+  /** Creates an error without an underlying cause. */
   public GleanerException(ErrorKind kind, String message) {
     this(kind, message, null);
   }
 
-  /**
-   * Creates an error that wraps a lower-level {@code cause}, which may be null.
-   */
+  /** Creates an error that wraps a lower-level {@code cause}, which may be null. */
   public GleanerException(ErrorKind kind, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.kind = kind;
   }
 
-  /**
-   * Returns a transient error, for an operation that may succeed if it is retried.
-   */
+  /** Returns a transient error, for an operation that may succeed if it is retried. */
   public static GleanerException unreachable(String message, @Nullable Throwable cause) {
     return new GleanerException(ErrorKind.TRANSIENT, message, cause);
   }
 
-  /**
-   * Returns an error that the user must fix in the configuration or the input.
-   */
+  /** Returns an error that the user must fix in the configuration or the input. */
   public static GleanerException configuration(String message) {
     return configuration(message, null);
   }
 
   /**
-   * Returns an error that the user must fix in the configuration or the input, with its underlying cause.
+   * Returns an error that the user must fix in the configuration or the input, with its underlying
+   * cause.
    */
   public static GleanerException configuration(String message, @Nullable Throwable cause) {
     return new GleanerException(ErrorKind.CONFIGURATION, message, cause);
   }
 
-  /**
-   * Throws a configuration error with the given message if {@code invalid} is true.
-   */
+  /** Throws a configuration error with the given message if {@code invalid} is true. */
   public static void refuseIf(boolean invalid, String message) {
     if (invalid) {
       throw configuration(message);
     }
   }
 
-  /**
-   * Returns a permanent error, for an operation that is not worth retrying.
-   */
+  /** Returns a permanent error, for an operation that is not worth retrying. */
   public static GleanerException permanent(String message) {
     return permanent(message, null);
   }
 
   /**
-   * Returns a permanent error with its underlying cause, for an operation that is not worth retrying.
+   * Returns a permanent error with its underlying cause, for an operation that is not worth
+   * retrying.
    */
   public static GleanerException permanent(String message, @Nullable Throwable cause) {
     return new GleanerException(ErrorKind.PERMANENT, message, cause);
   }
 
   /**
-   * Returns the first exception of the given type in the chain of {@code error} and its causes, or null if there is none.
+   * Returns the first exception of the given type in the chain of {@code error} and its causes, or
+   * null if there is none.
    */
   public static <T extends Throwable> @Nullable T behind(@Nullable Throwable error, Class<T> kind) {
     for (Throwable each = error; each != null; each = each.getCause()) {
@@ -83,7 +75,8 @@ public class GleanerException extends RuntimeException {
   }
 
   /**
-   * Returns the message of an error's root cause, or the root cause's class name if it has no message.
+   * Returns the message of an error's root cause, or the root cause's class name if it has no
+   * message.
    */
   public static String rootMessage(Throwable error) {
     Throwable cause = error.getCause();
@@ -92,9 +85,7 @@ public class GleanerException extends RuntimeException {
         : Objects.requireNonNullElse(error.getMessage(), error.getClass().getSimpleName());
   }
 
-  /**
-   * Returns the kind of this error, which tells callers whether to retry.
-   */
+  /** Returns the kind of this error, which tells callers whether to retry. */
   public ErrorKind kind() {
     return kind;
   }

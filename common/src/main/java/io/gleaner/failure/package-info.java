@@ -1,6 +1,4 @@
-/**
- * Gleaner's exceptions, the kinds of error, and the exit codes that they map to.
- */
+/** Gleaner's exceptions, the kinds of error, and the exit codes that they map to. */
 @NullMarked
 package io.gleaner.failure;
 

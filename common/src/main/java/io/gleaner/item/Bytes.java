@@ -4,9 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable run of bytes, equal by content: a file's name need not be valid UTF-8. */
+/**
+ * An immutable byte sequence that is compared by content. Items and file names use it instead of
+ * String because they need not be valid UTF-8.
+ */
 public final class Bytes {
-  /** No bytes at all. */
+  /** The empty byte sequence. */
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
   private final byte[] content;
@@ -15,48 +18,60 @@ public final class Bytes {
     this.content = content;
   }
 
-  /** Takes over an array that the caller will not change any more: nothing is copied. */
+  /** Wraps an array without copying it. The caller must not modify the array afterwards. */
   public static Bytes wrap(byte[] content) {
     return content.length == 0 ? EMPTY : new Bytes(content);
   }
 
-  /** The UTF-8 bytes of a text. */
+  /** Encodes a string as UTF-8. */
   public static Bytes utf8(String text) {
     return wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The bytes of a text that {@link #latin1()} made. */
+  /**
+   * Converts a string that has one character per byte back to bytes. This is the inverse of {@link
+   * #latin1()}.
+   */
   public static Bytes latin1(String text) {
     return wrap(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  /** A text to compute with: each byte is a character, and none is lost. */
+  /**
+   * Returns a string with one character per byte. The conversion is lossless, so string operations
+   * can be applied to arbitrary bytes.
+   */
   public String latin1() {
     return new String(content, StandardCharsets.ISO_8859_1);
   }
 
-  /** The bytes themselves, not a copy: the caller must not change them. */
+  /** Returns the underlying array without copying it. The caller must not modify it. */
   public byte[] array() {
     return content;
   }
 
-  /** How many bytes there are. */
+  /** Returns the number of bytes. */
   public int size() {
     return content.length;
   }
 
-  /** The bytes read as UTF-8, U+FFFD where they are none: to be read, never to compute with. */
+  /**
+   * Decodes the bytes as UTF-8, replacing invalid sequences with U+FFFD. This can lose data, so use
+   * it only for display.
+   */
   public String text() {
     return content.length == 0 ? "" : new String(content, StandardCharsets.UTF_8);
   }
 
-  /** Whether they are UTF-8: then {@link #text} loses nothing. */
+  /** Returns whether the bytes are valid UTF-8, in which case {@link #text} is lossless. */
   public boolean isUtf8() {
     String text = text();
     return text.indexOf('\uFFFD') < 0 || utf8(text).equals(this);
   }
 
-  /** The bytes read as UTF-8, or as Latin-1 if they are not: so old files mostly are. */
+  /**
+   * Decodes the bytes as UTF-8 if they are valid, and otherwise as Latin-1, the usual encoding of
+   * older files.
+   */
   public String textOrLatin1() {
     return isUtf8() ? text() : latin1();
   }

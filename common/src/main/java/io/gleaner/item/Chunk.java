@@ -5,35 +5,45 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Many short items in one message. Where a chunk begins and ends follows from its items' indexes
- * alone: chunk n holds those from {@code n × size} on, all of them. Wherever an item goes by its
- * index, a chunk goes by {@code −1 − n}: no item has an index below 0.
+ * Packs many short items into one queue message, called a chunk. Chunk n holds the {@code size}
+ * consecutive items that start at index {@code n × size}, so an item's chunk can be computed from
+ * its index. Wherever an item index is expected, chunk n is identified by the negative index {@code
+ * −1 − n}.
  */
 public final class Chunk {
-  /** How many items a chunk has at most; any size is a multiple of 8, for the ledger's bitmap. */
+  /**
+   * The maximum number of items in a chunk. Every chunk size is a multiple of 8, so that a chunk
+   * covers whole bytes of the ledger's bitmap.
+   */
   public static final int SIZE = 512;
 
-  /** Where a program is started for each item: so many end within a chunk's time up to 30 ms. */
+  /**
+   * The chunk size when a new process is started for each item. A chunk must finish within a
+   * second, which 32 items do if each takes up to 30 ms.
+   */
   public static final int OF_COMMANDS = 32;
 
   private Chunk() {}
 
-  /** Whether an index is a chunk's. */
+  /** Returns whether an index identifies a chunk and not a single item. */
   public static boolean is(long index) {
     return index < 0;
   }
 
-  /** The index of the chunk that an item lies in. */
+  /** Returns the negative index of the chunk that contains the item with the given index. */
   public static long of(long item, int size) {
     return -1 - item / size;
   }
 
-  /** The index of a chunk's first item. */
+  /** Returns the index of a chunk's first item. */
   public static long first(long chunk, int size) {
     return (-1 - chunk) * size;
   }
 
-  /** Packs all items of a chunk in order, each behind its length; one alone stays as it is. */
+  /**
+   * Packs all items of a chunk into one work item, in order, each preceded by its length. A single
+   * item is returned unchanged.
+   */
   public static WorkItem pack(List<WorkItem> items) {
     if (items.size() == 1) {
       return items.get(0);
@@ -44,7 +54,7 @@ public final class Chunk {
     return new WorkItem(of(items.get(0).index(), items.size()), Bytes.wrap(body.array()));
   }
 
-  /** The items that were packed. */
+  /** Returns the items in a chunk that {@link #pack} created. */
   public static List<WorkItem> unpack(WorkItem chunk) {
     ByteBuffer in = ByteBuffer.wrap(chunk.body().array());
     List<Bytes> bodies = new ArrayList<>();

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** Finds a column by its name in constant time. */
 final class ColumnIndex {
-  /** The result for a name that no column has. */
+  /** The position returned for a name that matches no column. */
   static final int NONE = -1;
 
   private final Map<String, Integer> exact = new HashMap<>();
@@ -21,17 +21,20 @@ final class ColumnIndex {
     }
   }
 
-  /** Returns a text that is the same for names that differ only in case. */
+  /** Folds the case of a name, so that names that differ only in case become equal. */
   static String fold(String name) {
     return name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the position of the first column with exactly this name. */
+  /** Returns the position of the first column with exactly this name, or {@link #NONE}. */
   int exactly(String name) {
     return exact.getOrDefault(name, NONE);
   }
 
-  /** Returns the position of the only column that has this name in any case. */
+  /**
+   * Returns the position of the column whose name matches when case is ignored, or {@link #NONE} if
+   * there is none or the name is ambiguous.
+   */
   int ignoringCase(String name) {
     return folded.getOrDefault(fold(name), NONE);
   }

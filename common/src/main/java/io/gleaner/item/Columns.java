@@ -19,25 +19,28 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns of an item that has several: a combination of values, a row of a table, some lines at
- * once. Such an item is one JSON text, so that whoever gets items can read it: an array of strings,
- * or an object, whose members name the columns. A byte that is no UTF-8 is written as the escape of
- * U+DC00 + the byte, as Python's {@code surrogateescape} has it.
+ * The columns of an item, such as a table row, a combination of arguments, or several input lines.
+ * The item is stored as JSON so that any handler can read it: an array of strings, or an object if
+ * the columns have names. A byte that is not valid UTF-8 is written as an escape for U+DC00 plus
+ * the byte, like Python's {@code surrogateescape}.
  *
- * <p>In JSON of others a value may be anything: null is empty, a number as it is written (also NaN,
- * as Python has it), an object its JSON.
+ * <p>JSON from other sources may contain any value. Null becomes an empty column, a number keeps
+ * its original text (including Python's NaN), and a nested object or array becomes its JSON text.
  *
- * @param names of the columns, as many as values; empty if they have none
+ * @param names one name for each value, or an empty list if the columns are unnamed
  */
 public record Columns(List<String> names, List<Bytes> values) {
   private static final JsonFactory JSON =
       JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
-  private static final char ESCAPED = '\uDC00';
-  private static final Pattern HALF_PAIR = Pattern.compile("[\\uDC00-\\uDCFF]");
+  private static final char ESCAPE_BASE = '\uDC00';
+  private static final Pattern LONE_SURROGATE = Pattern.compile("[\\uDC00-\\uDCFF]");
 
-  /** Reads an item. One that is neither a JSON array nor an object is its own only column. */
+  /**
+   * Splits an item into columns. An item that is neither a JSON array nor an object has one column,
+   * which is the whole item.
+   */
   public static Columns of(Bytes item) {
-    // A quick look first: most other items do not begin so.
+    // Check the first byte to avoid parsing most items that are not JSON.
     boolean json = item.size() > 1 && (item.array()[0] == '[' || item.array()[0] == '{');
     Columns columns = json ? ofJson(item) : null;
     return columns == null ? new Columns(List.of(), List.of(item)) : columns;
@@ -58,7 +61,7 @@ public record Columns(List<String> names, List<Bytes> values) {
                 ? Bytes.EMPTY
                 : next.isStructStart() ? Bytes.utf8(text(json)) : bytes(json.getText()));
       }
-      // "[1] one.txt" is no JSON text.
+      // Text after the closing bracket, as in "[1] one.txt", means that the item is not JSON.
       return json.nextToken() == null ? new Columns(names, values) : null;
     } catch (IOException e) {
       return null;
@@ -73,7 +76,7 @@ public record Columns(List<String> names, List<Bytes> values) {
     return text.toString();
   }
 
-  /** The item that has these columns. */
+  /** Encodes these columns as an item in JSON. */
   public Bytes item() {
     StringWriter text = new StringWriter();
     try (JsonGenerator out = JSON.createGenerator(text)) {
@@ -88,7 +91,7 @@ public record Columns(List<String> names, List<Bytes> values) {
         }
         out.writeString(string(values.get(i)));
       }
-      // Closes the array or the object.
+      // Closing the generator writes the closing bracket or brace.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -100,23 +103,23 @@ public record Columns(List<String> names, List<Bytes> values) {
     ByteBuffer in = ByteBuffer.wrap(value.array());
     CharBuffer out = CharBuffer.allocate(value.size());
     while (utf8.decode(in, out, true).isMalformed()) {
-      out.put((char) (ESCAPED + (in.get() & 0xFF)));
+      out.put((char) (ESCAPE_BASE + (in.get() & 0xFF)));
     }
     return out.flip().toString();
   }
 
-  /** Half a surrogate pair cannot stand in UTF-8: it is written as its escape. */
+  /** Replaces lone surrogates with JSON escapes, because they cannot be encoded in UTF-8. */
   private static String escaped(String json) {
-    return HALF_PAIR
+    return LONE_SURROGATE
         .matcher(json)
-        .replaceAll(half -> "\\\\u" + Integer.toHexString(half.group().charAt(0)));
+        .replaceAll(surrogate -> "\\\\u" + Integer.toHexString(surrogate.group().charAt(0)));
   }
 
   private static Bytes bytes(String value) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(value.length());
     for (int c : value.codePoints().toArray()) {
-      if (c >= ESCAPED && c <= ESCAPED + 0xFF) {
-        bytes.write(c - ESCAPED);
+      if (c >= ESCAPE_BASE && c <= ESCAPE_BASE + 0xFF) {
+        bytes.write(c - ESCAPE_BASE);
       } else {
         bytes.writeBytes(Character.toString(c).getBytes(StandardCharsets.UTF_8));
       }

@@ -5,13 +5,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the words of a command are read.
+ * The options that determine how a command's words are interpreted and run.
  *
  * @param shell whether the words are joined and run by a shell
- * @param quote whether each word is quoted before a shell gets it
- * @param replace what stands for the item instead of {@code {}}; null for that default
- * @param workdir the folder in which the command runs, with placeholders; null for the worker's
- * @param itemUse what the placeholders of the item become
+ * @param quote whether each word is quoted before it is passed to the shell
+ * @param replace the placeholder for the item, or null for the default {@code {}}
+ * @param workdir the command's working directory, which may contain placeholders, or null for the
+ *     worker's
+ * @param itemUse how placeholders for the whole item are expanded
  */
 public record CommandStyle(
     boolean shell,
@@ -19,20 +20,23 @@ public record CommandStyle(
     @Nullable String replace,
     @Nullable String workdir,
     ItemUse itemUse) {
-  /** A program and its arguments, without a shell. */
+  /** The default style: a program and its arguments, run without a shell. */
   public static final CommandStyle PLAIN = new CommandStyle(false, false, null, null, ItemUse.ONCE);
 
-  /** What the placeholders of the item become. */
+  /** How placeholders for the whole item, such as {@code {}} and {@code {.}}, are expanded. */
   public enum ItemUse {
-    /** The item, or all its columns. */
+    /** The placeholder is replaced by the item, or by all of its columns. */
     ONCE,
-    /** One column after the other: the word around the placeholder is repeated for each. */
+    /** The word that contains the placeholder is repeated once for each column. */
     PER_COLUMN,
-    /** Nothing, and the item is not appended either. */
+    /** The placeholder expands to nothing, and the item is not appended to the command either. */
     OMITTED
   }
 
-  /** Returns whether a shell is started, which is also how the folder is changed. */
+  /**
+   * Returns whether the command is run through a shell, either on request or in order to change the
+   * working directory.
+   */
   public boolean startsShell() {
     return shell || workdir != null;
   }
@@ -42,12 +46,15 @@ public record CommandStyle(
     return replace == null ? "{}" : replace;
   }
 
-  /** Returns this style with a shell. */
+  /** Returns a copy of this style that runs the command in a shell. */
   public CommandStyle withShell() {
     return new CommandStyle(true, quote, replace, workdir, itemUse);
   }
 
-  /** Returns the options of {@code gleaner worker} for this style; none for {@link #PLAIN}. */
+  /**
+   * Returns the options that pass this style to {@code gleaner worker}. The list is empty for
+   * {@link #PLAIN}.
+   */
   public List<String> workerOptions() {
     return Stream.of(
             shell ? "--shell" : "",

@@ -53,18 +53,20 @@ public final class CommandWords {
     this.runsAwk = words.stream().anyMatch(word -> AWK.matcher(word).find());
   }
 
-  /** Reads a command that runs without a shell. */
+  /** Creates a command that runs without a shell. */
   public static CommandWords of(List<Bytes> words, boolean itemOnStdin, boolean columns) {
     return of(words, itemOnStdin, columns, CommandStyle.PLAIN, Set.of());
   }
 
   /**
-   * Reads a command.
+   * Creates a command from its words.
    *
-   * @param itemOnStdin whether the item goes to standard input, and so is never appended
-   * @param columns whether items are read as {@link Columns}, which placeholders may name
-   * @param keys column names that some items have; an item that lacks one cannot be run
-   * @throws GleanerException configuration, if a word is a column and items have none
+   * @param itemOnStdin whether the item goes to standard input, in which case it is never appended
+   * @param columns whether items are read as {@link Columns}, which placeholders can refer to
+   * @param keys column names that some items have; an item that lacks one that the command uses
+   *     cannot be run
+   * @throws GleanerException a configuration error, if a word refers to a column but items have no
+   *     columns
    */
   public static CommandWords of(
       List<Bytes> words,
@@ -76,8 +78,7 @@ public final class CommandWords {
     for (String word : columns ? List.<String>of() : texts) {
       refuseIf(
           COLUMN.matcher(word).matches(),
-          ("The command has %s, but items are taken whole: {} is the item. If they have columns,"
-                  + " say --columns.")
+          ("The command has %s, but items are taken whole: {} is the item. If they have columns, say --columns.")
               .formatted(word));
     }
     refuseIf(
@@ -93,7 +94,10 @@ public final class CommandWords {
         FIRST.matcher(word.latin1()).replaceAll(found -> found.group(1).isEmpty() ? item : "{$1}"));
   }
 
-  /** Returns the column names that braces in these texts could mean, without modifiers. */
+  /**
+   * Returns every name in braces in these texts that could be a column name, without path modifiers
+   * such as {@code /.}.
+   */
   public static Set<String> namesIn(List<Bytes> texts) {
     Set<String> names = new LinkedHashSet<>();
     for (Bytes bytes : texts) {
@@ -110,7 +114,7 @@ public final class CommandWords {
     return names;
   }
 
-  /** Returns those of an item's column names that are among {@code names}, in any case. */
+  /** Returns the item's column names that are also in {@code names}, ignoring case. */
   public static Set<String> keysAmong(Collection<String> names, Bytes item) {
     Set<String> wanted = names.stream().map(ColumnIndex::fold).collect(Collectors.toSet());
     return Columns.of(item).names().stream()
@@ -118,25 +122,25 @@ public final class CommandWords {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Returns the names for which no key is known, in any case. */
+  /** Returns the names that are not in {@code keys}, ignoring case. */
   public static List<String> withoutKey(Collection<String> names, Set<String> keys) {
     Set<String> known = keys.stream().map(ColumnIndex::fold).collect(Collectors.toSet());
     return names.stream().filter(name -> !known.contains(ColumnIndex.fold(name))).toList();
   }
 
-  /** Returns this command with more column names that some items have. */
+  /** Returns a copy of this command with additional known column names. */
   public CommandWords withKeys(Set<String> more) {
     Set<String> all = new TreeSet<>(keys);
     all.addAll(more);
     return new CommandWords(words, itemOnStdin, columns, style, all);
   }
 
-  /** Returns this command as one that a shell runs. */
+  /** Returns a copy of this command that runs in a shell. */
   public CommandWords withShell() {
     return new CommandWords(words, itemOnStdin, columns, style.withShell(), keys);
   }
 
-  /** Returns the words as they were given; each character is a byte. */
+  /** Returns the words as the user gave them, with one character per byte. */
   public List<String> words() {
     return words;
   }
@@ -146,7 +150,7 @@ public final class CommandWords {
     return columns;
   }
 
-  /** Returns how the words are read. */
+  /** Returns the options that determine how the words are interpreted. */
   public CommandStyle style() {
     return style;
   }
@@ -169,17 +173,24 @@ public final class CommandWords {
     return style.shell() && words.equals(List.of(replace == null ? "{}" : replace));
   }
 
-  /** Returns whether the item is appended to a command that has no placeholder. */
+  /**
+   * Returns whether the item would be appended as the last argument if the command had no
+   * placeholder.
+   */
   boolean mayAppend() {
     return !itemOnStdin && !words.isEmpty() && style.itemUse() != ItemUse.OMITTED;
   }
 
-  /** Returns whether the item is appended; with columns, unless a word names one. */
+  /**
+   * Returns whether the item is appended as the last argument because the command has no
+   * placeholder. Column placeholders are not considered, so the item is not appended after all if a
+   * word names a column.
+   */
   public boolean addsItem() {
     return mayAppend() && words.stream().noneMatch(this::usesItem);
   }
 
-  /** Returns whether a word is the same for all items. */
+  /** Returns whether the word at this index is the same for all items. */
   public boolean isConstant(int index) {
     String word = words.get(index);
     return !usesItem(word) && !(columns && word.indexOf('{') >= 0);
@@ -193,10 +204,10 @@ public final class CommandWords {
   }
 
   /**
-   * Checks the command against the first of many items.
+   * Checks the command against the Job's first item.
    *
-   * @return warnings about what is allowed but may not be meant
-   * @throws GleanerException configuration, if the command can be right for no item
+   * @return warnings about usage that is allowed but probably unintended
+   * @throws GleanerException a configuration error, if the command cannot work for any item
    */
   public List<String> check(Bytes first) {
     ReplacementValues values = new ReplacementValues(first, 0, 1, first);
@@ -219,8 +230,7 @@ public final class CommandWords {
       ShellScript script = ShellScript.ofShellCall(text.text());
       if (script.runsValue(text.values())) {
         warnings.add(
-            "a placeholder stands for a command in the shell's script, so items are run as code."
-                + " If they are names of programs, put it in double quotes.");
+            "a placeholder stands for a command in the shell's script, so items are run as code. If they are names of programs, put it in double quotes.");
       } else if (script.protectsValue(text.values())) {
         warnings.add(
             "each item is quoted in the shell's script, so it stays one word. To have the shell"
@@ -231,9 +241,11 @@ public final class CommandWords {
   }
 
   /**
-   * Returns the command line for one item. If a shell is started, the first word is {@code sh}.
+   * Returns the command line for one item. If the command runs in a shell, the first word is {@code
+   * sh}.
    *
-   * @throws GleanerException configuration, if the item lacks a column or a shell would evaluate it
+   * @throws GleanerException a configuration error, if the item lacks a column or the shell would
+   *     evaluate it as code
    */
   public List<Bytes> expand(ReplacementValues values) {
     Expansion expansion = new Expansion(this, values, false);
@@ -244,8 +256,9 @@ public final class CommandWords {
   }
 
   /**
-   * Returns the words for one item as a person reads them, or as they were given if the item cannot
-   * be run. If a shell is started, they are its script and need no more quoting.
+   * Returns the command line for one item in a form for display, or the unexpanded words if the
+   * item cannot be run. If the command runs in a shell, the result is the script, which needs no
+   * further quoting.
    */
   public List<Bytes> readable(ReplacementValues values) {
     try {
@@ -281,14 +294,20 @@ public final class CommandWords {
     return texts.stream().map(Bytes::latin1).toList();
   }
 
-  /** What placeholders stand for: an item, its index from 0, its slot from 1, and its file. */
+  /**
+   * The values that placeholders expand to for one item.
+   *
+   * @param index the item's index, starting at 0
+   * @param slot the number of the slot that runs the item, starting at 1
+   * @param output the path for {@code {output}}, or null if the command has no output file
+   */
   public record ReplacementValues(Bytes item, long index, int slot, @Nullable Bytes output) {
-    /** Creates the values for a command that need not write a file. */
+    /** Creates the values for a command without an output file. */
     public ReplacementValues(Bytes item, long index, int slot) {
       this(item, index, slot, null);
     }
 
-    /** Returns these values with a file. */
+    /** Returns a copy in which {@code {output}} expands to the given path. */
     public ReplacementValues writing(Bytes file) {
       return new ReplacementValues(item, index, slot, file);
     }

@@ -16,11 +16,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the placeholders in a command's words, and their values for one item.
+ * Finds the placeholders in a command's words and computes their values for one item.
  *
- * <p>If the item has columns, {@code {2}}, {@code {-1}} or {@code {name}} is one of them, {@code
- * {2/.}} is a part of it, and {@code {}} and {@code {/}} stand for all columns. A name after a
- * dollar sign belongs to the shell.
+ * <p>If the item has columns, {@code {2}}, {@code {-1}} and {@code {name}} each select one column,
+ * {@code {2/.}} selects a part of the path in a column, and {@code {}} and {@code {/}} apply to all
+ * columns. A name in braces after a dollar sign is left for the shell.
  */
 final class Expansion {
   static final Pattern BRACES = Pattern.compile("\\{([^{}]*)}");
@@ -28,16 +28,19 @@ final class Expansion {
   private static final Pattern NUMBER = Pattern.compile("-?[1-9][0-9]{0,8}");
   private static final Pattern LAST = Pattern.compile("-1(|\\.|/|//|/\\.)");
 
-  /** What a name looks like. Other braces are a program's, as <code>awk '{print $1}'</code> has. */
+  /**
+   * Matches text in braces that looks like a column name. Other text in braces belongs to the
+   * program, as in <code>awk '{print $1}'</code>.
+   */
   private static final Pattern NAME = Pattern.compile("(?!print\\z)[\\w./\\x80-\\xff-]+");
 
   private static final Pattern NAME_WITH_SPACES =
       Pattern.compile("(?!print)[\\w\\x80-\\xff][\\w ./\\x80-\\xff-]*(?<! )");
   private static final Set<String> AWK_STATEMENTS =
       Set.of("print", "next", "nextfile", "exit", "getline", "break", "continue");
-  private static final int LONGEST_LIST = 500;
+  private static final int MAX_COLUMN_LIST_LENGTH = 500;
 
-  /** The position of a key that other items have and this one lacks. */
+  /** The position reported for a column name that other items have but this item lacks. */
   private static final int MISSING = -2;
 
   private final CommandWords command;
@@ -49,7 +52,11 @@ final class Expansion {
   private @Nullable ColumnIndex keys;
   private boolean usedItem;
 
-  /** Prepares one item; the {@code first} stands for all, as later ones have no more columns. */
+  /**
+   * Prepares the expansion of one item. {@code first} is true when the command is checked against
+   * the first item. A column number that is too high is then an error, because later items have no
+   * more columns.
+   */
   Expansion(CommandWords command, ReplacementValues values, boolean first) {
     this.command = command;
     this.values = values;
@@ -60,7 +67,10 @@ final class Expansion {
     this.first = first;
   }
 
-  /** Marks the command's words; a configuration error if one of them is an unknown column. */
+  /**
+   * Returns the command's words with their placeholders marked. Throws a configuration error if an
+   * entire word names an unknown column.
+   */
   List<MarkedText> words() {
     List<MarkedText> marked = new ArrayList<>();
     for (String word : command.words()) {
@@ -73,21 +83,26 @@ final class Expansion {
     return marked;
   }
 
-  /** Returns whether one of the texts that were marked has a placeholder for the item. */
+  /**
+   * Returns whether any text passed to {@link #mark} so far contained a placeholder for the item.
+   */
   boolean usedItem() {
     return usedItem;
   }
 
-  /** Returns the braces that were left as they are although they look like a column. */
+  /**
+   * Returns the texts in braces that look like column names but match no column, and were therefore
+   * left unchanged.
+   */
   List<String> unknownColumns() {
     return List.copyOf(unknown);
   }
 
-  /** Returns the columns as a message lists them. */
+  /** Returns the item's column names or numbers, formatted for an error message. */
   String columnList() {
     return item.names().isEmpty()
         ? "{1} to {" + item.values().size() + "}"
-        : OneLine.of(String.join(", ", item.names()), LONGEST_LIST);
+        : OneLine.of(String.join(", ", item.names()), MAX_COLUMN_LIST_LENGTH);
   }
 
   /** Returns the values of the placeholder for the whole item. */
@@ -95,7 +110,7 @@ final class Expansion {
     return allColumns("");
   }
 
-  /** Replaces the placeholders of one text by markers. */
+  /** Replaces the placeholders in a text with markers, and collects their values. */
   MarkedText mark(String text) {
     String replace = command.replace();
     if (replace == null && text.indexOf('{') < 0) {
@@ -136,7 +151,7 @@ final class Expansion {
         && NAME.matcher(word.substring(1, word.length() - 1)).matches();
   }
 
-  /** Returns what the text between two braces stands for, or null if it is no placeholder. */
+  /** Returns the values for the text between two braces, or null if it is not a placeholder. */
   private @Nullable Values replacement(String between, char before) {
     boolean shellVariable = before == '$' && command.style().shell();
     if (between.equals("output") && values.output() != null && !shellVariable) {
@@ -163,14 +178,18 @@ final class Expansion {
     return new Values(texts, modifier.isEmpty(), use == ItemUse.PER_COLUMN);
   }
 
-  /** Returns a column or a part of it, no text where a row is too short, null if none is meant. */
+  /**
+   * Returns the value of a column placeholder. The result has no texts if the row is too short, and
+   * is null if the braces do not refer to a column.
+   */
   private @Nullable Values column(String between, char before) {
     if (!command.columns()) {
       Matcher last = LAST.matcher(between);
-      // @{-1} is git's previous branch.
+      // Leave @{-1} alone, because git uses it for the previous branch.
       return before != '@' && last.matches() ? allColumns(last.group(1)) : null;
     }
-    // %{name} is curl's and rpm's, and {next} is awk's, unless a column has exactly that name.
+    // curl and rpm use %{name}, and awk uses {next}. Treat these as columns only if the name
+    // matches exactly, including its case.
     boolean anyCase = before != '%' && !(command.runsAwk() && AWK_STATEMENTS.contains(between));
     int at = position(between, anyCase);
     String modifier = "";
@@ -202,7 +221,11 @@ final class Expansion {
     return new Values(texts, modifier.isEmpty(), false);
   }
 
-  /** Returns a column's position by its name or number; past the last for too high a number. */
+  /**
+   * Returns the zero-based position of a column given by name or number, or {@link
+   * ColumnIndex#NONE} or {@link #MISSING}. For unnamed columns, a number that is out of range
+   * yields the position after the last column.
+   */
   private int position(String column, boolean anyCase) {
     if (index == null || keys == null) {
       index = new ColumnIndex(item.names());

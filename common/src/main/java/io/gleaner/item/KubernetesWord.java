@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A constant that Kubernetes writes as one word: {@code NON_INDEXED} is {@code NonIndexed}. */
+/**
+ * An enum constant that Kubernetes spells in UpperCamelCase: {@code NON_INDEXED} is {@code
+ * NonIndexed}.
+ */
 public interface KubernetesWord {
   String name();
 
-  /** The word as Kubernetes writes it. */
+  /** Returns this constant's name as Kubernetes spells it. */
   @JsonValue
   default String text() {
     StringBuilder text = new StringBuilder();
@@ -20,12 +23,12 @@ public interface KubernetesWord {
     return text.toString();
   }
 
-  /** The one of these that Kubernetes writes so; empty if there is none. */
+  /** Returns the constant whose Kubernetes spelling is {@code text}, or empty if there is none. */
   static <T extends KubernetesWord> Optional<T> of(T[] words, String text) {
     return Arrays.stream(words).filter(word -> word.text().equals(text)).findFirst();
   }
 
-  /** How these are written, in their order. */
+  /** Returns the Kubernetes spellings of the given constants, in the same order. */
   static List<String> texts(KubernetesWord... words) {
     return Arrays.stream(words).map(KubernetesWord::text).toList();
   }

@@ -9,9 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A text with a {@linkplain ShellScript#MARKER marker} for each placeholder, and their values.
+ * A text in which each placeholder has been replaced with a {@linkplain ShellScript#MARKER marker},
+ * together with the placeholders' values.
  *
- * @param values one for each marker, in order
+ * @param values one entry for each marker, in order
  */
 record MarkedText(String text, List<Values> values) {
   /** Returns a text without placeholders. */
@@ -19,12 +20,12 @@ record MarkedText(String text, List<Values> values) {
     return new MarkedText(text, List.of());
   }
 
-  /** Returns one placeholder. */
+  /** Returns a text that consists of a single placeholder with the given values. */
   static MarkedText of(Values values) {
     return new MarkedText(String.valueOf(ShellScript.MARKER), List.of(values));
   }
 
-  /** Returns the texts with a space between them. */
+  /** Joins the texts with spaces, and concatenates their values. */
   static MarkedText join(List<MarkedText> texts) {
     List<Values> values = new ArrayList<>();
     texts.forEach(each -> values.addAll(each.values));
@@ -41,8 +42,9 @@ record MarkedText(String text, List<Values> values) {
   }
 
   /**
-   * Returns the arguments that this word becomes. A placeholder that stands alone gives one for
-   * each value. Within a word, values are joined by spaces unless they repeat the word.
+   * Returns the arguments that this word expands to. A placeholder that is a whole word yields one
+   * argument per value. Inside a longer word, the values are joined with spaces, unless the word is
+   * to be repeated for each value.
    */
   List<String> arguments() {
     if (isPlaceholder()) {
@@ -60,7 +62,7 @@ record MarkedText(String text, List<Values> values) {
         .toList();
   }
 
-  /** Returns the text with each placeholder's values, joined by spaces. */
+  /** Returns the text with each placeholder replaced by its values, joined with spaces. */
   String joined() {
     return fill(Values::joined);
   }

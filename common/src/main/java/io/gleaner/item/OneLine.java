@@ -1,24 +1,28 @@
 package io.gleaner.item;
 
-/** Foreign text within a line that people read. */
+/** Shortens and sanitizes untrusted text so that it can be quoted in a one-line message. */
 public final class OneLine {
   private OneLine() {}
 
   /**
-   * The beginning of a text, with a question mark for each control character: it neither begins
-   * another line nor steers a terminal. An ellipsis says that there was more.
+   * Returns at most {@code maxLength} characters of a text, followed by an ellipsis if it was
+   * longer. Each control character becomes a question mark, so the result cannot start a new line
+   * or control the terminal.
    */
-  public static String of(String text, int longest) {
+  public static String of(String text, int maxLength) {
     StringBuilder line = new StringBuilder();
     text.codePoints()
-        .limit(longest)
+        .limit(maxLength)
         .forEach(c -> line.appendCodePoint(TerminalText.isControl(c) ? '?' : c));
     return line.length() < text.length() ? line + "…" : line.toString();
   }
 
-  /** The same of the last line in which there is anything; empty if there is none. */
-  public static String last(String text, int longest) {
+  /**
+   * Returns the last non-blank line of a text, shortened and sanitized as by {@link #of}. The
+   * result is empty if the text is blank.
+   */
+  public static String last(String text, int maxLength) {
     String all = TerminalText.clean(text).strip();
-    return of(all.substring(all.lastIndexOf('\n') + 1).strip(), longest);
+    return of(all.substring(all.lastIndexOf('\n') + 1).strip(), maxLength);
   }
 }

@@ -1,31 +1,33 @@
 package io.gleaner.item;
 
 /**
- * The file that an item's command has written, as a worker leaves it to whoever collects results.
+ * The output file of one item, as a worker reports it to the process that collects results.
  *
- * @param name the whole path of a file that waits beside its place, or was up to date there;
- *     relative if its content travels along; empty if there is no file
+ * @param name the absolute path of the temporary file that is still to be moved into place, or of a
+ *     target that was already up to date. It is a relative path if the content is sent with the
+ *     result, and empty if there is no file.
+ * @param content the file's bytes if they are sent with the result, and otherwise empty
  */
 public record OutputFile(Bytes name, Bytes content) {
-  /** No file. */
+  /** The value for a result without an output file. */
   public static final OutputFile NONE = new OutputFile(Bytes.EMPTY, Bytes.EMPTY);
 
-  /** One whose content stays where it is. */
+  /** Returns a reference to a file on disk, whose content is not sent with the result. */
   public static OutputFile at(Bytes name) {
     return new OutputFile(name, Bytes.EMPTY);
   }
 
-  /** Whether there is one. */
+  /** Returns whether the result has an output file. */
   public boolean isThere() {
     return name.size() > 0;
   }
 
-  /** Whether its content travels along. */
+  /** Returns whether the file's content is sent with the result. */
   public boolean isSent() {
     return isThere() && name.array()[0] != '/';
   }
 
-  /** How many bytes travel. */
+  /** Returns the number of bytes that the name and content add to the result. */
   public int size() {
     return name.size() + content.size();
   }

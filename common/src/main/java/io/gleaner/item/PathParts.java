@@ -3,16 +3,21 @@ package io.gleaner.item;
 import java.util.regex.Pattern;
 
 /**
- * The parts of a path that placeholders ask for. They have GNU parallel's meaning, trailing slashes
- * and dots included. A newline is a byte like any other, while parallel cuts {@code {/}} at the
- * last slash of the first line.
+ * Extracts the parts of a path for placeholders such as {@code {.}} and {@code {/}}. The results
+ * match GNU parallel's, including for trailing slashes and dots. The one difference is that a
+ * newline is an ordinary byte here, whereas parallel cuts {@code {/}} at the last slash of the
+ * first line.
  */
 final class PathParts {
   private static final Pattern TRAILING_SLASHES = Pattern.compile("(?s)(?<=.)/+\\z");
 
   private PathParts() {}
 
-  /** Returns the part that ".", "/", "//" or "/." asks for, or the whole value for "". */
+  /**
+   * Applies a modifier to a path: "." removes the extension, "/" gives the base name, "//" the
+   * folder, and "/." the base name without its extension. An empty modifier returns the whole
+   * value.
+   */
   static String part(String modifier, String value) {
     return switch (modifier) {
       case "." -> withoutExtension(value);

@@ -6,10 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The script that the words of a command become for one item, when a shell runs them. */
+/** Builds the shell script for one item from the words of a command that runs in a shell. */
 final class ShellLine {
-  /** Linux refuses a single argument of 128 KiB or more. */
-  private static final int LONGEST_ARGUMENT = 120_000;
+  /**
+   * The size in bytes above which a script is split into several arguments, because Linux rejects a
+   * single argument of 128 KiB or more.
+   */
+  private static final int MAX_ARGUMENT_BYTES = 120_000;
 
   private static final Pattern TRAILING_SPACE = Pattern.compile("(?<![\\\\\\s])\\s+\\z");
 
@@ -27,7 +30,8 @@ final class ShellLine {
     this.appended = command.mayAppend() && !expansion.usedItem();
     MarkedText line = MarkedText.join(words);
     if (appended) {
-      // After a final newline the item would be a command.
+      // Strip trailing white space, because an item appended after a newline would be run as a
+      // command.
       MarkedText trimmed = line.withText(TRAILING_SPACE.matcher(line.text()).replaceFirst(""));
       line = MarkedText.join(List.of(trimmed, MarkedText.of(expansion.wholeItem())));
     }
@@ -40,7 +44,10 @@ final class ShellLine {
         command.runsItems() ? ShellScript.ofShellCall(line.text()) : ShellScript.of(line.text());
   }
 
-  /** Quotes each word. Assignments before the program stay assignments. */
+  /**
+   * Quotes each word for the shell. In leading {@code NAME=value} words only the value is quoted,
+   * so that they remain assignments.
+   */
   private static List<MarkedText> quoted(List<MarkedText> words) {
     List<MarkedText> quoted = new ArrayList<>();
     boolean assigns = true;
@@ -71,7 +78,7 @@ final class ShellLine {
     return appended && script.endsOutsideArguments();
   }
 
-  /** Returns the script as a person would type it. */
+  /** Returns the script in a readable form, as a user would type it. */
   String toShow() {
     return script.toShow(text.values());
   }
@@ -81,13 +88,13 @@ final class ShellLine {
     String whole =
         "export PARALLEL_SEQ=%s PARALLEL_JOBSLOT=%s; %s"
             .formatted(values.index() + 1, values.slot(), script.toRun(text.values()));
-    if (whole.length() <= LONGEST_ARGUMENT) {
+    if (whole.length() <= MAX_ARGUMENT_BYTES) {
       return List.of("sh", "-c", whole);
     }
     StringBuilder references = new StringBuilder();
     List<String> pieces = new ArrayList<>();
-    for (int from = 0; from < whole.length(); from += LONGEST_ARGUMENT) {
-      pieces.add(whole.substring(from, Math.min(whole.length(), from + LONGEST_ARGUMENT)));
+    for (int from = 0; from < whole.length(); from += MAX_ARGUMENT_BYTES) {
+      pieces.add(whole.substring(from, Math.min(whole.length(), from + MAX_ARGUMENT_BYTES)));
       references.append("${").append(pieces.size()).append('}');
     }
     pieces.addAll(0, List.of("sh", "-c", "eval \"set --; " + references + "\"", "sh"));

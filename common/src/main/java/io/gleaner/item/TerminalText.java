@@ -4,7 +4,10 @@ import java.util.regex.Pattern;
 
 /** Makes text from items and commands safe to print as part of Gleaner's own messages. */
 public final class TerminalText {
-  /** Control sequences (CSI), control strings such as a window title, and short escapes. */
+  /**
+   * Matches terminal escape sequences: control sequences (CSI), control strings such as those that
+   * set the window title, and short escapes.
+   */
   private static final Pattern ESCAPE_SEQUENCE =
       Pattern.compile(
           "(?:\\e\\[|\\x9b)[0-?]*+[ -/]*+[@-~]"
@@ -39,7 +42,10 @@ public final class TerminalText {
     return c == '\n' || c == '\t' || !isControl(c);
   }
 
-  /** Returns whether a character steers a terminal, or reverses the text that follows it. */
+  /**
+   * Returns whether a character is a control character, a Unicode line or paragraph separator, or a
+   * character that changes the direction of text.
+   */
   static boolean isControl(int c) {
     return Character.isISOControl(c)
         || (c >= 0x2028 && c <= 0x202E)

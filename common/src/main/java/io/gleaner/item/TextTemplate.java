@@ -6,16 +6,20 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A text with placeholders that is shown, not run, such as the tag of an item's output. */
+/**
+ * A text with placeholders that is only displayed and never run, such as the tag before each line
+ * of an item's output.
+ */
 public final class TextTemplate {
   private final CommandWords command;
   private final String text;
 
   /**
-   * Reads a text.
+   * Creates a template from a text with placeholders.
    *
-   * @param columns whether placeholders may name an item's columns; if not, {@code {1}} is the item
-   * @param replace what stands for the item instead of {@code {}}; null for that default
+   * @param columns whether placeholders can refer to an item's columns; if not, {@code {1}} is the
+   *     whole item
+   * @param replace the placeholder for the item, or null for the default {@code {}}
    */
   public TextTemplate(Bytes text, boolean columns, @Nullable String replace) {
     CommandStyle style = new CommandStyle(false, false, replace, null, ItemUse.ONCE);
@@ -23,7 +27,10 @@ public final class TextTemplate {
     this.command = CommandWords.of(List.of(), true, columns, style, Set.of());
   }
 
-  /** Returns the text for one item. Braces that name none of its columns stay as they are. */
+  /**
+   * Returns the text with its placeholders replaced for one item. Braces that match none of the
+   * item's columns are left unchanged.
+   */
   public Bytes expand(ReplacementValues values) {
     return Bytes.latin1(new Expansion(command, values, false).mark(text).joined());
   }

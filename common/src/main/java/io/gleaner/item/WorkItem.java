@@ -3,25 +3,28 @@ package io.gleaner.item;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** One unit of work by its index from 0, its identity; below 0, a {@link Chunk} of them. */
+/**
+ * One unit of work. It is identified by its index in the Job's input, starting at 0. A negative
+ * index means that the body is a {@link Chunk} of several items.
+ */
 public record WorkItem(long index, Bytes body) {
-  private static final int SHOWN = 40;
+  private static final int MAX_SHOWN_LENGTH = 40;
 
-  /** Items of these bodies, one after the other from an index on. */
+  /** Returns items with the given bodies and consecutive indexes starting at {@code first}. */
   public static List<WorkItem> from(long first, List<Bytes> bodies) {
     return IntStream.range(0, bodies.size())
         .mapToObj(i -> new WorkItem(first + i, bodies.get(i)))
         .toList();
   }
 
-  /** What people call it: its number from 1, as {@code {#}} has it. */
+  /** Returns the item's number as shown to users and in {@code {#}}, which starts at 1. */
   public long number() {
     return index + 1;
   }
 
-  /** The item as people read of it, wherever it is named: {@code item 2 "b.png"}. */
+  /** Returns the item as all messages name it, such as {@code item 2 "b.png"}. */
   @Override
   public String toString() {
-    return "item " + number() + " \"" + OneLine.of(body.text(), SHOWN) + '"';
+    return "item " + number() + " \"" + OneLine.of(body.text(), MAX_SHOWN_LENGTH) + '"';
   }
 }

@@ -1,4 +1,7 @@
-/** Work items, each some bytes and an index, and the replacement strings that stand for them. */
+/**
+ * Work items, which consist of an index and some bytes, and the placeholders such as {@code {}}
+ * that insert an item into a command.
+ */
 @NullMarked
 package io.gleaner.item;
 

@@ -7,20 +7,26 @@ import java.util.function.Function;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Read the values of options, so that what is wrong is told with the option's name. */
+/**
+ * Picocli converters for option values. They translate errors so that picocli reports them with the
+ * option's name.
+ */
 public final class Converters {
   private Converters() {}
 
-  /** What a reader makes of a value, which it may refuse with a {@link GleanerException}. */
-  public static <T> T read(String text, Function<String, T> reader) {
+  /**
+   * Parses an option value, and converts a {@link GleanerException} from the parser into picocli's
+   * conversion error.
+   */
+  public static <T> T read(String text, Function<String, T> parser) {
     try {
-      return reader.apply(text);
+      return parser.apply(text);
     } catch (GleanerException e) {
       throw new TypeConversionException(String.valueOf(e.getMessage()));
     }
   }
 
-  /** Durations, by {@link Quantities}. */
+  /** Converts a duration such as {@code 30s}, using {@link Quantities#duration}. */
   public static final class OfDuration implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
@@ -28,7 +34,7 @@ public final class Converters {
     }
   }
 
-  /** Numbers of bytes, by {@link Quantities}. */
+  /** Converts a size such as {@code 1MiB} to bytes, using {@link Quantities#bytes}. */
   public static final class OfSize implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {

@@ -16,19 +16,22 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What runs for each item, and within which limits: a worker's options, and its launcher's. */
+/**
+ * The command-line options that say what runs for each item and with which limits. They are shared
+ * by {@code gleaner worker} and the commands that start workers.
+ */
 public class HandlerOptions {
   @Option(
       names = {"-c", "--concurrency"},
       paramLabel = "K",
-      description = "How many items each worker runs at once. Default: 1.")
+      description =
+          "How many items each worker runs at once. Default: 1.")
   private @Nullable Integer concurrency;
 
   @Option(
       names = "--shell",
       description =
-          "Join the command's words and run them in your shell, with each placeholder quoted."
-              + " Without a command, each item is a command.")
+          "Join the command's words and run them in your shell, with each placeholder quoted. Without a command, each item is a command.")
   private boolean shell;
 
   @Option(
@@ -48,7 +51,8 @@ public class HandlerOptions {
       names = {"--wd", "--workdir", "--work-dir"},
       hidden = true,
       paramLabel = "FOLDER",
-      description = "Run the command in FOLDER, which may have placeholders and is created.")
+      description =
+          "Run the command in FOLDER, which may have placeholders and is created.")
   private @Nullable String workdir;
 
   @Option(names = "--item-use", hidden = true, description = "What {} stands for; set by run.")
@@ -63,21 +67,22 @@ public class HandlerOptions {
 
   @Option(
       names = "--stdin",
-      description = "Write the item to the command's standard input instead of appending it.")
+      description =
+          "Write the item to the command's standard input instead of appending it.")
   private boolean stdin;
 
   @Option(
       names = "--columns",
       description =
-          "Items have columns: {1} is the first, {name} the one of that name, {} all of them. They are"
-              + " those of --csv, --colsep, -N and several :::, or the members of --jsonl's objects.")
+          "Items have columns: {1} is the first, {name} the one of that name, {} all of them. They are those of --csv, --colsep, -N and several :::, or the members of --jsonl's objects.")
   private boolean columns;
 
   @Option(
       names = "--item-timeout",
       paramLabel = "D",
       converter = Converters.OfDuration.class,
-      description = "How long one item may take. Default: as long as it likes.")
+      description =
+          "How long one item may take. Default: as long as it likes.")
   private @Nullable Duration itemTimeout;
 
   @Option(
@@ -93,22 +98,23 @@ public class HandlerOptions {
       paramLabel = "D",
       converter = Converters.OfDuration.class,
       description =
-          "How long to wait for processes that a command leaves running in the background before"
-              + " they are killed. Default: 10s.")
+          "How long to wait for processes that a command leaves running in the background before they are killed. Default: 10s.")
   private Duration linger = HandlerSettings.LINGER;
 
   @Option(
       names = "--grace",
       paramLabel = "D",
       converter = Converters.OfDuration.class,
-      description = "How long a handler has between SIGTERM and SIGKILL. Default: 2s.")
+      description =
+          "How long a handler has between SIGTERM and SIGKILL. Default: 2s.")
   private Duration grace = HandlerSettings.GRACE;
 
   @Option(
       names = "--max-result",
       paramLabel = "BYTES",
       converter = Converters.OfSize.class,
-      description = "The largest output of an item; a larger one fails it for good. Default: 1MiB.")
+      description =
+          "The largest output of an item; a larger one fails it for good. Default: 1MiB.")
   private @Nullable Long maxResult;
 
   private long defaultMaxResult = SizeLimits.DEFAULT;
@@ -116,7 +122,8 @@ public class HandlerOptions {
   @Option(
       names = "--handler-classpath",
       paramLabel = "PATH",
-      description = "Run a Java WorkHandler from these jars and folders instead of a command.")
+      description =
+          "Run a Java WorkHandler from these jars and folders instead of a command.")
   private @Nullable String handlerClasspath;
 
   @Option(
@@ -132,8 +139,7 @@ public class HandlerOptions {
       names = "--output",
       paramLabel = "FILE",
       description =
-          "The file that the command writes for each item, as {.}.jpg. It writes it as {output}; when"
-              + " the item is done, it gets its name.")
+          "The file that the command writes for each item, as {.}.jpg. It writes it as {output}; when the item is done, it gets its name.")
   private @Nullable String output;
 
   @Option(
@@ -147,56 +153,62 @@ public class HandlerOptions {
       paramLabel = "COMMAND",
       arity = "0..*",
       description =
-          "The command for each item. A shell runs it with --shell, or if it is one string."
-              + " {} is the item, {.} without its"
-              + " ending, {/} its base name, {//} its folder, {/.} its base name without the ending,"
-              + " {#} its number from 1, {%%} the slot from 1. Without any, the item is the last argument.")
+          "The command for each item. A shell runs it with --shell, or if it is one string. {} is the item, {.} without its ending, {/} its base name, {//} its folder, {/.} its base name without the ending, {#} its number from 1, {%%} the slot from 1. Without any, the item is the last argument.")
   private final List<String> command = new ArrayList<>();
 
-  /** Has items read as columns, as the option has it. */
+  /** Makes items be read as columns, as {@code --columns} does. */
   protected void readColumns() {
     columns = true;
   }
 
-  /** Has a shell run the command, as --shell does. */
+  /** Makes the command run in a shell, as {@code --shell} does. */
   protected void useShell() {
     shell = true;
   }
 
-  /** Sets what the placeholders of the item become. */
+  /** Sets how placeholders for the whole item are expanded. */
   protected void useItems(ItemUse use) {
     itemUse = use;
   }
 
-  /** Sends items to standard input, and sets the limit for results unless one was given. */
+  /**
+   * Sends items to the command's standard input, as {@code --stdin} does, and changes the default
+   * of {@code --max-result}.
+   */
   protected void useStandardInput(long defaultMaxResult) {
     this.stdin = true;
     this.defaultMaxResult = defaultMaxResult;
   }
 
-  /** Adds column names that some items have. */
+  /** Adds column names that some items are known to have. */
   protected void addKeys(Set<String> more) {
     keys.addAll(more);
   }
 
-  /** The command as this locale's charset decoded it. */
+  /**
+   * Returns the command's words as Java decoded them in the locale's charset, which may have lost
+   * bytes.
+   */
   public List<String> decodedCommand() {
     return List.copyOf(command);
   }
 
-  /** The command as the bytes that it was given as; empty for a Java handler. */
+  /** Returns the command's words as the original bytes, or an empty list for a Java handler. */
   public List<Bytes> command() {
     return orItem(RawArguments.last(command));
   }
 
-  /** Returns the words, or the item's placeholder if each item is a command for the shell. */
+  /**
+   * Returns {@code words}, unless {@code --shell} was given without a command. Each item is then
+   * itself a command, so the result is the item's placeholder.
+   */
   protected List<Bytes> orItem(List<Bytes> words) {
     return words.isEmpty() && shell && handlerClasspath == null && handler == null && !stdin
         ? List.of(Bytes.utf8(style().item()))
         : words;
   }
 
-  /** Returns how the words of the command are read. */
+  /** Returns the options that determine how the command's words are interpreted. */
   public CommandStyle style() {
     return new CommandStyle(
         shell, quote && shell, Objects.equals(replace, "{}") ? null : replace, workdir, itemUse);
@@ -206,7 +218,11 @@ public class HandlerOptions {
     return maxResult == null ? defaultMaxResult : maxResult;
   }
 
-  /** The other options, and how long running items may take once the worker is asked to stop. */
+  /**
+   * Returns the settings that these options describe, without the command.
+   *
+   * @param drain how long running items may continue after the worker has been asked to stop
+   */
   public HandlerSettings settings(Duration drain) {
     return new HandlerSettings(
         concurrency == null ? 1 : concurrency,
@@ -224,7 +240,10 @@ public class HandlerOptions {
         linger);
   }
 
-  /** Whether items may share a worker: not with -c, nor with Java code, which may not bear it. */
+  /**
+   * Returns whether Gleaner may choose how many items a worker runs at once. It may not if the user
+   * gave {@code -c}, or for a Java handler, which might not be thread-safe.
+   */
   public boolean mayShare() {
     return concurrency == null && handlerClasspath == null;
   }
@@ -241,7 +260,9 @@ public class HandlerOptions {
         whenNewer != null && output == null,
         "--when-newer compares a file with what --output names: give that too, as in --output"
             + " '{.}.jpg' --when-newer '{}'.");
-    refuseIf(replace != null && replace.isEmpty(), "-I needs the text that stands for the item.");
+    refuseIf(
+        replace != null && replace.isEmpty(),
+        "-I needs the text that stands for the item.");
     refuseIf(
         handlerClasspath != null && (shell || workdir != null),
         "--shell and --workdir are for commands: a Java handler runs inside the worker.");

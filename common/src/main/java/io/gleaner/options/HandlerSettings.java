@@ -14,20 +14,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a worker runs its items, {@code concurrency} at once.
+ * The settings with which a worker runs its items.
  *
- * @param stdin whether an item is written to the command's standard input
- * @param columns whether an item is read as its {@link io.gleaner.item.Columns}
- * @param itemTimeout how long one item may take; null for any time
+ * @param concurrency the number of items that the worker runs at once
+ * @param stdin whether each item is written to the command's standard input
+ * @param columns whether each item is read as {@link io.gleaner.item.Columns}
+ * @param itemTimeout the time limit for one attempt at an item, or null for no limit
  * @param grace the time between SIGTERM and SIGKILL
- * @param drain how long running items may take to finish when the worker is asked to stop
- * @param maxResult the largest output of an item, in bytes
- * @param classpath jars and folders of a Java handler; null for a command
- * @param handler which of several Java handlers, or {@link #STREAM}; else null
- * @param output the file that a command writes for each item; null if it need not write any
- * @param style how the words of the command are read
- * @param keys column names that some items are known to have; an item that lacks one fails
- * @param linger how long the processes that a command leaves behind may go on
+ * @param drain how long running items may continue after the worker has been asked to stop
+ * @param maxResult the maximum size of an item's output, in bytes
+ * @param classpath the jars and folders of a Java handler, or null for a command
+ * @param handler the name of the Java handler to use, or {@link #STREAM}, or null if neither was
+ *     given
+ * @param output the file that the command writes for each item, or null if there is none
+ * @param style how the command's words are interpreted
+ * @param keys column names that some items are known to have; an item fails if it lacks one that
+ *     the command uses
+ * @param linger how long background processes may keep running after the command has exited
  */
 public record HandlerSettings(
     int concurrency,
@@ -43,19 +46,22 @@ public record HandlerSettings(
     CommandStyle style,
     Set<String> keys,
     Duration linger) {
-  /** Says of a command that it is started once a slot, and given one item after the other. */
+  /**
+   * The {@link #handler} value for a stream handler: a command that is started once per slot and
+   * then receives one item after another.
+   */
   public static final String STREAM = "stream";
 
-  /** The {@link #grace} unless another is given. */
+  /** The default of {@link #grace}. */
   public static final Duration GRACE = Duration.ofSeconds(2);
 
-  /** The {@link #drain} of a worker that no person waits for, unless another is given. */
+  /** The default of {@link #drain} for a worker that runs unattended. */
   public static final Duration DRAIN = Duration.ofSeconds(20);
 
   /** The default of {@link #linger}. */
   public static final Duration LINGER = Duration.ofSeconds(10);
 
-  static final int MOST_CONCURRENT = 1000;
+  static final int MAX_CONCURRENCY = 1000;
 
   /** Creates the settings for a handler that is started without a shell. */
   public HandlerSettings(
@@ -97,28 +103,33 @@ public record HandlerSettings(
       wrong.accept(Setting.ITEM_TIMEOUT, "must be more than 0; leave it out for no limit.");
     }
     if (classpath != null && !command.isEmpty()) {
-      wrong.accept(Setting.CLASSPATH, "names a Java handler: give that or a command, not both.");
+      problems.accept(Setting.CLASSPATH, "names a Java handler: give that or a command, not both.");
     }
-    boolean stays = classpath != null || handler != null;
+    boolean longRunning = classpath != null || handler != null;
     String forEach = "is for a command that is started for each item: a handler that stays ";
-    if (stays && stdin) {
-      wrong.accept(Setting.STDIN, forEach + "is given its items anyway.");
+    if (longRunning && stdin) {
+      problems.accept(Setting.STDIN, forEach + "is given its items anyway.");
     }
     if (output == null) {
-      // Where items have columns it may be one; behind a dollar it is a shell's variable.
+      // If items have columns, {output} may be a column. After a dollar sign, it is a shell
+      // variable.
       String words = String.join(" ", command).replace("$" + OutputSettings.PLACE, "");
-      if (!stays && !columns && words.contains(OutputSettings.PLACE)) {
-        String why = "is missing, though the command has {output}: name that file, as '{.}.jpg'.";
-        wrong.accept(Setting.OUTPUT, why);
+      if (!longRunning && !columns && words.contains(OutputSettings.PLACE)) {
+        String message =
+            "is missing, though the command has {output}: name that file, as '{.}.jpg'.";
+        problems.accept(Setting.OUTPUT, message);
       }
-    } else if (stays) {
-      wrong.accept(Setting.OUTPUT, forEach + "names its files itself.");
+    } else if (longRunning) {
+      problems.accept(Setting.OUTPUT, forEach + "names its files itself.");
     } else {
-      output.wrong().ifPresent(why -> wrong.accept(Setting.OUTPUT, why));
+      output.validate().ifPresent(message -> problems.accept(Setting.OUTPUT, message));
     }
   }
 
-  /** Whether a command stays, and is given one item after the other. */
+  /**
+   * Returns whether the command is a stream handler, which keeps running and receives one item
+   * after another.
+   */
   public boolean isStream() {
     return classpath == null && Objects.equals(handler, STREAM);
   }
@@ -133,26 +144,31 @@ public record HandlerSettings(
     return classpath == null && handler == null ? Chunk.OF_COMMANDS : Chunk.SIZE;
   }
 
-  /** A command with its replacement strings; without words for a Java handler. */
+  /**
+   * Combines a command's words with these settings, so that its placeholders can be expanded. A
+   * Java handler has no words.
+   */
   public CommandWords words(List<Bytes> command) {
     return CommandWords.of(command, stdin || isStream(), columns, style, keys);
   }
 
   /**
-   * Checks the command against the first of many items, and returns warnings.
+   * Checks the command and the output file name against the Job's first item, and returns any
+   * warnings.
    *
-   * @throws io.gleaner.failure.GleanerException configuration, if a named column is not there
+   * @throws io.gleaner.failure.GleanerException a configuration error, if they refer to a column
+   *     that does not exist
    */
   public List<String> checkFirst(List<Bytes> command, Bytes item) {
     List<String> warnings = words(command).check(item);
     if (output != null) {
       output.check(item, keys);
     }
-    // A stream handler's words are passed as they are.
+    // Placeholders are not expanded in a stream handler's command, so the warnings do not apply.
     return isStream() ? List.of() : warnings;
   }
 
-  /** The same with another number of items at once. */
+  /** Returns a copy that runs a different number of items at once. */
   public HandlerSettings withConcurrency(int items) {
     return with(items, output, keys);
   }
@@ -173,7 +189,11 @@ public record HandlerSettings(
         Stream.concat(command.stream(), paths.filter(Objects::nonNull).map(Bytes::utf8)).toList());
   }
 
-  /** The same where nobody sees the workers' files; a configuration error if that cannot be. */
+  /**
+   * Returns a copy that sends each output file with its result, for workers that share no file
+   * system with the collector. Throws a configuration error if the output settings do not allow
+   * that.
+   */
   public HandlerSettings sendingOutput() {
     return with(concurrency, output == null ? null : output.asSent(), keys);
   }
@@ -195,12 +215,17 @@ public record HandlerSettings(
         linger);
   }
 
-  /** How long a worker takes at the most that was asked to stop. */
+  /**
+   * Returns the maximum time that a worker needs after it has been asked to stop: the drain time
+   * plus the grace period.
+   */
   public Duration longestStop() {
     return drain.plus(grace);
   }
 
-  /** The options of {@code gleaner worker} that say the same, without the command. */
+  /**
+   * Returns the options that pass these settings to {@code gleaner worker}, without the command.
+   */
   public List<String> workerOptions() {
     Stream<String> options =
         Stream.of(

@@ -8,7 +8,10 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** Finds the options of {@code run}, {@code fill} and {@code worker} that would do nothing. */
+/**
+ * Detects options of {@code run}, {@code fill} and {@code worker} that have no effect in
+ * combination with the other options given.
+ */
 public final class IneffectiveOptions {
   private final ParseResult parsed;
   private final List<String> warnings = new ArrayList<>();
@@ -17,7 +20,7 @@ public final class IneffectiveOptions {
     this.parsed = parsed;
   }
 
-  /** Returns a sentence for each option of a command line that has no effect. */
+  /** Returns one warning for each option on the command line that has no effect. */
   public static List<String> warnings(ParseResult parsed, Map<String, String> env) {
     IneffectiveOptions options = new IneffectiveOptions(parsed);
     options.checkServers(env);
@@ -82,7 +85,8 @@ public final class IneffectiveOptions {
         !value("--results").matches("(?s).*\\.[ct]sv"),
         "unless --results names a .csv or .tsv file");
     warn("--new-command", !has("--job"), "without --job, as every unnamed run is a new Job");
-    // Workers that Gleaner starts have a --uid, and get --columns whenever the items have columns.
+    // Do not warn in workers that Gleaner starts itself. They have a --uid, and always get
+    // --columns if the items have columns.
     warn(
         "--columns",
         (has("--handler") || has("--handler-classpath")) && !has("--uid") && !has("--tagstring"),

@@ -8,33 +8,34 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option that lets Prometheus ask. */
+/** The {@code --metrics} option, which serves metrics for Prometheus. */
 public final class MetricsOptions {
   @Option(
       names = "--metrics",
       paramLabel = "[HOST:]PORT",
       description =
-          "Answer Prometheus at http://HOST:PORT/metrics. Default host: 127.0.0.1; 0.0.0.0 for"
-              + " other machines.")
-  private @Nullable String place;
+          "Answer Prometheus at http://HOST:PORT/metrics. Default host: 127.0.0.1; 0.0.0.0 for other machines.")
+  private @Nullable String address;
 
-  /** Whether it was given. */
+  /** Returns whether {@code --metrics} was given. */
   public boolean given() {
-    return place != null;
+    return address != null;
   }
 
   /**
-   * Answers from now on with the figures of the moment, which must not wait; null if that was not
-   * asked for. A configuration error if that is no place, or nobody can listen there.
+   * Starts the metrics server, or returns null if {@code --metrics} was not given. Throws a
+   * configuration error if the address is invalid or cannot be bound.
+   *
+   * @param text supplies the current metrics for each request, and must not block
    */
   public @Nullable MetricsServer serve(Supplier<String> text) {
-    if (place == null) {
+    if (address == null) {
       return null;
     }
-    Optional<Authority> where =
-        Authority.parse(place.matches("\\d+") ? "127.0.0.1:" + place : place, 9464);
+    Optional<Authority> authority =
+        Authority.parse(address.matches("\\d+") ? "127.0.0.1:" + address : address, 9464);
     GleanerException.refuseIf(
-        where.isEmpty(), "--metrics wants a port, or a host and a port, not " + place + ".");
-    return MetricsServer.start(where.get().hosts().get(0), text);
+        authority.isEmpty(), "--metrics wants a port, or a host and a port, not " + address + ".");
+    return MetricsServer.start(authority.get().hosts().get(0), text);
   }
 }

@@ -14,22 +14,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file that a command writes for each item, with replacement strings in its name.
+ * The settings for the file that a command writes for each item ({@code --output}).
  *
- * @param whenNewer another one that must be newer for the item to be run; null to run every item
- * @param columns whether items are read as {@link io.gleaner.item.Columns}, which names may have
- * @param sent whether it travels with the result, to who does not see the worker's files
+ * @param file the file's path, with placeholders
+ * @param whenNewer the path of an input file, with placeholders; an item is skipped if its output
+ *     is at least as new as that file. Null means that every item is run.
+ * @param columns whether items are read as {@link io.gleaner.item.Columns}, which the paths can
+ *     refer to
+ * @param sent whether the file's content is sent with the result, because the collector cannot read
+ *     the worker's files
  */
 public record OutputSettings(
     String file, @Nullable String whenNewer, boolean columns, boolean sent) {
-  /** Stands in a command for the place where it writes the file. */
+  /** The placeholder in a command for the temporary path to which it must write its output file. */
   public static final String PLACE = "{output}";
 
   private static final Pattern BRACES = Pattern.compile("\\{[^{} ]*}");
-  private static final Pattern OF_WHOLE = Pattern.compile("\\{1?(|\\.|/|//|/\\.|#)}");
+  private static final Pattern WHOLE_ITEM_PLACEHOLDER = Pattern.compile("\\{1?(|\\.|/|//|/\\.|#)}");
 
-  /** What is wrong with the file's name, as the rest of a sentence; empty if nothing is. */
-  Optional<String> wrong() {
+  /**
+   * Validates the file name. Returns the error text, to be printed after the option's name, or
+   * empty if the name is valid.
+   */
+  Optional<String> validate() {
     if (file.contains("{%}")) {
       return Optional.of("must not have {%}: another attempt at the item may have another slot.");
     }
@@ -39,14 +46,16 @@ public record OutputSettings(
     if (file.endsWith("/")) {
       return Optional.of("must name a file, not a folder: " + file);
     }
-    return (columns ? BRACES : OF_WHOLE).matcher(file).find()
+    return (columns ? BRACES : WHOLE_ITEM_PLACEHOLDER).matcher(file).find()
         ? Optional.empty()
         : Optional.of(
-            "must have something of the item in it, as {.}.out or {#}.out: else all items would"
-                + " write the same file.");
+            "must have something of the item in it, as {.}.out or {#}.out: else all items would write the same file.");
   }
 
-  /** Checks the first item; a configuration error for a column that no item is known to have. */
+  /**
+   * Checks the paths against the Job's first item. Throws a configuration error if they refer to a
+   * column that no item is known to have.
+   */
   public void check(Bytes first, Set<String> keys) {
     String names = file + (whenNewer == null ? "" : whenNewer);
     BRACES
@@ -55,24 +64,31 @@ public record OutputSettings(
         .forEach(column -> words(column.group()).withKeys(keys).check(first));
   }
 
-  /** An item's file; a configuration error if the item does not have what the name has. */
+  /**
+   * Returns the path of an item's output file. Throws a configuration error if the item lacks a
+   * column that the path refers to.
+   */
   public Bytes file(ReplacementValues values) {
     return path(file, values);
   }
 
-  /** The same to be read, not to be written. */
+  /**
+   * Returns the path of an item's output file for display. Unlike {@link #file(ReplacementValues)},
+   * it does not fail if a column is missing.
+   */
   public Bytes line(ReplacementValues values) {
     return joined(words(file).readable(values));
   }
 
-  /** The file that must be newer for an item to be run; null to run every item. */
+  /** Returns the path of an item's {@code --when-newer} file, or null if that option is not set. */
   public @Nullable Bytes source(ReplacementValues values) {
     return whenNewer == null ? null : path(whenNewer, values);
   }
 
   private Bytes path(String name, ReplacementValues values) {
     if (columns) {
-      // Alone, braces that name no column fail. Left in a path, they would give items one file.
+      // Expand each placeholder on its own, which fails for an unknown column. Inside the path it
+      // would stay as literal text, and all items would write the same file.
       BRACES.matcher(name).results().forEach(column -> words(column.group()).expand(values));
     }
     return joined(words(name).expand(values));
@@ -82,27 +98,32 @@ public record OutputSettings(
     return Bytes.latin1(words.stream().map(Bytes::latin1).collect(Collectors.joining(" ")));
   }
 
-  /** Of items without columns {1} is all. */
+  /**
+   * Wraps a path as a one-word command, so that its placeholders can be expanded. For items without
+   * columns, {@code {1}} means the whole item.
+   */
   private CommandWords words(String name) {
-    String whole = columns ? name : OF_WHOLE.matcher(name).replaceAll("{$1}");
+    String whole = columns ? name : WHOLE_ITEM_PLACEHOLDER.matcher(name).replaceAll("{$1}");
     return CommandWords.of(List.of(Bytes.utf8(whole)), true, columns);
   }
 
-  /** The same for workers whose files nobody else sees; a configuration error if that cannot be. */
+  /**
+   * Returns a copy that sends the file's content with the result. Throws a configuration error if
+   * the path is absolute or {@code --when-newer} is set.
+   */
   public OutputSettings asSent() {
     refuseIf(
         whenNewer != null,
-        "--when-newer looks at files where the command runs, and there the files of earlier runs"
-            + " are not: they come home with the results. Leave it out.");
+        "--when-newer looks at files where the command runs, and there the files of earlier runs are not: they come home with the results. Leave it out.");
     refuseIf(
         file.startsWith("/"),
-        "--output must not begin with a slash where files come home with the results: they land"
-            + " below the folder in which those are collected.");
+        "--output must not begin with a slash where files come home with the results: they land below the folder in which those are collected.");
     return new OutputSettings(file, null, columns, true);
   }
 
   /**
-   * The same as {@code gleaner worker} takes it, but for the columns; empty where it needs none.
+   * Returns the options that pass these settings to {@code gleaner worker}, except {@code
+   * --columns}. An option that is not needed appears as an empty string.
    */
   Stream<String> workerOptions() {
     return Stream.of(

@@ -11,12 +11,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that say where the servers are. */
+/** The command-line options that locate the broker and the ledger. */
 public class ServerOptions {
   @Option(
       names = "--broker",
       paramLabel = "URI",
-      description = "The broker, amqp(s)://user:password@host:port. Default: $GLEANER_BROKER.")
+      description =
+          "The broker, amqp(s)://user:password@host:port. Default: $GLEANER_BROKER.")
   private @Nullable String broker;
 
   @Option(
@@ -29,13 +30,15 @@ public class ServerOptions {
   @Option(
       names = "--broker-file",
       paramLabel = "FILE",
-      description = "A file that holds the broker's URI. Default: $GLEANER_BROKER_FILE.")
+      description =
+          "A file that holds the broker's URI. Default: $GLEANER_BROKER_FILE.")
   private @Nullable String brokerFile;
 
   @Option(
       names = "--ledger-file",
       paramLabel = "FILE",
-      description = "A file that holds the ledger's URI. Default: $GLEANER_LEDGER_FILE.")
+      description =
+          "A file that holds the ledger's URI. Default: $GLEANER_LEDGER_FILE.")
   private @Nullable String ledgerFile;
 
   @Option(
@@ -44,11 +47,12 @@ public class ServerOptions {
       defaultValue = "0",
       converter = Converters.OfDuration.class,
       description =
-          "How long to wait at the start for configured servers that do not answer yet. Default:"
-              + " not at all.")
+          "How long to wait at the start for configured servers that do not answer yet. Default: not at all.")
   private Duration awaitServers = Duration.ZERO;
 
-  /** The servers that were configured; empty if none was. */
+  /**
+   * Returns the servers configured by options or environment variables, or empty if there are none.
+   */
   public Optional<Endpoints> endpoints(Map<String, String> env) {
     Map<String, @Nullable String> given = new HashMap<>();
     given.put("--broker", broker);
@@ -58,12 +62,12 @@ public class ServerOptions {
     return Endpoints.find(given, env);
   }
 
-  /** The URIs that were given as options: they may hold passwords. */
+  /** Returns the URIs that were given directly on the command line. They may contain passwords. */
   public List<String> uris() {
     return Stream.of(broker, ledger).filter(Objects::nonNull).toList();
   }
 
-  /** How long to wait at the start for servers that do not answer yet. */
+  /** Returns how long to wait at startup for servers that are not reachable yet. */
   public Duration awaitServers() {
     return awaitServers;
   }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Refuses the placeholders of GNU parallel that Gleaner does not have. */
+/** Rejects the placeholders of GNU parallel that Gleaner does not support. */
 final class UnsupportedPlaceholders {
   private static final Pattern PERL = Pattern.compile("(?s)(?<!\\{)\\{=.+?=}");
   private static final Pattern PERL_CODE = Pattern.compile("\\$\\w|\\b(s|y|tr)[/:|#,]|\\w\\(");
@@ -17,7 +17,10 @@ final class UnsupportedPlaceholders {
 
   private UnsupportedPlaceholders() {}
 
-  /** Without a shell, such braces may be another program's, so only Perl code is refused. */
+  /**
+   * Throws a configuration error if the command uses an unsupported placeholder. Without a shell,
+   * such braces may be meant for the program itself, so only obvious Perl code is rejected.
+   */
   static void refuse(List<String> words, boolean shell) {
     String line = String.join(" ", words);
     Matcher perl = PERL.matcher(line);

@@ -1,4 +1,7 @@
-/** Options of command lines that the worker has in common with what starts workers. */
+/**
+ * The command-line options and settings that are shared by the worker and the commands that start
+ * workers.
+ */
 @NullMarked
 package io.gleaner.options;
 

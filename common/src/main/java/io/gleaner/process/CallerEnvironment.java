@@ -19,12 +19,14 @@ import java.util.regex.Pattern;
  */
 public final class CallerEnvironment {
   /**
-   * The environment variable that holds the caller's soft limit on open files. It must be saved because the JVM raises its own soft limit to the hard limit.
+   * The environment variable that holds the caller's soft limit on open files. It must be saved
+   * because the JVM raises its own soft limit to the hard limit.
    */
   public static final String OPEN_FILES = "GLEANER_CALLER_OPEN_FILES";
 
   /**
-   * The environment variable that holds the id of the process that the user started, followed by the file descriptors above 2 that it inherited.
+   * The environment variable that holds the id of the process that the user started, followed by
+   * the file descriptors above 2 that it inherited.
    */
   public static final String DESCRIPTORS = "GLEANER_CALLER_DESCRIPTORS";
 
@@ -54,9 +56,13 @@ public final class CallerEnvironment {
   }
 
   /**
-   * Adjusts the environment of a worker that is started without {@code bin/gleaner}, in the way that script would.
-   * @param variables the variables that the worker gets in addition to the {@linkplain #restore restored} environment; this map is modified
-   * @param javaHandler whether the worker runs the user's Java code, in which case it keeps the user's Java options
+   * Adjusts the environment of a worker that is started without {@code bin/gleaner}, in the way
+   * that script would.
+   *
+   * @param variables the variables that the worker gets in addition to the {@linkplain #restore
+   *     restored} environment; this map is modified
+   * @param javaHandler whether the worker runs the user's Java code, in which case it keeps the
+   *     user's Java options
    */
   public static void prepareForWorker(Map<String, String> variables, boolean javaHandler) {
     prepareForWorker(System.getenv(), variables, javaHandler);
@@ -104,7 +110,9 @@ public final class CallerEnvironment {
   }
 
   /**
-   * Sets the system properties that describe the machine, taking them from the Java options that {@code bin/gleaner} removed. These are trust stores, proxies, temporary folders and the time zone. A property set in {@code GLEANER_JAVA_OPTS} takes precedence.
+   * Sets the system properties that describe the machine, taking them from the Java options that
+   * {@code bin/gleaner} removed. These are trust stores, proxies, temporary folders and the time
+   * zone. A property set in {@code GLEANER_JAVA_OPTS} takes precedence.
    */
   public static void applyMachineProperties() {
     Map<String, String> properties = machineProperties(System.getenv());
@@ -129,7 +137,8 @@ public final class CallerEnvironment {
   }
 
   /**
-   * Extracts machine-related system properties from Java options. This is a separate class so that its patterns are compiled only when there are such options.
+   * Extracts machine-related system properties from Java options. This is a separate class so that
+   * its patterns are compiled only when there are such options.
    */
   private static final class MachineProperties {
     private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*+\"|'[^']*+'|\\S)++");

@@ -9,14 +9,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Finds executable programs on this machine.
- */
+/** Finds executable programs on this machine. */
 public final class Executables {
   private Executables() {}
 
   /**
-   * Returns whether the program exists and is executable. A name without a slash is looked up on the PATH of {@code env}.
+   * Returns whether the program exists and is executable. A name without a slash is looked up on
+   * the PATH of {@code env}.
    */
   public static boolean exists(String program, Map<String, String> env) {
     try {
@@ -29,7 +28,8 @@ public final class Executables {
   }
 
   /**
-   * Returns the first executable file of this name on the PATH of {@code env}. Relative PATH entries are ignored.
+   * Returns the first executable file of this name on the PATH of {@code env}. Relative PATH
+   * entries are ignored.
    */
   public static Optional<Path> onPath(String name, Map<String, String> env) {
     return Stream.of(env.getOrDefault("PATH", "").split(Pattern.quote(File.pathSeparator)))

@@ -10,7 +10,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a command must run in a shell although the user did not ask for one. That is the case if the command is a script in a single string, or calls an exported shell function. A command that can run without a shell never gets one.
+ * Decides whether a command must run in a shell although the user did not ask for one. That is the
+ * case if the command is a script in a single string, or calls an exported shell function. A
+ * command that can run without a shell never gets one.
  */
 public final class ImpliedShell {
   private static final Pattern SYNTAX = Pattern.compile("[\\s|&;<>`]|\\$\\(");
@@ -27,7 +29,8 @@ public final class ImpliedShell {
     }
     String first = command.get(0);
     int assignments = assignments(command, env);
-    // In ['A=1 prog', '{}'] the first word is a script, whereas in ['A=1 2', 'prog'] it sets a variable for prog.
+    // In ['A=1 prog', '{}'] the first word is a script, whereas in ['A=1 2', 'prog'] it sets a
+    // variable for prog.
     if (assignments > 0
         && SPACE.matcher(first).find()
         && !Executables.exists(command.get(assignments), env)) {
@@ -42,7 +45,8 @@ public final class ImpliedShell {
   }
 
   /**
-   * Returns whether the command's syntax alone shows that it needs a shell, regardless of which files exist on the machine.
+   * Returns whether the command's syntax alone shows that it needs a shell, regardless of which
+   * files exist on the machine.
    */
   public static boolean isCertain(List<String> command) {
     String first = command.isEmpty() ? "" : command.get(0);
@@ -64,7 +68,8 @@ public final class ImpliedShell {
   }
 
   /**
-   * Returns whether a word such as {@code rate={}/run} is a path and not an assignment. It is a path if an existing file's name starts with the text before the placeholder.
+   * Returns whether a word such as {@code rate={}/run} is a path and not an assignment. It is a
+   * path if an existing file's name starts with the text before the placeholder.
    */
   private static boolean isInExistingFolder(String word) {
     return word.contains("/")
@@ -73,7 +78,8 @@ public final class ImpliedShell {
   }
 
   /**
-   * Returns whether a word that contains spaces or shell operators could be a program's path once its placeholders are replaced.
+   * Returns whether a word that contains spaces or shell operators could be a program's path once
+   * its placeholders are replaced.
    */
   private static boolean mayBePath(String word, CommandStyle style, Map<String, String> env) {
     Matcher placeholder = Pattern.compile("\\{|" + Pattern.quote(style.item())).matcher(word);
@@ -92,7 +98,8 @@ public final class ImpliedShell {
   }
 
   /**
-   * Returns whether the space in a word is part of a file name, as in {@code {}/my tool}, and does not separate arguments, as in {@code ./{} input} or {@code {1} {2}}.
+   * Returns whether the space in a word is part of a file name, as in {@code {}/my tool}, and does
+   * not separate arguments, as in {@code ./{} input} or {@code {1} {2}}.
    */
   private static boolean spaceInFileName(String word, String outside) {
     return outside.contains("/") && !word.contains("} ") && !word.contains(" {");

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Kills the processes that a dead worker or command left running. They are recognized by an inherited environment variable, such as {@code GLEANER_WORKER=<id>}. This ensures that a worker's processes end before its leases do, and so before its items run again.
+ * Kills the processes that a dead worker or command left running. They are recognized by an
+ * inherited environment variable, such as {@code GLEANER_WORKER=<id>}. This ensures that a worker's
+ * processes end before its leases do, and so before its items run again.
  */
 public final class LeftoverProcesses {
   private static final String WORKER = "GLEANER_WORKER";
@@ -20,7 +22,10 @@ public final class LeftoverProcesses {
   private LeftoverProcesses() {}
 
   /**
-   * Sends SIGKILL to all processes of a worker, except the current process, and repeats until none is left. Does nothing on a system without /proc. Other users' processes are found only when running as root.
+   * Sends SIGKILL to all processes of a worker, except the current process, and repeats until none
+   * is left. Does nothing on a system without /proc. Other users' processes are found only when
+   * running as root.
+   *
    * @return the largest number of processes found in one pass
    * @throws GleanerException a transient error, if some processes are still alive after 10 seconds
    */
@@ -39,11 +44,13 @@ public final class LeftoverProcesses {
   }
 
   /**
-   * Sends SIGKILL to every other process whose environment contains {@code name=value}, and returns how many were found. They may have forked meanwhile, so call this until it returns 0.
+   * Sends SIGKILL to every other process whose environment contains {@code name=value}, and returns
+   * how many were found. They may have forked meanwhile, so call this until it returns 0.
    */
   public static int killOnce(String name, String value) {
     Bytes variable = Bytes.utf8(name + "=" + value);
-    // A ProcessHandle records the start time, so it never kills a new process that reused the pid after the environment was read.
+    // A ProcessHandle records the start time, so it never kills a new process that reused the pid
+    // after the environment was read.
     List<ProcessHandle> found =
         ProcessHandle.allProcesses()
             .filter(process -> !process.equals(ProcessHandle.current()) && has(process, variable))

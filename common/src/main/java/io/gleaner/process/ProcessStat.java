@@ -8,24 +8,25 @@ import java.util.Optional;
 
 /**
  * Fields from a process's {@code /proc/PID/stat} on Linux, which is also available for a zombie.
+ *
  * @param ended whether the process has exited
  * @param group the id of its process group
  * @param foreground the id of the foreground process group of its terminal
  * @param executed whether the process has called exec since it was forked
- * @param startTime the start time, which distinguishes the process from a later one with the same pid
+ * @param startTime the start time, which distinguishes the process from a later one with the same
+ *     pid
  */
 public record ProcessStat(
     boolean ended, long group, long foreground, boolean executed, String startTime) {
   private static final int PF_FORKNOEXEC = 0x40;
 
-  /**
-   * Reads the state of a process, or returns empty if the process or /proc does not exist.
-   */
+  /** Reads the state of a process, or returns empty if the process or /proc does not exist. */
   public static Optional<ProcessStat> of(long pid) {
     try {
       String stat =
           Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);
-      // The fields start after the last ')', because the program name before it may contain spaces and parentheses.
+      // The fields start after the last ')', because the program name before it may contain spaces
+      // and parentheses.
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
       boolean ended = "ZX".contains(fields[0]);
       boolean executed = (Long.parseLong(fields[6]) & PF_FORKNOEXEC) == 0;

@@ -13,7 +13,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.Reporter;
 
 /**
- * Sets up logging for all Gleaner programs: plain messages on standard error. It is configured in code and registered with SLF4J by name, because searching for a provider and a configuration file would open every jar at startup.
+ * Sets up logging for all Gleaner programs: plain messages on standard error. It is configured in
+ * code and registered with SLF4J by name, because searching for a provider and a configuration file
+ * would open every jar at startup.
  */
 public final class ProgramLogging extends LogbackServiceProvider {
   /**
@@ -22,17 +24,17 @@ public final class ProgramLogging extends LogbackServiceProvider {
   static final String LEVEL_PROPERTY = "gleaner.log";
 
   /**
-   * Logback's system property for a configuration file. If the user sets it, that file replaces Gleaner's logging setup.
+   * Logback's system property for a configuration file. If the user sets it, that file replaces
+   * Gleaner's logging setup.
    */
   static final String OTHER_CONFIGURATION = "logback.configurationFile";
 
-  /**
-   * Called by SLF4J through reflection.
-   */
+  /** Called by SLF4J through reflection. */
   public ProgramLogging() {}
 
   /**
-   * Selects this class as the SLF4J provider, unless the user has their own Logback configuration. Call this before the first logger is created.
+   * Selects this class as the SLF4J provider, unless the user has their own Logback configuration.
+   * Call this before the first logger is created.
    */
   public static void install() {
     if (System.getProperty(OTHER_CONFIGURATION) == null) {
@@ -61,12 +63,12 @@ public final class ProgramLogging extends LogbackServiceProvider {
   }
 
   /**
-   * Applies Gleaner's logging setup to programs that use these libraries without calling {@link #install}. Logback discovers this class as a service; without it, Logback would print every debug message.
+   * Applies Gleaner's logging setup to programs that use these libraries without calling {@link
+   * #install}. Logback discovers this class as a service; without it, Logback would print every
+   * debug message.
    */
   public static final class Found extends ContextAwareBase implements Configurator {
-    /**
-     * Called by Logback's service loader.
-     */
+    /** Called by Logback's service loader. */
     public Found() {}
 
     @Override
@@ -80,7 +82,8 @@ public final class ProgramLogging extends LogbackServiceProvider {
   }
 
   /**
-   * Writes each log message to standard error with the prefix "gleaner: " and without a stack trace.
+   * Writes each log message to standard error with the prefix "gleaner: " and without a stack
+   * trace.
    */
   private static final class MessageAppender extends AppenderBase<ILoggingEvent> {
     @Override

@@ -12,21 +12,21 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Recovers this process's arguments as the original bytes. Java decodes the arguments of {@code main} in the locale's charset, which loses any bytes that are invalid in that charset.
+ * Recovers this process's arguments as the original bytes. Java decodes the arguments of {@code
+ * main} in the locale's charset, which loses any bytes that are invalid in that charset.
  */
 public final class RawArguments {
   private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
 
-  /**
-   * Matches the span from the first to the last non-ASCII byte.
-   */
+  /** Matches the span from the first to the last non-ASCII byte. */
   private static final Pattern NOT_ASCII =
       Pattern.compile("[\\x80-\\xff](.*[\\x80-\\xff])?", Pattern.DOTALL);
 
   private RawArguments() {}
 
   /**
-   * Returns the original bytes of {@code decoded}, which must be the last arguments of this process. If they cannot be found in /proc, returns the strings encoded as UTF-8.
+   * Returns the original bytes of {@code decoded}, which must be the last arguments of this
+   * process. If they cannot be found in /proc, returns the strings encoded as UTF-8.
    */
   public static List<Bytes> last(List<String> decoded) {
     return last(all(), decoded);
@@ -42,7 +42,9 @@ public final class RawArguments {
   }
 
   /**
-   * Returns whether {@code decoded} could be the result of decoding {@code raw}. Every locale's charset includes ASCII, so the text before the first and after the last non-ASCII byte must be equal.
+   * Returns whether {@code decoded} could be the result of decoding {@code raw}. Every locale's
+   * charset includes ASCII, so the text before the first and after the last non-ASCII byte must be
+   * equal.
    */
   private static boolean couldDecodeTo(Bytes raw, String decoded) {
     Matcher parts = NOT_ASCII.matcher(raw.latin1());
@@ -65,7 +67,8 @@ public final class RawArguments {
   }
 
   /**
-   * Splits NUL-terminated words, the format of /proc's command lines and of Gleaner's command files.
+   * Splits NUL-terminated words, the format of /proc's command lines and of Gleaner's command
+   * files.
    */
   public static List<Bytes> split(byte[] words) {
     String[] parts = Bytes.wrap(words).latin1().split("\0", -1);
@@ -73,9 +76,7 @@ public final class RawArguments {
     return Arrays.stream(parts).limit(parts.length - 1).map(Bytes::latin1).toList();
   }
 
-  /**
-   * Concatenates words, ending each with a NUL. This is the inverse of {@link #split}.
-   */
+  /** Concatenates words, ending each with a NUL. This is the inverse of {@link #split}. */
   public static byte[] join(List<Bytes> words) {
     String joined = words.stream().map(word -> word.latin1() + "\0").collect(Collectors.joining());
     return Bytes.latin1(joined).array();

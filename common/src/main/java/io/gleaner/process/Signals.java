@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Installs handlers for signals by name. A shutdown hook cannot distinguish signals, so this uses {@code sun.misc.Signal}, through reflection to avoid a compiler warning.
+ * Installs handlers for signals by name. A shutdown hook cannot distinguish signals, so this uses
+ * {@code sun.misc.Signal}, through reflection to avoid a compiler warning.
  */
 public final class Signals {
   /** The signals with which batch schedulers announce that a job is about to be killed. */
@@ -50,7 +51,8 @@ public final class Signals {
   }
 
   /**
-   * Sends the named signal to this process, which must have a handler for it. Returns false if that is not possible in this JVM.
+   * Sends the named signal to this process, which must have a handler for it. Returns false if that
+   * is not possible in this JVM.
    */
   public static boolean raise(String name) {
     try {
@@ -64,7 +66,8 @@ public final class Signals {
   }
 
   /**
-   * Makes SIGUSR1, SIGUSR2 and SIGXCPU, which batch schedulers send before they kill a job, act like SIGTERM. A signal that was set to be ignored when this process started stays ignored.
+   * Makes SIGUSR1, SIGUSR2 and SIGXCPU, which batch schedulers send before they kill a job, act
+   * like SIGTERM. A signal that was set to be ignored when this process started stays ignored.
    */
   public static void stopOnSchedulerWarnings() {
     for (String warning : SCHEDULER_WARNINGS) {

@@ -8,7 +8,8 @@ import java.nio.file.Path;
 /** The machine that this process runs on. */
 public final class ThisHost {
   /**
-   * Returns the host name, with characters that are unsafe in a file name or Redis key replaced by underscores. On Linux this avoids a DNS lookup, which could hang.
+   * Returns the host name, with characters that are unsafe in a file name or Redis key replaced by
+   * underscores. On Linux this avoids a DNS lookup, which could hang.
    */
   public static String name() {
     Path known = Path.of("/proc/sys/kernel/hostname");

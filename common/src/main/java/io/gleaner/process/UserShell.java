@@ -11,9 +11,7 @@ import java.util.stream.Stream;
 public final class UserShell {
   private static final String FUNCTION = "BASH_FUNC_";
 
-  /**
-   * Matches bash syntax that a plain sh rejects or silently interprets differently.
-   */
+  /** Matches bash syntax that a plain sh rejects or silently interprets differently. */
   private static final Pattern BASH_SYNTAX =
       Pattern.compile(
           "[<>]\\(|&>|\\|&|<<<|\\[\\[ |\\w=\\(|(^|\\s)\\$'|\\{\\w+\\.\\.|\\{[\\w.]*,[\\w.,]*}"
@@ -23,7 +21,10 @@ public final class UserShell {
   private UserShell() {}
 
   /**
-   * Returns the name or path of the shell that should run a script. The default is the user's shell (PARALLEL_SHELL or SHELL) if it has POSIX syntax, and otherwise /bin/sh. Bash is used instead if the environment has exported functions, or if the default is sh and the script uses bash syntax.
+   * Returns the name or path of the shell that should run a script. The default is the user's shell
+   * (PARALLEL_SHELL or SHELL) if it has POSIX syntax, and otherwise /bin/sh. Bash is used instead
+   * if the environment has exported functions, or if the default is sh and the script uses bash
+   * syntax.
    */
   public static String choose(String script, Map<String, String> env) {
     String own =

@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Parses just enough of the grammar of sh and bash to determine the context of each placeholder. It does not report syntax errors, because the shell does that when it runs the script.
+ * Parses just enough of the grammar of sh and bash to determine the context of each placeholder. It
+ * does not report syntax errors, because the shell does that when it runs the script.
  */
 final class CommandParser {
   /** Reserved words after which a command may begin. */
@@ -141,7 +142,8 @@ final class CommandParser {
       cases--;
       inCasePattern = false;
     } else if (inCasePattern || inDoubleBrackets) {
-      // In a case pattern or inside [[ ]], the shell could read an unquoted value as an operator, a reserved word or a regular expression.
+      // In a case pattern or inside [[ ]], the shell could read an unquoted value as an operator, a
+      // reserved word or a regular expression.
       joinValues(word);
       word.slots.forEach(slot -> slot.restrict(Unquoted.NOTHING));
       if (inDoubleBrackets) {
@@ -179,7 +181,8 @@ final class CommandParser {
   }
 
   /**
-   * Finishes the current simple command. It marks placeholders that are the program to run, or that the shell evaluates a second time, as in {@code let}, {@code trap} and {@code sh -c}.
+   * Finishes the current simple command. It marks placeholders that are the program to run, or that
+   * the shell evaluates a second time, as in {@code let}, {@code trap} and {@code sh -c}.
    */
   private void endCommand() {
     if (command.isEmpty()) {

@@ -14,7 +14,9 @@ record HereDocument(Token delimiter, boolean stripsTabs) {
   private static final Pattern QUOTE = Pattern.compile("['\"\\\\]");
 
   /**
-   * Reads the here-document's body and its closing delimiter line. The shell expands no variables if the delimiter is quoted, so such a body is rewritten when it contains a placeholder: its text is escaped, and it gets an unquoted delimiter.
+   * Reads the here-document's body and its closing delimiter line. The shell expands no variables
+   * if the delimiter is quoted, so such a body is rewritten when it contains a placeholder: its
+   * text is escaped, and it gets an unquoted delimiter.
    */
   void read(Source in, Token out) {
     StringBuilder lines = new StringBuilder();

@@ -10,7 +10,8 @@ public final class ShellCall {
       Pattern.compile("(r?ba|da|a|[mo]?k|pdk|z|ya|po)?sh(-?[0-9.]+)?");
 
   /**
-   * Wrapper programs that run their remaining arguments as a command. Their own arguments are only options, numbers and assignments.
+   * Wrapper programs that run their remaining arguments as a command. Their own arguments are only
+   * options, numbers and assignments.
    */
   private static final Set<String> PREFIXES =
       words(
@@ -18,7 +19,8 @@ public final class ShellCall {
               + " time timeout");
 
   /**
-   * Programs that run a command given somewhere in their arguments, possibly after operands of their own, such as an image name.
+   * Programs that run a command given somewhere in their arguments, possibly after operands of
+   * their own, such as an image name.
    */
   private static final Set<String> LAUNCHERS =
       words(
@@ -29,7 +31,8 @@ public final class ShellCall {
   private static final Set<String> SCRIPT_TAKERS = words("flock runuser script sg su");
 
   /**
-   * Programs that never start a local shell named in their arguments: they print or search for that text, or send it to another machine.
+   * Programs that never start a local shell named in their arguments: they print or search for that
+   * text, or send it to another machine.
    */
   private static final Set<String> NON_LAUNCHERS = words("echo printf grep egrep rg ssh rsh");
 
@@ -60,7 +63,8 @@ public final class ShellCall {
         return -1;
       }
       int script = isShell(words.get(i)) ? afterOptions(words, i + 1) : -1;
-      // After an unknown program, "sh -c x" may just be three ordinary arguments, so x counts as a script only if it contains shell syntax.
+      // After an unknown program, "sh -c x" may just be three ordinary arguments, so x counts as a
+      // script only if it contains shell syntax.
       if (script >= 0 && (i == first || launcher || SYNTAX.matcher(words.get(script)).find())) {
         return script;
       }
@@ -91,7 +95,8 @@ public final class ShellCall {
   }
 
   /**
-   * Returns whether the words are only wrapper programs and their arguments, followed by the program to run, as in {@code nice timeout 5 PROGRAM}.
+   * Returns whether the words are only wrapper programs and their arguments, followed by the
+   * program to run, as in {@code nice timeout 5 PROGRAM}.
    */
   static boolean runsLastWord(List<String> words) {
     return PREFIXES.contains(name(words.get(0)))

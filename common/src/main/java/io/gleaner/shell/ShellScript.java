@@ -8,21 +8,26 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A POSIX shell script with placeholders, which are replaced so that the shell treats the values as data.
- * <p>A value that contains anything other than letters, digits and {@code ./+-_} is assigned to a variable at the start of the script, and its placeholder expands that variable. So even if the parser misjudges the quoting, the shell never parses a value as code.
- * <p>In all strings of this class, each character represents one byte, except for the {@link #MARKER}.
+ * A POSIX shell script with placeholders, which are replaced so that the shell treats the values as
+ * data.
+ *
+ * <p>A value that contains anything other than letters, digits and {@code ./+-_} is assigned to a
+ * variable at the start of the script, and its placeholder expands that variable. So even if the
+ * parser misjudges the quoting, the shell never parses a value as code.
+ *
+ * <p>In all strings of this class, each character represents one byte, except for the {@link
+ * #MARKER}.
  */
 public final class ShellScript {
-  /**
-   * The private-use character that marks each placeholder in the text of a script.
-   */
+  /** The private-use character that marks each placeholder in the text of a script. */
   public static final char MARKER = '\uE000';
 
   private static final Pattern ASSIGNMENT = Pattern.compile("(?s)[A-Za-z_]\\w*=.*");
   private static final Pattern PLAIN_WORD = Pattern.compile("[\\w@%+:,./\\uE000-]+");
 
   /**
-   * Matches values that are inserted unquoted into the script of {@code sh -c}, for compatibility with earlier releases.
+   * Matches values that are inserted unquoted into the script of {@code sh -c}, for compatibility
+   * with earlier releases.
    */
   private static final Pattern HARMLESS = Pattern.compile("[\\w@%+=:,./\\x80-\\xff-]+");
 
@@ -45,7 +50,9 @@ public final class ShellScript {
   }
 
   /**
-   * Parses a script that the user passes to a shell explicitly, as in {@code sh -c SCRIPT}. In such a script, a placeholder in command position is run as code, so {@code sh -c '{} >log'} runs each item as a command.
+   * Parses a script that the user passes to a shell explicitly, as in {@code sh -c SCRIPT}. In such
+   * a script, a placeholder in command position is run as code, so {@code sh -c '{} >log'} runs
+   * each item as a command.
    */
   public static ShellScript ofShellCall(String text) {
     return new ShellScript(text, true);
@@ -57,7 +64,8 @@ public final class ShellScript {
   }
 
   /**
-   * Quotes a word if necessary, so that a shell reads it literally. The word may contain placeholder markers.
+   * Quotes a word if necessary, so that a shell reads it literally. The word may contain
+   * placeholder markers.
    */
   public static String quote(String word) {
     return PLAIN_WORD.matcher(word).matches() ? word : Slot.Quoting.NONE.literal(word);
@@ -75,7 +83,8 @@ public final class ShellScript {
   }
 
   /**
-   * Returns whether any value at an unquoted placeholder gets quoted, where plain text substitution would have let the shell split or expand it.
+   * Returns whether any value at an unquoted placeholder gets quoted, where plain text substitution
+   * would have let the shell split or expand it.
    */
   public boolean protectsValue(List<Values> values) {
     return slots.stream()
@@ -86,6 +95,7 @@ public final class ShellScript {
 
   /**
    * Returns the script to run, given the values of each placeholder in order.
+   *
    * @throws GleanerException a configuration error, if the shell would evaluate a value as code
    */
   public String toRun(List<Values> values) {
@@ -93,7 +103,8 @@ public final class ShellScript {
   }
 
   /**
-   * Returns a more readable equivalent of {@link #toRun} for display. Values are quoted in place instead of being assigned to variables, where that is safe.
+   * Returns a more readable equivalent of {@link #toRun} for display. Values are quoted in place
+   * instead of being assigned to variables, where that is safe.
    */
   public String toShow(List<Values> values) {
     return render(values, true);
@@ -101,7 +112,8 @@ public final class ShellScript {
 
   private String render(List<Values> values, boolean inPlace) {
     if (commandsAreCode && slots.stream().allMatch(slot -> needsNoQuoting(slot, values))) {
-      // No value needs quoting, so substitute the text directly. This also supports scripts that build a variable name from a value, as in $prefix{}.
+      // No value needs quoting, so substitute the text directly. This also supports scripts that
+      // build a variable name from a value, as in $prefix{}.
       StringBuilder script = new StringBuilder();
       String[] pieces = text.split(String.valueOf(MARKER), -1);
       for (int i = 0; i < pieces.length; i++) {
@@ -131,9 +143,7 @@ public final class ShellScript {
     return commandsAreCode && slot.isCommand && values.verbatim();
   }
 
-  /**
-   * Builds the text of the script for one item.
-   */
+  /** Builds the text of the script for one item. */
   private final class Rendering {
     private final StringBuilder script = new StringBuilder();
     private final Map<String, String> variables = new LinkedHashMap<>();
@@ -146,7 +156,8 @@ public final class ShellScript {
     }
 
     /**
-     * Appends a part to the script. While a word is repeated once per value, {@code repetition} is the index of the current value; otherwise it is -1.
+     * Appends a part to the script. While a word is repeated once per value, {@code repetition} is
+     * the index of the current value; otherwise it is -1.
      */
     void write(Part part, int repetition) {
       if (part instanceof Part.Text source) {
@@ -181,7 +192,8 @@ public final class ShellScript {
     }
 
     /**
-     * Returns the text that replaces a placeholder. {@code nested} is true inside the script of a nested shell, which cannot see the outer script's variables.
+     * Returns the text that replaces a placeholder. {@code nested} is true inside the script of a
+     * nested shell, which cannot see the outer script's variables.
      */
     private String replacement(Slot slot, Values own, boolean nested) {
       if (isCode(slot, own, commandsAreCode || nested)) {
@@ -208,8 +220,7 @@ public final class ShellScript {
       if (nested && (slot.needsVariable || slot.rewritten)) {
         GleanerException.refuseIf(
             !HARMLESS.matcher(value).matches(),
-            "the item was not run: a second shell in the command would take its spaces or quotes"
-                + " for code. Pass it to that shell as an argument: sh -c '... \"$1\"' sh {}");
+            "the item was not run: a second shell in the command would take its spaces or quotes for code. Pass it to that shell as an argument: sh -c '... \"$1\"' sh {}");
         return value;
       }
       if (nested || (inPlace && !slot.needsVariable)) {
@@ -220,7 +231,8 @@ public final class ShellScript {
     }
 
     String assignments() {
-      // An exported function runs in another process, so the variables that it reads must be exported too.
+      // An exported function runs in another process, so the variables that it reads must be
+      // exported too.
       String start = text.contains("export -f") ? "export " : "";
       return variables.isEmpty()
           ? ""

@@ -5,7 +5,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of one placeholder in a script, with its shell context. The parser sets the fields as it discovers that context.
+ * The position of one placeholder in a script, with its shell context. The parser sets the fields
+ * as it discovers that context.
  */
 final class Slot implements Part {
   /** The quoting that is in force at a placeholder. */
@@ -26,15 +27,14 @@ final class Slot implements Part {
     }
 
     /**
-     * Returns shell text that expands the variable under this quoting, without word splitting or globbing.
+     * Returns shell text that expands the variable under this quoting, without word splitting or
+     * globbing.
      */
     String reference(String variable) {
       return before + "${" + variable + "}" + after;
     }
 
-    /**
-     * Returns the value escaped so that the shell reads it literally under this quoting.
-     */
+    /** Returns the value escaped so that the shell reads it literally under this quoting. */
     String literal(String value) {
       return switch (this) {
         case NONE -> "'" + SINGLE.literal(value) + "'";
@@ -48,7 +48,8 @@ final class Slot implements Part {
   }
 
   /**
-   * The set of values that can be inserted at a placeholder as they are, without quoting or escaping.
+   * The set of values that can be inserted at a placeholder as they are, without quoting or
+   * escaping.
    */
   enum Unquoted {
     PLAIN("[\\w./+-]+"),
@@ -67,7 +68,8 @@ final class Slot implements Part {
   }
 
   /**
-   * The set of values that are allowed at a placeholder. In some contexts, such as arithmetic, the shell evaluates a value however it is quoted, so other values are rejected.
+   * The set of values that are allowed at a placeholder. In some contexts, such as arithmetic, the
+   * shell evaluates a value however it is quoted, so other values are rejected.
    */
   enum Accepted {
     ANYTHING("(?s).*", ""),
@@ -89,14 +91,13 @@ final class Slot implements Part {
 
     void require(String value) {
       if (this != ANYTHING && !pattern.matcher(value).matches()) {
-        throw GleanerException.configuration("the item was not run: it would stand in " + refusal);
+        throw GleanerException.configuration(
+            "the item was not run: it would stand in " + refusal);
       }
     }
   }
 
-  /**
-   * The zero-based position of this placeholder among those of the script.
-   */
+  /** The zero-based position of this placeholder among those of the script. */
   final int index;
 
   final Quoting quoting;
@@ -104,37 +105,38 @@ final class Slot implements Part {
   Accepted accepted = Accepted.ANYTHING;
 
   /**
-   * Whether the value must be passed in a variable, because shells differ in how they read quoted text in this context.
+   * Whether the value must be passed in a variable, because shells differ in how they read quoted
+   * text in this context.
    */
   boolean needsVariable;
 
   /**
-   * Whether the parser has rewritten the text around this placeholder, so that its quoting no longer matches the original script.
+   * Whether the parser has rewritten the text around this placeholder, so that its quoting no
+   * longer matches the original script.
    */
   boolean rewritten;
 
-  /**
-   * Whether multiple values are joined into one word at this placeholder, as in an assignment.
-   */
+  /** Whether multiple values are joined into one word at this placeholder, as in an assignment. */
   boolean joinsValues;
 
-  /**
-   * Whether this placeholder is the entire first word of a command.
-   */
+  /** Whether this placeholder is the entire first word of a command. */
   boolean startsCommand;
 
   /**
-   * Whether this placeholder names the program to run: it is the first word of a command, or the last word after a wrapper such as {@code nice}.
+   * Whether this placeholder names the program to run: it is the first word of a command, or the
+   * last word after a wrapper such as {@code nice}.
    */
   boolean isCommand;
 
   /**
-   * Whether this placeholder's word is directly followed by {@code <} or {@code >}. The shell would read an unquoted number there as a file descriptor.
+   * Whether this placeholder's word is directly followed by {@code <} or {@code >}. The shell would
+   * read an unquoted number there as a file descriptor.
    */
   boolean beforeRedirection;
 
   /**
-   * The same placeholder as a nested shell sees it, if it is inside a script such as that of {@code sh -c}. It is null otherwise.
+   * The same placeholder as a nested shell sees it, if it is inside a script such as that of {@code
+   * sh -c}. It is null otherwise.
    */
   @Nullable Slot inner;
 
@@ -144,7 +146,8 @@ final class Slot implements Part {
   }
 
   /**
-   * Limits the values that can be inserted without quoting. The stricter of the old and the new limit applies.
+   * Limits the values that can be inserted without quoting. The stricter of the old and the new
+   * limit applies.
    */
   void restrict(Unquoted limit) {
     if (limit.compareTo(unquoted) > 0) {
@@ -152,9 +155,7 @@ final class Slot implements Part {
     }
   }
 
-  /**
-   * Limits the values that are allowed at this placeholder, unless a limit is already set.
-   */
+  /** Limits the values that are allowed at this placeholder, unless a limit is already set. */
   void restrict(Accepted limit) {
     if (accepted == Accepted.ANYTHING) {
       accepted = limit;

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
  */
 final class Source {
   /**
-   * The character that {@link #peek} returns outside the text. It cannot occur in a script, whose characters represent bytes.
+   * The character that {@link #peek} returns outside the text. It cannot occur in a script, whose
+   * characters represent bytes.
    */
   static final char END = '\uFFFF';
 
@@ -28,7 +29,8 @@ final class Source {
   }
 
   /**
-   * Returns a cursor for text that is parsed separately, such as a here-document. Its placeholders are added to this cursor's list.
+   * Returns a cursor for text that is parsed separately, such as a here-document. Its placeholders
+   * are added to this cursor's list.
    */
   Source piece(String piece) {
     return new Source(piece, slots);
@@ -50,9 +52,7 @@ final class Source {
     return text.startsWith(prefix, at);
   }
 
-  /**
-   * Returns the length of the pattern's match at the cursor, or 0 if it does not match there.
-   */
+  /** Returns the length of the pattern's match at the cursor, or 0 if it does not match there. */
   int lengthOf(Pattern pattern) {
     Matcher match = pattern.matcher(text).region(at, text.length());
     return match.lookingAt() ? match.end() - at : 0;
@@ -73,7 +73,8 @@ final class Source {
   }
 
   /**
-   * Consumes the placeholder marker at the cursor, creates a slot for it, and adds the slot to the token.
+   * Consumes the placeholder marker at the cursor, creates a slot for it, and adds the slot to the
+   * token.
    */
   Slot takeSlot(Token token, Slot.Quoting quoting) {
     at++;
@@ -84,7 +85,8 @@ final class Source {
   }
 
   /**
-   * Returns whether an arithmetic expression starts {@code ahead} characters after the cursor. That is the case if "((" is closed by "))"; otherwise it opens two subshells.
+   * Returns whether an arithmetic expression starts {@code ahead} characters after the cursor. That
+   * is the case if "((" is closed by "))"; otherwise it opens two subshells.
    */
   boolean isArithmetic(int ahead) {
     if (!text.startsWith("((", at + ahead)) {

@@ -5,19 +5,16 @@ import java.util.List;
 
 /** Collects the parts of a word, or of a whole script, while it is parsed. */
 final class Token {
-  /**
-   * The placeholders in this word, excluding those inside a command substitution.
-   */
+  /** The placeholders in this word, excluding those inside a command substitution. */
   final List<Slot> slots = new ArrayList<>();
 
   /**
-   * The word after quote removal. Each placeholder appears as a marker, and each shell expansion as the letter x.
+   * The word after quote removal. Each placeholder appears as a marker, and each shell expansion as
+   * the letter x.
    */
   final StringBuilder value = new StringBuilder();
 
-  /**
-   * The word as the user typed it. It is empty until the whole word has been parsed.
-   */
+  /** The word as the user typed it. It is empty until the whole word has been parsed. */
   String source = "";
 
   private final List<Part> parts = new ArrayList<>();
@@ -38,9 +35,7 @@ final class Token {
     value.append(ShellScript.MARKER);
   }
 
-  /**
-   * Returns the slots that were added after the first {@code count}.
-   */
+  /** Returns the slots that were added after the first {@code count}. */
   List<Slot> slotsSince(int count) {
     return slots.subList(count, slots.size());
   }
@@ -56,7 +51,8 @@ final class Token {
   }
 
   /**
-   * Replaces this token's parts with the given text. The change also affects any word that {@link #toWord} has already returned.
+   * Replaces this token's parts with the given text. The change also affects any word that {@link
+   * #toWord} has already returned.
    */
   void replace(String source) {
     parts.clear();

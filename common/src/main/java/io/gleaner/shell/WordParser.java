@@ -59,7 +59,8 @@ final class WordParser {
       } else if (WORD_ENDS.indexOf(c) >= 0) {
         break;
       } else if (c == MARKER) {
-        // After an opening brace or bracket, as in {1..N} and [N], dots and dashes are special, so only digits may stay unquoted.
+        // After an opening brace or bracket, as in {1..N} and [N], dots and dashes are special, so
+        // only digits may stay unquoted.
         in.takeSlot(out, Quoting.NONE).restrict(inBrackets ? Unquoted.DIGITS : Unquoted.PLAIN);
       } else {
         inBrackets |= c == '{' || c == '[';
@@ -82,7 +83,8 @@ final class WordParser {
   /** Reads one character, quoted string or expansion outside quotes. */
   private void unquoted() {
     if (in.peek() == '\\' && in.peek(1) == MARKER) {
-      // Drop a backslash before a placeholder. It would only escape the value's first character, and the value is quoted anyway.
+      // Drop a backslash before a placeholder. It would only escape the value's first character,
+      // and the value is quoted anyway.
       in.at++;
       in.takeSlot(out, Quoting.NONE).rewritten = true;
     } else if (in.peek() == '\\') {
@@ -129,7 +131,8 @@ final class WordParser {
       quoted(Quoting.HERE_DOCUMENT);
     }
     for (Slot slot : in.slots.subList(slots, in.slots.size())) {
-      // A value inserted as text could contain the delimiter line and end the here-document, even inside quotes, so it must go in a variable.
+      // A value inserted as text could contain the delimiter line and end the here-document, even
+      // inside quotes, so it must go in a variable.
       slot.needsVariable = true;
       slot.restrict(Unquoted.NOTHING);
     }
@@ -209,7 +212,8 @@ final class WordParser {
       out.append(in.take(1));
     } else {
       String name = in.take(in.lengthOf(NAME));
-      // Put braces around a variable name that a placeholder follows, so that the value does not become part of the name.
+      // Put braces around a variable name that a placeholder follows, so that the value does not
+      // become part of the name.
       out.append(in.peek() == MARKER && !name.isEmpty() ? "{" + name + "}" : name);
     }
   }
@@ -220,7 +224,8 @@ final class WordParser {
   }
 
   /**
-   * Reads a command substitution in backquotes. If it contains a placeholder, it is rewritten as {@code $(…)}, which needs no second level of escaping.
+   * Reads a command substitution in backquotes. If it contains a placeholder, it is rewritten as
+   * {@code $(…)}, which needs no second level of escaping.
    */
   private void backquoted(Quoting quoting) {
     String escapable = quoting == Quoting.DOUBLE ? "\\`$\"" : "\\`$";
@@ -255,7 +260,8 @@ final class WordParser {
   }
 
   /**
-   * Reads from an opening bracket to the matching closing one. The shell evaluates the text between them, so placeholders there allow only the {@code accepted} values.
+   * Reads from an opening bracket to the matching closing one. The shell evaluates the text between
+   * them, so placeholders there allow only the {@code accepted} values.
    */
   private void evaluated(char open, char close, Accepted accepted) {
     int slots = out.slots.size();

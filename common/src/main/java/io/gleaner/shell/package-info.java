@@ -1,5 +1,6 @@
 /**
- * Substitutes values into POSIX shell scripts in such a way that the shell treats them as data and not as code.
+ * Substitutes values into POSIX shell scripts in such a way that the shell treats them as data and
+ * not as code.
  */
 @NullMarked
 package io.gleaner.shell;

@@ -26,24 +26,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The CronJob controller, modelled on Kubernetes 1.36. It compares a CronJob's spec with the observed Jobs and returns the actions to take. Reconciling again when nothing has changed produces no actions, though it may repeat events.
+ * The CronJob controller, modelled on Kubernetes 1.36. It compares a CronJob's spec with the
+ * observed Jobs and returns the actions to take. Reconciling again when nothing has changed
+ * produces no actions, though it may repeat events.
  */
 public final class CronJobReconciler {
   /**
-   * The annotation that records the time for which a Job was scheduled. Kubernetes calls it {@code CronJobScheduledTimestampAnnotation}.
+   * The annotation that records the time for which a Job was scheduled. Kubernetes calls it {@code
+   * CronJobScheduledTimestampAnnotation}.
    */
   static final String SCHEDULED_TIMESTAMP = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
-  /**
-   * Formats times like Go's {@code time.RFC1123Z}, which Kubernetes uses in event messages.
-   */
+  /** Formats times like Go's {@code time.RFC1123Z}, which Kubernetes uses in event messages. */
   private static final DateTimeFormatter RFC1123 =
       DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss Z", Locale.ENGLISH)
           .withZone(ZoneOffset.UTC);
 
-  /**
-   * Orders Jobs by start time and then by name. Jobs that never started come last.
-   */
+  /** Orders Jobs by start time and then by name. Jobs that never started come last. */
   private static final Comparator<ObservedJob> OLDEST_FIRST =
       comparing(ObservedJob::startTime, nullsLast(naturalOrder())).thenComparing(ObservedJob::name);
 
@@ -71,8 +70,12 @@ public final class CronJobReconciler {
 
   /**
    * Computes the CronJob's next status, and the actions and events that go with it.
-   * @param status the status from the previous reconciliation, or {@link CronJobStatus#NEW} for the first
-   * @param observed every Job that the CronJob owns, and any other Job whose name the CronJob might use. The list must already reflect all actions returned earlier, or a Job that was just created is reported as missing.
+   *
+   * @param status the status from the previous reconciliation, or {@link CronJobStatus#NEW} for the
+   *     first
+   * @param observed every Job that the CronJob owns, and any other Job whose name the CronJob might
+   *     use. The list must already reflect all actions returned earlier, or a Job that was just
+   *     created is reported as missing.
    */
   public static CronJobDecision reconcile(
       CronJob cronJob, CronJobStatus status, List<ObservedJob> observed, Instant now) {
@@ -83,7 +86,8 @@ public final class CronJobReconciler {
     List<ObservedJob> own = observed.stream().filter(ObservedJob::controlled).toList();
     trimHistory(own, State.COMPLETE, spec.successfulJobsHistoryLimit());
     trimHistory(own, State.FAILED, spec.failedJobsHistoryLimit());
-    // This includes the Jobs just selected for deletion, because their results still affect the status.
+    // This includes the Jobs just selected for deletion, because their results still affect the
+    // status.
     own.forEach(this::updateStatusFrom);
     Set<String> existing = own.stream().map(ObservedJob::name).collect(Collectors.toSet());
     List<String> missing = active.stream().filter(name -> !existing.contains(name)).toList();
@@ -97,7 +101,10 @@ public final class CronJobReconciler {
   }
 
   /**
-   * Returns the delay until the next reconciliation after spec.schedule or spec.timeZone has changed. As in Kubernetes, that reconciliation is not immediate but happens at the next time of the new schedule, and the caller should keep any timer that is already set. The result is empty if the schedule is invalid or has no next time.
+   * Returns the delay until the next reconciliation after spec.schedule or spec.timeZone has
+   * changed. As in Kubernetes, that reconciliation is not immediate but happens at the next time of
+   * the new schedule, and the caller should keep any timer that is already set. The result is empty
+   * if the schedule is invalid or has no next time.
    */
   public static Optional<Duration> afterScheduleChange(
       CronJob cronJob, CronJobStatus status, Instant now) {
@@ -119,25 +126,22 @@ public final class CronJobReconciler {
     addEvent(Reason.SUCCESSFUL_DELETE, name);
   }
 
-  /**
-   * Deletes the oldest Jobs in the given final state, keeping at most {@code limit} of them.
-   */
+  /** Deletes the oldest Jobs in the given final state, keeping at most {@code limit} of them. */
   private void trimHistory(List<ObservedJob> jobs, State ended, int limit) {
     List<ObservedJob> kept =
         jobs.stream().filter(job -> job.state() == ended).sorted(OLDEST_FIRST).toList();
     kept.subList(0, Math.max(0, kept.size() - limit)).forEach(job -> delete(job.name()));
   }
 
-  /**
-   * Updates the list of active Jobs and lastSuccessfulTime from one observed Job.
-   */
+  /** Updates the list of active Jobs and lastSuccessfulTime from one observed Job. */
   private void updateStatusFrom(ObservedJob job) {
     if (job.state() != State.UNFINISHED) {
       if (active.remove(job.name())) {
         addEvent(Reason.SAW_COMPLETED_JOB, job.name(), job.state().text());
       }
     } else if (!active.contains(job.name())) {
-      // As in Kubernetes, the Job is not added to the active list, so a manually started Job never blocks a scheduled one.
+      // As in Kubernetes, the Job is not added to the active list, so a manually started Job never
+      // blocks a scheduled one.
       addEvent(Reason.UNEXPECTED_JOB, job.name());
     }
     Instant completed = job.completionTime();
@@ -148,7 +152,8 @@ public final class CronJobReconciler {
   }
 
   /**
-   * Returns the parsed schedule, or empty if the CronJob is suspended or its schedule or time zone is invalid. The order of the checks determines which event is reported.
+   * Returns the parsed schedule, or empty if the CronJob is suspended or its schedule or time zone
+   * is invalid. The order of the checks determines which event is reported.
    */
   private Optional<Schedule> schedule() {
     String timeZone = spec.timeZone();
@@ -165,13 +170,15 @@ public final class CronJobReconciler {
     try {
       return Optional.of(spec.due(cronJob.localZone()));
     } catch (IllegalArgumentException e) {
-      addEvent(Reason.UNPARSEABLE_SCHEDULE, quoted(spec.schedule()), String.valueOf(e.getMessage()));
+      addEvent(
+          Reason.UNPARSEABLE_SCHEDULE, quoted(spec.schedule()), String.valueOf(e.getMessage()));
       return Optional.empty();
     }
   }
 
   /**
-   * Starts the Job that is due, if the starting deadline and the concurrency policy allow it. Returns the delay until the next reconciliation, or empty if no timer is needed.
+   * Starts the Job that is due, if the starting deadline and the concurrency policy allow it.
+   * Returns the delay until the next reconciliation, or empty if no timer is needed.
    */
   private Optional<Duration> start(Schedule schedule) {
     MissedStarts missed = MissedStarts.find(cronJob, lastScheduleTime, schedule, now, true);
@@ -184,7 +191,8 @@ public final class CronJobReconciler {
       if (missed.areTooMany()) {
         addEvent(Reason.TOO_MANY_MISSED_TIMES);
       }
-      // The name contains the scheduled minute. As in Kubernetes, two times in the same minute (possible with "@every 30s") get the same name.
+      // The name contains the scheduled minute. As in Kubernetes, two times in the same minute
+      // (possible with "@every 30s") get the same name.
       String name = cronJob.name() + "-" + due.getEpochSecond() / 60;
       boolean running = active.contains(name) || due.equals(lastScheduleTime);
       if (!isTooLate(due) && !running && applyConcurrencyPolicy() && !start(name, due)) {
@@ -204,7 +212,8 @@ public final class CronJobReconciler {
   }
 
   /**
-   * Applies the concurrency policy. Replace deletes the active Jobs, and Forbid makes this method return false while a Job is active.
+   * Applies the concurrency policy. Replace deletes the active Jobs, and Forbid makes this method
+   * return false while a Job is active.
    */
   private boolean applyConcurrencyPolicy() {
     if (spec.concurrencyPolicy() == ConcurrencyPolicy.REPLACE) {
@@ -218,14 +227,17 @@ public final class CronJobReconciler {
   }
 
   /**
-   * Creates the Job for a scheduled time and marks it active. Returns false if a Job that this CronJob does not own already has the name; Kubernetes then sets no timer and waits for the next change.
+   * Creates the Job for a scheduled time and marks it active. Returns false if a Job that this
+   * CronJob does not own already has the name; Kubernetes then sets no timer and waits for the next
+   * change.
    */
   private boolean start(String name, Instant due) {
     boolean deleted = actions.contains(new CronJobAction.Delete(name));
     Optional<ObservedJob> sameName =
         observed.stream().filter(job -> job.name().equals(name) && !deleted).findFirst();
     if (sameName.isEmpty()) {
-      // The annotation gives the time in the CronJob's timeZone, or in UTC (the empty zone name) if there is none.
+      // The annotation gives the time in the CronJob's timeZone, or in UTC (the empty zone name) if
+      // there is none.
       String timeZone = spec.timeZone() == null ? "" : spec.timeZone();
       var zone = ScheduleParser.zone(timeZone, cronJob.localZone()).orElse(ZoneOffset.UTC);
       String time = DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(due.atZone(zone));
@@ -234,7 +246,8 @@ public final class CronJobReconciler {
     } else if (!sameName.get().controlled()) {
       return false;
     }
-    // If our own Job of this name already exists but was missing from the status, it is only added to the status.
+    // If our own Job of this name already exists but was missing from the status, it is only added
+    // to the status.
     active.add(name);
     lastScheduleTime = due;
     return true;

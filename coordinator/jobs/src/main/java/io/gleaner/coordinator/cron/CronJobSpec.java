@@ -9,10 +9,14 @@ import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of Kubernetes' CronJobSpec, with the same names. The Job template is omitted because the reconciler never reads it.
- * @param schedule five cron fields or a macro such as {@code @daily}, as accepted by {@link ScheduleParser#parse}
+ * The fields of Kubernetes' CronJobSpec, with the same names. The Job template is omitted because
+ * the reconciler never reads it.
+ *
+ * @param schedule five cron fields or a macro such as {@code @daily}, as accepted by {@link
+ *     ScheduleParser#parse}
  * @param timeZone the time zone of the schedule, or null to use {@link CronJob#localZone}
- * @param startingDeadlineSeconds how many seconds after its scheduled time a Job may still start, or null for no limit
+ * @param startingDeadlineSeconds how many seconds after its scheduled time a Job may still start,
+ *     or null for no limit
  */
 public record CronJobSpec(
     String schedule,
@@ -22,16 +26,13 @@ public record CronJobSpec(
     boolean suspend,
     int successfulJobsHistoryLimit,
     int failedJobsHistoryLimit) {
-  /**
-   * What to do when a Job is due while an earlier one is still running.
-   */
+  /** What to do when a Job is due while an earlier one is still running. */
   public enum ConcurrencyPolicy implements KubernetesWord {
-    /**
-     * The new Job runs concurrently with the earlier ones.
-     */
+    /** The new Job runs concurrently with the earlier ones. */
     ALLOW,
     /**
-     * The new Job does not start while an earlier one is running. It starts afterwards if its scheduled time is still the most recent one.
+     * The new Job does not start while an earlier one is running. It starts afterwards if its
+     * scheduled time is still the most recent one.
      */
     FORBID,
     REPLACE
@@ -48,7 +49,9 @@ public record CronJobSpec(
       @Nullable Integer failedJobsHistoryLimit) {}
 
   /**
-   * Reads the {@code spec} of a batch/v1 CronJob and fills in Kubernetes' defaults. A malformed spec causes the same exception as in {@link GoJson#read}. Values are not checked here but in {@link CronJobValidation}.
+   * Reads the {@code spec} of a batch/v1 CronJob and fills in Kubernetes' defaults. A malformed
+   * spec causes the same exception as in {@link GoJson#read}. Values are not checked here but in
+   * {@link CronJobValidation}.
    */
   public static CronJobSpec read(JsonNode sent) {
     SentCronJobSpec spec = GoJson.read("spec", sent, SentCronJobSpec.class);
@@ -56,7 +59,8 @@ public record CronJobSpec(
         requireNonNullElse(spec.schedule, ""),
         spec.timeZone,
         spec.startingDeadlineSeconds,
-        // Validation rejects an unknown policy. If one gets here, it is treated as Allow, as in Kubernetes' controller.
+        // Validation rejects an unknown policy. If one gets here, it is treated as Allow, as in
+        // Kubernetes' controller.
         KubernetesWord.of(ConcurrencyPolicy.values(), String.valueOf(spec.concurrencyPolicy))
             .orElse(ConcurrencyPolicy.ALLOW),
         requireNonNullElse(spec.suspend, false),
@@ -66,6 +70,7 @@ public record CronJobSpec(
 
   /**
    * Parses this CronJob's schedule.
+   *
    * @param localZone the time zone to use if the spec names none
    * @throws IllegalArgumentException with the API server's message, if the schedule is invalid
    */
@@ -73,13 +78,15 @@ public record CronJobSpec(
     if (timeZone == null) {
       return ScheduleParser.parse(schedule, localZone);
     }
-    // Kubernetes prefixes the schedule with "TZ=zone ", which makes its parser ignore leading white space. Trimming has the same effect.
+    // Kubernetes prefixes the schedule with "TZ=zone ", which makes its parser ignore leading white
+    // space. Trimming has the same effect.
     String text = namesZone() ? schedule : ScheduleParser.trim(schedule);
     return ScheduleParser.parse(text, ScheduleParser.zone(timeZone, localZone).orElse(localZone));
   }
 
   /**
-   * Returns whether the schedule text contains its own time zone, given with {@code TZ=} or {@code CRON_TZ=}.
+   * Returns whether the schedule text contains its own time zone, given with {@code TZ=} or {@code
+   * CRON_TZ=}.
    */
   boolean namesZone() {
     return schedule.contains("TZ");

@@ -11,17 +11,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The status of a CronJob, with the field names of Kubernetes' CronJobStatus.
- * @param active the names of the Jobs that were started and have not been seen to finish, oldest first
- * @param lastScheduleTime the scheduled time of the most recently started Job, or null if none has been started
+ *
+ * @param active the names of the Jobs that were started and have not been seen to finish, oldest
+ *     first
+ * @param lastScheduleTime the scheduled time of the most recently started Job, or null if none has
+ *     been started
  */
 public record CronJobStatus(
     List<String> active, @Nullable Instant lastScheduleTime, @Nullable Instant lastSuccessfulTime) {
   /** The status of a CronJob that was never reconciled. */
   public static final CronJobStatus NEW = new CronJobStatus(List.of(), null, null);
 
-  /**
-   * Converts this status to JSON in Kubernetes' format.
-   */
+  /** Converts this status to JSON in Kubernetes' format. */
   public ObjectNode json() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     if (!active.isEmpty()) {
@@ -35,9 +36,7 @@ public record CronJobStatus(
     return json;
   }
 
-  /**
-   * Parses JSON produced by {@link #json}. An empty object yields the status of a new CronJob.
-   */
+  /** Parses JSON produced by {@link #json}. An empty object yields the status of a new CronJob. */
   public static CronJobStatus read(JsonNode json) {
     return new CronJobStatus(
         json.path("active").valueStream().map(job -> job.path("name").asText()).toList(),

@@ -11,11 +11,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates a CronJob and reports the same errors, in the same order, as {@code ValidateCronJobCreate} and {@code ValidateCronJobUpdate} of Kubernetes 1.36. The Job template is not checked here.
+ * Validates a CronJob and reports the same errors, in the same order, as {@code
+ * ValidateCronJobCreate} and {@code ValidateCronJobUpdate} of Kubernetes 1.36. The Job template is
+ * not checked here.
  */
 public final class CronJobValidation {
   /**
-   * A Job's name may have 63 characters, and the CronJob appends 11 to its own name: a hyphen and up to ten digits for the scheduled minute.
+   * A Job's name may have 63 characters, and the CronJob appends 11 to its own name: a hyphen and
+   * up to ten digits for the scheduled minute.
    */
   private static final int MAX_NAME_LENGTH = 52;
 
@@ -34,7 +37,8 @@ public final class CronJobValidation {
   }
 
   /**
-   * Returns the validation errors of a new CronJob, or an empty list if it is valid. A malformed spec causes the same exception as in {@link GoJson#read}.
+   * Returns the validation errors of a new CronJob, or an empty list if it is valid. A malformed
+   * spec causes the same exception as in {@link GoJson#read}.
    */
   public static List<ValidationError> ofNew(String name, JsonNode sent) {
     CronJobValidation validation = new CronJobValidation(sent, null);
@@ -46,7 +50,10 @@ public final class CronJobValidation {
   }
 
   /**
-   * Returns the validation errors of an update to a CronJob. Three problems are tolerated if the CronJob already had them: a name that is too long, a time zone inside the schedule, and a time zone that is no longer known. A malformed spec causes the same exception as in {@link GoJson#read}.
+   * Returns the validation errors of an update to a CronJob. Three problems are tolerated if the
+   * CronJob already had them: a name that is too long, a time zone inside the schedule, and a time
+   * zone that is no longer known. A malformed spec causes the same exception as in {@link
+   * GoJson#read}.
    */
   public static List<ValidationError> ofChanged(CronJobSpec before, JsonNode sent) {
     CronJobValidation validation = new CronJobValidation(sent, before);

@@ -6,7 +6,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduled times that have passed since a CronJob last started a Job. This follows {@code mostRecentScheduleTime} in Kubernetes' controller.
+ * The scheduled times that have passed since a CronJob last started a Job. This follows {@code
+ * mostRecentScheduleTime} in Kubernetes' controller.
+ *
  * @param mostRecent the latest of those times, or null if none has passed
  * @param areTooMany whether more than about 100 times have passed, which deserves a warning
  * @param neverDue whether the schedule has no further time, as with 31 February
@@ -15,19 +17,22 @@ import org.jspecify.annotations.Nullable;
 record MissedStarts(
     @Nullable Instant mostRecent, boolean areTooMany, boolean neverDue, Instant searchFrom) {
   /**
-   * The cap on the seconds that {@link #after} adds. A thousand years is longer than any real deadline, and cannot overflow an Instant.
+   * The cap on the seconds that {@link #after} adds. A thousand years is longer than any real
+   * deadline, and cannot overflow an Instant.
    */
   private static final long MAX_SECONDS = Duration.ofDays(365_000).toSeconds();
 
   private static final int MAX_MISSED_STARTS = 100;
 
   /**
-   * An extra delay on each timer, so that the scheduled time has really passed even if the clock was set back slightly. Kubernetes calls it {@code nextScheduleDelta}.
+   * An extra delay on each timer, so that the scheduled time has really passed even if the clock
+   * was set back slightly. Kubernetes calls it {@code nextScheduleDelta}.
    */
   private static final Duration TIMER_MARGIN = Duration.ofMillis(100);
 
   /**
-   * Finds the scheduled times between the last started Job, or else the CronJob's creation, and now. If {@code withDeadline} is true, times older than startingDeadlineSeconds are ignored.
+   * Finds the scheduled times between the last started Job, or else the CronJob's creation, and
+   * now. If {@code withDeadline} is true, times older than startingDeadlineSeconds are ignored.
    */
   static MissedStarts find(
       CronJob cronJob,
@@ -52,7 +57,9 @@ record MissedStarts(
           ? new MissedStarts(null, false, true, now)
           : new MissedStarts(first, false, false, first);
     }
-    // Years of scheduled times may have passed, so they are not enumerated. Their number is estimated from the first interval, and the search starts one interval before the estimated last time.
+    // Years of scheduled times may have passed, so they are not enumerated. Their number is
+    // estimated from the first interval, and the search starts one interval before the estimated
+    // last time.
     long interval = Duration.between(first, second).toSeconds();
     long number = Duration.between(first, now).toSeconds() / interval + 1;
     Instant mostRecent = null;
@@ -66,7 +73,8 @@ record MissedStarts(
   }
 
   /**
-   * Returns the delay until the next scheduled time, or empty if there is none. As in Kubernetes' {@code nextScheduleTimeDuration}, the starting deadline is ignored.
+   * Returns the delay until the next scheduled time, or empty if there is none. As in Kubernetes'
+   * {@code nextScheduleTimeDuration}, the starting deadline is ignored.
    */
   static Optional<Duration> untilNext(
       CronJob cronJob, @Nullable Instant lastScheduleTime, Schedule schedule, Instant now) {
@@ -78,7 +86,8 @@ record MissedStarts(
   }
 
   /**
-   * Adds a positive or negative number of seconds to a time. The amount is capped at a thousand years to avoid overflow.
+   * Adds a positive or negative number of seconds to a time. The amount is capped at a thousand
+   * years to avoid overflow.
    */
   static Instant after(Instant time, long seconds) {
     return time.plusSeconds(Math.max(-MAX_SECONDS, Math.min(MAX_SECONDS, seconds)));

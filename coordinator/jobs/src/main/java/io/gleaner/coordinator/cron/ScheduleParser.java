@@ -18,7 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses a cron schedule like {@code ParseStandard} of the Go library robfig/cron v3. Error messages match those of that library and of Go's standard library.
+ * Parses a cron schedule like {@code ParseStandard} of the Go library robfig/cron v3. Error
+ * messages match those of that library and of Go's standard library.
  */
 final class ScheduleParser {
   private static final String EVERY = "@every ";
@@ -43,7 +44,8 @@ final class ScheduleParser {
           "h", 3_600_000_000_000L);
 
   /**
-   * Zone names that are in the IANA database but that the JDK omits, or that an older JDK does not know yet.
+   * Zone names that are in the IANA database but that the JDK omits, or that an older JDK does not
+   * know yet.
    */
   private static final Map<String, ZoneId> ZONES_MISSING_FROM_JDK =
       Map.of(
@@ -57,21 +59,21 @@ final class ScheduleParser {
           "Factory", ZoneOffset.UTC,
           "America/Coyhaique", ZoneOffset.ofHours(-3));
 
-  /**
-   * Matches white space as defined by Go's {@code unicode.IsSpace}.
-   */
+  /** Matches white space as defined by Go's {@code unicode.IsSpace}. */
   private static final Pattern BLANKS = Pattern.compile("\\p{IsWhite_Space}+");
 
   private static final Pattern OUTER_BLANKS =
       Pattern.compile("\\A\\p{IsWhite_Space}+|\\p{IsWhite_Space}+\\z");
 
   /**
-   * Matches one component of a duration, such as {@code 30m}. Both the number and the unit may be empty.
+   * Matches one component of a duration, such as {@code 30m}. Both the number and the unit may be
+   * empty.
    */
   private static final Pattern DURATION_COMPONENT = Pattern.compile("([0-9.]*)([^0-9.]*)");
 
   /**
-   * The range of one cron field. {@code names} lists the names of its values, separated by spaces and starting with the lowest value.
+   * The range of one cron field. {@code names} lists the names of its values, separated by spaces
+   * and starting with the lowest value.
    */
   private record Field(int lowest, int highest, String names) {}
 
@@ -84,7 +86,9 @@ final class ScheduleParser {
           new Field(0, 6, "sun mon tue wed thu fri sat"));
 
   /**
-   * Parses a schedule that consists of five fields or a macro. An optional prefix {@code TZ=name} or {@code CRON_TZ=name} overrides {@code zone}.
+   * Parses a schedule that consists of five fields or a macro. An optional prefix {@code TZ=name}
+   * or {@code CRON_TZ=name} overrides {@code zone}.
+   *
    * @throws IllegalArgumentException with the API server's message for the first error
    */
   static Schedule parse(String text, ZoneId zone) {
@@ -102,7 +106,8 @@ final class ScheduleParser {
   }
 
   /**
-   * Looks up a time zone in the IANA database, like Go's {@code time.LoadLocation}. The name "Local" yields {@code local}, and an unknown name yields an empty result.
+   * Looks up a time zone in the IANA database, like Go's {@code time.LoadLocation}. The name
+   * "Local" yields {@code local}, and an unknown name yields an empty result.
    */
   static Optional<ZoneId> zone(String name, ZoneId local) {
     if (name.equals("Local")) {
@@ -111,12 +116,12 @@ final class ScheduleParser {
     // ZoneId.of alone would also accept offsets and Java-specific names, which Go rejects.
     boolean known =
         !name.startsWith("SystemV/") && ZoneRulesProvider.getAvailableZoneIds().contains(name);
-    return known ? Optional.of(ZoneId.of(name)) : Optional.ofNullable(ZONES_MISSING_FROM_JDK.get(name));
+    return known
+        ? Optional.of(ZoneId.of(name))
+        : Optional.ofNullable(ZONES_MISSING_FROM_JDK.get(name));
   }
 
-  /**
-   * Returns Go's error message for an unknown time zone name.
-   */
+  /** Returns Go's error message for an unknown time zone name. */
   static String unknownZone(String name) {
     boolean outside = name.contains("..") || name.startsWith("/") || name.startsWith("\\");
     return outside ? "time: invalid location name" : "unknown time zone " + name;
@@ -128,9 +133,7 @@ final class ScheduleParser {
     }
   }
 
-  /**
-   * Removes leading and trailing white space, like Go's {@code strings.TrimSpace}.
-   */
+  /** Removes leading and trailing white space, like Go's {@code strings.TrimSpace}. */
   static String trim(String text) {
     return OUTER_BLANKS.matcher(text).replaceAll("");
   }
@@ -154,10 +157,12 @@ final class ScheduleParser {
   }
 
   /**
-   * Parses one cron field into a bit set of its values. A field is a comma-separated list of stars, values and ranges, each with an optional step.
+   * Parses one cron field into a bit set of its values. A field is a comma-separated list of stars,
+   * values and ranges, each with an optional step.
    */
   private static long field(String text, Field field) {
-    // Empty list elements are skipped, so a field that has only commas is accepted but never matches.
+    // Empty list elements are skipped, so a field that has only commas is accepted but never
+    // matches.
     return Arrays.stream(text.split(",", -1))
         .filter(part -> !part.isEmpty())
         .mapToLong(part -> part(part, field))
@@ -200,11 +205,10 @@ final class ScheduleParser {
     return named >= 0 ? named + field.lowest : number(text);
   }
 
-  /**
-   * Parses a non-negative integer, with the error messages of Go's {@code strconv.Atoi}.
-   */
+  /** Parses a non-negative integer, with the error messages of Go's {@code strconv.Atoi}. */
   private static long number(String text) {
-    String errorPrefix = "failed to parse int from " + text + ": strconv.Atoi: parsing " + quoted(text);
+    String errorPrefix =
+        "failed to parse int from " + text + ": strconv.Atoi: parsing " + quoted(text);
     must(text.matches("[+-]?[0-9]+"), errorPrefix + ": invalid syntax");
     BigInteger number = new BigInteger(text);
     must(number.bitLength() < Long.SIZE, errorPrefix + ": value out of range");
@@ -213,7 +217,8 @@ final class ScheduleParser {
   }
 
   /**
-   * Parses a duration such as {@code 1h30m}, {@code 1.5h} or {@code -2s}, like Go's {@code time.ParseDuration}.
+   * Parses a duration such as {@code 1h30m}, {@code 1.5h} or {@code -2s}, like Go's {@code
+   * time.ParseDuration}.
    */
   private static Duration duration(String schedule, String text) {
     boolean negative = text.startsWith("-");

@@ -1,5 +1,6 @@
 /**
- * The CronJob controller: pure functions that parse schedules and decide which Jobs a CronJob creates and deletes.
+ * The CronJob controller: pure functions that parse schedules and decide which Jobs a CronJob
+ * creates and deletes.
  */
 @NullMarked
 package io.gleaner.coordinator.cron;

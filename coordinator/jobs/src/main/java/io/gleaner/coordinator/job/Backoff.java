@@ -9,14 +9,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The delay before new workers start after a worker has failed. It is 10 s after the first failure and doubles with each further one, up to 10 min. It delays every start, not only the replacement's, and is measured from the end of the worker that failed last.
- * @param failures the number of workers that failed since the last success, including those that the failure policy ignores
+ * The delay before new workers start after a worker has failed. It is 10 s after the first failure
+ * and doubles with each further one, up to 10 min. It delays every start, not only the
+ * replacement's, and is measured from the end of the worker that failed last.
+ *
+ * @param failures the number of workers that failed since the last success, including those that
+ *     the failure policy ignores
  * @param lastFailure when the last of those workers ended, or null if none has failed
  */
 public record Backoff(int failures, @Nullable Instant lastFailure) {
-  /**
-   * The state without any failure, in which no start is delayed.
-   */
+  /** The state without any failure, in which no start is delayed. */
   public static final Backoff NONE = new Backoff(0, null);
 
   private static final Duration INITIAL_DELAY = Duration.ofSeconds(10);
@@ -25,7 +27,8 @@ public record Backoff(int failures, @Nullable Instant lastFailure) {
   private static final Duration MAX_RESTART_DELAY = Duration.ofMinutes(5);
 
   /**
-   * Returns this back-off updated with workers that have just ended. A success resets it, so only failures after the last success count.
+   * Returns this back-off updated with workers that have just ended. A success resets it, so only
+   * failures after the last success count.
    */
   Backoff after(List<ObservedWorker> succeeded, List<ObservedWorker> failed) {
     Backoff before = succeeded.isEmpty() ? this : NONE;
@@ -38,7 +41,10 @@ public record Backoff(int failures, @Nullable Instant lastFailure) {
   }
 
   /**
-   * Returns how long to wait before a failed program is restarted inside the same worker. As with a kubelet, the first restart is immediate, the second waits 10 s, and the delay then doubles up to 5 min.
+   * Returns how long to wait before a failed program is restarted inside the same worker. As with a
+   * kubelet, the first restart is immediate, the second waits 10 s, and the delay then doubles up
+   * to 5 min.
+   *
    * @param restarts the number of consecutive restarts so far, at least 0
    * @param ran how long the program ran; after a run of 10 min or more, the restart is immediate
    */
@@ -47,15 +53,14 @@ public record Backoff(int failures, @Nullable Instant lastFailure) {
     return restarts == 0 || ranLongEnough ? Duration.ZERO : delay(restarts, MAX_RESTART_DELAY);
   }
 
-  /**
-   * Returns the earliest time at which another worker may start, or null if there is no delay.
-   */
+  /** Returns the earliest time at which another worker may start, or null if there is no delay. */
   @Nullable Instant nextStartAt() {
     return lastFailure == null ? null : lastFailure.plus(delay(failures, MAX_DELAY));
   }
 
   /**
-   * Returns 10 s for the first failure, doubled for each further failure and capped at {@code maxDelay}.
+   * Returns 10 s for the first failure, doubled for each further failure and capped at {@code
+   * maxDelay}.
    */
   private static Duration delay(int failures, Duration maxDelay) {
     Duration delay = INITIAL_DELAY.multipliedBy(1L << Math.min(failures - 1, 10));

@@ -9,43 +9,40 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A set of completion indexes, stored and printed as ranges such as {@code 0,1,4-7}. Its memory use depends on the number of gaps, not on the number of indexes.
+ * A set of completion indexes, stored and printed as ranges such as {@code 0,1,4-7}. Its memory use
+ * depends on the number of gaps, not on the number of indexes.
+ *
  * @param ranges the ranges in increasing order; no two are adjacent or overlap
  */
 public record IndexRanges(List<Range> ranges) {
-  /**
-   * The empty set.
-   */
+  /** The empty set. */
   public static final IndexRanges NONE = new IndexRanges(List.of());
 
-  /**
-   * The indexes from {@code first} to {@code last}, both inclusive.
-   */
+  /** The indexes from {@code first} to {@code last}, both inclusive. */
   public record Range(int first, int last) {
     private String text() {
       return first == last ? "" + first : first + (last == first + 1 ? "," : "-") + last;
     }
   }
 
-  /**
-   * Returns the set of the given indexes, which may be in any order.
-   */
+  /** Returns the set of the given indexes, which may be in any order. */
   public static IndexRanges of(Collection<Integer> indexes) {
     return NONE.with(new IndexRanges(indexes.stream().map(i -> new Range(i, i)).toList()));
   }
 
-  /**
-   * Parses the format that {@link #text} produces.
-   */
+  /** Parses the format that {@link #text} produces. */
   @JsonCreator
   public static IndexRanges parse(String text) {
     return parse(text, Integer.MAX_VALUE);
   }
 
   /**
-   * Parses and validates indexes that a user wrote in a manifest, like Kubernetes' {@code validateIndexesFormat}.
+   * Parses and validates indexes that a user wrote in a manifest, like Kubernetes' {@code
+   * validateIndexesFormat}.
+   *
    * @param completions the number of indexes in the Job; every index must be below it
-   * @throws IllegalArgumentException with the API server's message, if the text is malformed or an index is too large or out of order
+   * @throws IllegalArgumentException with the API server's message, if the text is malformed or an
+   *     index is too large or out of order
    */
   public static IndexRanges parse(String text, int completions) {
     List<Range> ranges = new ArrayList<>();
@@ -90,9 +87,7 @@ public record IndexRanges(List<Range> ranges) {
     throw new IllegalArgumentException(problem + TextNode.valueOf(text));
   }
 
-  /**
-   * Returns the union of this set and {@code other}.
-   */
+  /** Returns the union of this set and {@code other}. */
   public IndexRanges with(IndexRanges other) {
     List<Range> sorted = new ArrayList<>(ranges);
     sorted.addAll(other.ranges);
@@ -109,9 +104,7 @@ public record IndexRanges(List<Range> ranges) {
     return new IndexRanges(List.copyOf(merged));
   }
 
-  /**
-   * Returns the subset of indexes that are less than {@code bound}.
-   */
+  /** Returns the subset of indexes that are less than {@code bound}. */
   public IndexRanges below(int bound) {
     return new IndexRanges(
         ranges.stream()
@@ -120,29 +113,24 @@ public record IndexRanges(List<Range> ranges) {
             .toList());
   }
 
-  /**
-   * Returns the number of indexes in this set.
-   */
+  /** Returns the number of indexes in this set. */
   public int total() {
     return ranges.stream().mapToInt(range -> range.last - range.first + 1).sum();
   }
 
-  /**
-   * Returns whether this set contains the index.
-   */
+  /** Returns whether this set contains the index. */
   public boolean has(int index) {
     return ranges.stream().anyMatch(range -> range.first <= index && index <= range.last);
   }
 
-  /**
-   * Returns the number of indexes that are in both this set and {@code other}.
-   */
+  /** Returns the number of indexes that are in both this set and {@code other}. */
   public int overlap(IndexRanges other) {
     return total() + other.total() - with(other).total();
   }
 
   /**
-   * Returns the lowest indexes below {@code bound} that are not in this set, at most {@code count} of them.
+   * Returns the lowest indexes below {@code bound} that are not in this set, at most {@code count}
+   * of them.
    */
   public List<Integer> missing(int count, int bound) {
     List<Integer> missing = new ArrayList<>();
@@ -159,7 +147,8 @@ public record IndexRanges(List<Range> ranges) {
   }
 
   /**
-   * Formats this set like Kubernetes' {@code status.completedIndexes}. A range of two indexes is written as {@code 0,1}, not {@code 0-1}.
+   * Formats this set like Kubernetes' {@code status.completedIndexes}. A range of two indexes is
+   * written as {@code 0,1}, not {@code 0-1}.
    */
   public String text() {
     return ranges.stream().map(Range::text).collect(Collectors.joining(","));

@@ -8,7 +8,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The reason why a Job ends. It is first recorded as the condition FailureTarget or SuccessCriteriaMet, and becomes Failed or Complete once the last worker has ended.
+ * The reason why a Job ends. It is first recorded as the condition FailureTarget or
+ * SuccessCriteriaMet, and becomes Failed or Complete once the last worker has ended.
  */
 record JobEnding(boolean isFailure, String reason, String message) {
   private static Optional<JobEnding> failure(boolean applies, String reason, String message) {
@@ -16,7 +17,8 @@ record JobEnding(boolean isFailure, String reason, String message) {
   }
 
   /**
-   * Returns the reason why the Job ends before it has reached its completions, if there is one. When several reasons apply, the first in this method wins.
+   * Returns the reason why the Job ends before it has reached its completions, if there is one.
+   * When several reasons apply, the first in this method wins.
    */
   static Optional<JobEnding> early(JobRound round) {
     return announced(round, ConditionType.SUCCESS_CRITERIA_MET)
@@ -29,7 +31,8 @@ record JobEnding(boolean isFailure, String reason, String message) {
   }
 
   /**
-   * Returns the ending that an earlier reconciliation recorded as a condition of this type. A recorded ending is never withdrawn.
+   * Returns the ending that an earlier reconciliation recorded as a condition of this type. A
+   * recorded ending is never withdrawn.
    */
   private static Optional<JobEnding> announced(JobRound round, ConditionType type) {
     boolean failure = type == ConditionType.FAILURE_TARGET;
@@ -37,15 +40,21 @@ record JobEnding(boolean isFailure, String reason, String message) {
   }
 
   /**
-   * Records this ending in the Job's conditions. The final condition, Failed or Complete, is added only when all workers have ended and no other work is pending.
+   * Records this ending in the Job's conditions. The final condition, Failed or Complete, is added
+   * only when all workers have ended and no other work is pending.
    */
   void addConditions(JobRound round, boolean otherWorkPending) {
     ConditionType first =
         isFailure ? ConditionType.FAILURE_TARGET : ConditionType.SUCCESS_CRITERIA_MET;
     round.setCondition(first, true, reason, message);
-    // Kubernetes' API server rejects a finished Job that has no start time, so a suspended Job must be resumed before it can finish.
-    if (!otherWorkPending && round.remaining == 0 && round.terminating == 0 && round.startTime != null) {
-      round.setCondition(isFailure ? ConditionType.FAILED : ConditionType.COMPLETE, true, reason, message);
+    // Kubernetes' API server rejects a finished Job that has no start time, so a suspended Job must
+    // be resumed before it can finish.
+    if (!otherWorkPending
+        && round.remaining == 0
+        && round.terminating == 0
+        && round.startTime != null) {
+      round.setCondition(
+          isFailure ? ConditionType.FAILED : ConditionType.COMPLETE, true, reason, message);
     }
   }
 
@@ -59,10 +68,12 @@ record JobEnding(boolean isFailure, String reason, String message) {
   }
 
   /**
-   * Returns a failure if the failed workers, or the restarts inside running workers, have used up backoffLimit.
+   * Returns a failure if the failed workers, or the restarts inside running workers, have used up
+   * backoffLimit.
    */
   private static Optional<JobEnding> byBackoffLimit(JobRound round) {
-    // Restarts are summed over the workers that have not ended. Restarts fail the Job when they reach the limit, whereas failed workers must exceed it.
+    // Restarts are summed over the workers that have not ended. Restarts fail the Job when they
+    // reach the limit, whereas failed workers must exceed it.
     int restarts =
         round.workers.stream()
             .filter(worker -> round.spec.restartPolicy() == RestartPolicy.ON_FAILURE)
@@ -77,7 +88,8 @@ record JobEnding(boolean isFailure, String reason, String message) {
   }
 
   /**
-   * Returns a failure if activeDeadlineSeconds have passed since the Job started or was last resumed.
+   * Returns a failure if activeDeadlineSeconds have passed since the Job started or was last
+   * resumed.
    */
   private static Optional<JobEnding> byDeadline(JobRound round) {
     Long seconds = round.spec.activeDeadlineSeconds();
@@ -90,7 +102,8 @@ record JobEnding(boolean isFailure, String reason, String message) {
   }
 
   /**
-   * Returns a failure if more than maxFailedIndexes indexes have failed, or if all indexes have finished and at least one has failed.
+   * Returns a failure if more than maxFailedIndexes indexes have failed, or if all indexes have
+   * finished and at least one has failed.
    */
   private static Optional<JobEnding> byFailedIndexes(JobRound round) {
     int failed = round.failedIndexes == null ? 0 : round.failedIndexes.total();
@@ -104,7 +117,8 @@ record JobEnding(boolean isFailure, String reason, String message) {
   }
 
   /**
-   * Returns a success if the succeeded indexes satisfy a rule of the successPolicy. The remaining workers are then stopped.
+   * Returns a success if the succeeded indexes satisfy a rule of the successPolicy. The remaining
+   * workers are then stopped.
    */
   private static Optional<JobEnding> bySuccessPolicy(JobRound round) {
     return Optional.ofNullable(round.spec.successPolicy())
@@ -114,7 +128,8 @@ record JobEnding(boolean isFailure, String reason, String message) {
   }
 
   /**
-   * Returns a success if no worker is active and the required number of workers have succeeded. A work queue, which sets no completions, requires one.
+   * Returns a success if no worker is active and the required number of workers have succeeded. A
+   * work queue, which sets no completions, requires one.
    */
   static Optional<JobEnding> byCompletions(JobRound round) {
     int completions = Objects.requireNonNullElse(round.spec.completions(), 1);

@@ -8,15 +8,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The Job controller, modelled on Kubernetes 1.36. It compares a Job's spec with the observed workers and returns the actions to take. Reconciling again when nothing has changed produces no actions.
+ * The Job controller, modelled on Kubernetes 1.36. It compares a Job's spec with the observed
+ * workers and returns the actions to take. Reconciling again when nothing has changed produces no
+ * actions.
  */
 public final class JobReconciler {
   private JobReconciler() {}
 
   /**
    * Computes the Job's next status and the actions to take.
-   * @param status the status from the previous reconciliation, or {@link JobStatus#NEW} for the first
-   * @param observed the Job's workers in the order in which they were started. Workers that have ended and are in {@link JobStatus#settled} may be omitted. The list must already reflect all actions returned earlier, or a worker is started or stopped twice.
+   *
+   * @param status the status from the previous reconciliation, or {@link JobStatus#NEW} for the
+   *     first
+   * @param observed the Job's workers in the order in which they were started. Workers that have
+   *     ended and are in {@link JobStatus#settled} may be omitted. The list must already reflect
+   *     all actions returned earlier, or a worker is started or stopped twice.
    * @param now the current time, from the same clock as the workers' start and end times
    */
   public static JobDecision reconcile(
@@ -25,11 +31,18 @@ public final class JobReconciler {
   }
 
   /**
-   * Computes the Job's next status and the actions to take, like {@link #reconcile(JobSpec, JobStatus, List, Instant)}.
-   * @param otherWorkPending true while the caller has work left apart from the workers; the Job is not marked Complete or Failed until it is false
+   * Computes the Job's next status and the actions to take, like {@link #reconcile(JobSpec,
+   * JobStatus, List, Instant)}.
+   *
+   * @param otherWorkPending true while the caller has work left apart from the workers; the Job is
+   *     not marked Complete or Failed until it is false
    */
   public static JobDecision reconcile(
-      JobSpec spec, JobStatus status, List<ObservedWorker> observed, boolean otherWorkPending, Instant now) {
+      JobSpec spec,
+      JobStatus status,
+      List<ObservedWorker> observed,
+      boolean otherWorkPending,
+      Instant now) {
     if (!spec.isManagedHere() || status.isFinished()) {
       return applyTtl(spec, status, now);
     }
@@ -57,7 +70,8 @@ public final class JobReconciler {
   }
 
   /**
-   * Updates the Suspended condition and the start time. This is called only for a Job that is not ending.
+   * Updates the Suspended condition and the start time. This is called only for a Job that is not
+   * ending.
    */
   private static void updateSuspension(JobRound round) {
     if (round.spec.suspend()) {
@@ -70,7 +84,9 @@ public final class JobReconciler {
   }
 
   /**
-   * Decides what to do with a Job that has finished or belongs to another controller. A finished Job is deleted ttlSecondsAfterFinished after its final condition was set; otherwise nothing changes.
+   * Decides what to do with a Job that has finished or belongs to another controller. A finished
+   * Job is deleted ttlSecondsAfterFinished after its final condition was set; otherwise nothing
+   * changes.
    */
   private static JobDecision applyTtl(JobSpec spec, JobStatus status, Instant now) {
     Integer seconds = spec.ttlSecondsAfterFinished();

@@ -28,20 +28,20 @@ final class JobRound {
 
   @Nullable Instant startTime;
 
-  /**
-   * The number of workers that will be active once the actions have been carried out.
-   */
+  /** The number of workers that will be active once the actions have been carried out. */
   int remaining;
 
   int terminating;
 
   /**
-   * The number of succeeded workers, or of succeeded indexes in an Indexed Job, including those first seen in this reconciliation.
+   * The number of succeeded workers, or of succeeded indexes in an Indexed Job, including those
+   * first seen in this reconciliation.
    */
   int succeeded;
 
   /**
-   * The number of failures counted in {@code status.failed}. In contrast, {@link #failures} also includes failed workers that are not settled yet.
+   * The number of failures counted in {@code status.failed}. In contrast, {@link #failures} also
+   * includes failed workers that are not settled yet.
    */
   int failed;
 
@@ -51,7 +51,8 @@ final class JobRound {
   Backoff backoff;
 
   /**
-   * Maps an index to its last failed worker, which is not counted until its replacement has started.
+   * Maps an index to its last failed worker, which is not counted until its replacement has
+   * started.
    */
   final Map<Integer, ObservedWorker> awaitingReplacement = new HashMap<>();
 
@@ -95,7 +96,8 @@ final class JobRound {
             conditions,
             backoff,
             settled);
-    Optional<Duration> after = Optional.ofNullable(nextReconcileAt).map(time -> Duration.between(now, time));
+    Optional<Duration> after =
+        Optional.ofNullable(nextReconcileAt).map(time -> Duration.between(now, time));
     return new JobDecision(status, List.copyOf(actions), after);
   }
 
@@ -104,7 +106,8 @@ final class JobRound {
   }
 
   /**
-   * Sets a condition. If the condition already has this status, it is left unchanged and keeps its transition time.
+   * Sets a condition. If the condition already has this status, it is left unchanged and keeps its
+   * transition time.
    */
   void setCondition(ConditionType type, boolean status, String reason, String message) {
     JobCondition wanted = new JobCondition(type, status, reason, message, now);
@@ -119,7 +122,8 @@ final class JobRound {
   }
 
   /**
-   * Marks a worker as accounted for, so that later reconciliations do not count it. Returns false if it was already marked.
+   * Marks a worker as accounted for, so that later reconciliations do not count it. Returns false
+   * if it was already marked.
    */
   boolean settle(ObservedWorker worker) {
     return settled.add(worker.id());
@@ -138,7 +142,8 @@ final class JobRound {
   }
 
   /**
-   * Returns whether {@code time} is in the future. If it is, this also schedules the next reconciliation for no later than that time.
+   * Returns whether {@code time} is in the future. If it is, this also schedules the next
+   * reconciliation for no later than that time.
    */
   boolean waitsFor(Instant time) {
     boolean inFuture = now.isBefore(time);

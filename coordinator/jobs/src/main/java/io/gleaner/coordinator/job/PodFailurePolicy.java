@@ -11,12 +11,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules that decide how a failed worker affects its Job. This is Kubernetes' {@code spec.podFailurePolicy}.
- * @param rules the first matching rule decides; if none matches, the failure counts against the back-off limit
+ * Rules that decide how a failed worker affects its Job. This is Kubernetes' {@code
+ * spec.podFailurePolicy}.
+ *
+ * @param rules the first matching rule decides; if none matches, the failure counts against the
+ *     back-off limit
  */
 public record PodFailurePolicy(List<Rule> rules) {
   /**
-   * The policy for Gleaner's own workers. Exit codes 2 (wrong usage) and 3 (Job failed) fail the Job, because a new worker would end in the same way. A worker that stopped gracefully (75) or was disrupted is replaced without being counted.
+   * The policy for Gleaner's own workers. Exit codes 2 (wrong usage) and 3 (Job failed) fail the
+   * Job, because a new worker would end in the same way. A worker that stopped gracefully (75) or
+   * was disrupted is replaced without being counted.
    */
   public static final PodFailurePolicy OF_WORKERS =
       new PodFailurePolicy(
@@ -32,7 +37,8 @@ public record PodFailurePolicy(List<Rule> rules) {
   record Match(Action action, String message) {}
 
   /**
-   * Returns the first rule that matches a failed worker. The result is empty if no rule matches or the worker is not in the Failed phase.
+   * Returns the first rule that matches a failed worker. The result is empty if no rule matches or
+   * the worker is not in the Failed phase.
    */
   Optional<Match> match(ObservedWorker worker) {
     for (int i = 0; i < rules.size() && worker.phase() instanceof Failed failed; i++) {
@@ -46,32 +52,28 @@ public record PodFailurePolicy(List<Rule> rules) {
     return Optional.empty();
   }
 
-  /**
-   * What the controller does when a rule matches a failed worker.
-   */
+  /** What the controller does when a rule matches a failed worker. */
   public enum Action implements KubernetesWord {
     /**
-     * The failure does not count against any limit, but it still lengthens the back-off before the replacement.
+     * The failure does not count against any limit, but it still lengthens the back-off before the
+     * replacement.
      */
     IGNORE,
     FAIL_JOB,
-    /**
-     * The worker's index fails at once, without retries. This requires backoffLimitPerIndex.
-     */
+    /** The worker's index fails at once, without retries. This requires backoffLimitPerIndex. */
     FAIL_INDEX,
     COUNT
   }
 
-  /**
-   * Whether a rule matches the listed exit codes or all other exit codes.
-   */
+  /** Whether a rule matches the listed exit codes or all other exit codes. */
   public enum Operator implements KubernetesWord {
     IN,
     NOT_IN
   }
 
   /**
-   * A rule that matches either exit codes or pod conditions. In a rule on conditions, {@code onExitCodes} is null; in a rule on exit codes, {@code onPodConditions} is empty.
+   * A rule that matches either exit codes or pod conditions. In a rule on conditions, {@code
+   * onExitCodes} is null; in a rule on exit codes, {@code onPodConditions} is empty.
    */
   public record Rule(
       Action action, @Nullable OnExitCodes onExitCodes, List<PodCondition> onPodConditions) {
@@ -79,9 +81,7 @@ public record PodFailurePolicy(List<Rule> rules) {
       onPodConditions = onPodConditions == null ? List.of() : onPodConditions;
     }
 
-    /**
-     * Returns a rule that matches the exit codes of any container.
-     */
+    /** Returns a rule that matches the exit codes of any container. */
     public static Rule exitCodes(Action action, Operator operator, Integer... values) {
       return new Rule(action, new OnExitCodes(null, operator, List.of(values)), List.of());
     }
@@ -106,6 +106,7 @@ public record PodFailurePolicy(List<Rule> rules) {
 
   /**
    * The exit codes that a rule matches. Exit code 0 never matches.
+   *
    * @param containerName the container whose exit code is checked, or null for any container
    */
   public record OnExitCodes(

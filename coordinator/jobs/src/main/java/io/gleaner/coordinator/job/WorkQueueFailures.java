@@ -6,27 +6,33 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The ways in which a work queue treats failed workers differently from a Kubernetes Job. A worker that dies while it holds items is excused, that is, not counted as failed, because one of the items may have killed it. It is counted later if none of them did. The caller excuses a worker by hiding it from the {@link JobReconciler} or by adding it to {@link JobStatus#settled}.
+ * The ways in which a work queue treats failed workers differently from a Kubernetes Job. A worker
+ * that dies while it holds items is excused, that is, not counted as failed, because one of the
+ * items may have killed it. It is counted later if none of them did. The caller excuses a worker by
+ * hiding it from the {@link JobReconciler} or by adding it to {@link JobStatus#settled}.
  */
 public final class WorkQueueFailures {
   private WorkQueueFailures() {}
 
   /**
-   * Returns whether a failed worker may be left uncounted. It may not if it matches a FailJob rule of the failure policy.
+   * Returns whether a failed worker may be left uncounted. It may not if it matches a FailJob rule
+   * of the failure policy.
    */
   public static boolean mayExcuse(JobSpec spec, ObservedWorker worker) {
     return !spec.matches(worker, Action.FAIL_JOB);
   }
 
   /**
-   * Returns whether the worker matches an Ignore rule of the failure policy, so that its failure is never counted.
+   * Returns whether the worker matches an Ignore rule of the failure policy, so that its failure is
+   * never counted.
    */
   public static boolean isIgnored(JobSpec spec, ObservedWorker worker) {
     return spec.matches(worker, Action.IGNORE);
   }
 
   /**
-   * Returns a status with {@code workers} more failures, for workers that were left uncounted when they died. They have already been replaced, so the back-off does not change.
+   * Returns a status with {@code workers} more failures, for workers that were left uncounted when
+   * they died. They have already been replaced, so the back-off does not change.
    */
   public static JobStatus count(JobStatus status, int workers) {
     return new JobStatus(
@@ -45,7 +51,8 @@ public final class WorkQueueFailures {
   }
 
   /**
-   * Returns a message that tells the user about a back-off delay, if one began with this reconciliation.
+   * Returns a message that tells the user about a back-off delay, if one began with this
+   * reconciliation.
    */
   public static Optional<String> newWait(
       JobSpec spec, JobStatus before, JobStatus after, Instant now) {

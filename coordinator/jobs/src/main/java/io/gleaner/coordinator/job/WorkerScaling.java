@@ -14,9 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides how many workers a Job should have, which ones to stop, and when to start new ones.
- */
+/** Decides how many workers a Job should have, which ones to stop, and when to start new ones. */
 final class WorkerScaling {
   private static final Comparator<ObservedWorker> STOP_ORDER =
       Comparator.comparing((ObservedWorker worker) -> !worker.isPending())
@@ -25,16 +23,15 @@ final class WorkerScaling {
           .thenComparing(ObservedWorker::createdAt, reverseOrder())
           .thenComparing(ObservedWorker::index, nullsLast(reverseOrder()));
 
-  /**
-   * Stops surplus workers or starts missing ones, but never does both in one reconciliation.
-   */
+  /** Stops surplus workers or starts missing ones, but never does both in one reconciliation. */
   static void scale(JobRound round) {
     int active = round.active.size();
     int wanted = round.spec.suspend() ? 0 : wanted(round, active);
     List<ObservedWorker> surplus = surplus(round, active - wanted);
     for (ObservedWorker worker : surplus) {
       round.stop(worker);
-      // The controller stops this worker on purpose, so its exit must not count as a success or failure.
+      // The controller stops this worker on purpose, so its exit must not count as a success or
+      // failure.
       round.settle(worker);
     }
     int held = round.spec.replacesOnlyEnded() ? round.terminating : 0;
@@ -57,7 +54,8 @@ final class WorkerScaling {
       int left = Math.max(0, completions - round.succeeded);
       return Math.min(left, round.spec.parallelism());
     }
-    // In a work queue, the first success means that the queue is empty, and the other workers will exit by themselves. So none is stopped, even above parallelism, and none is started.
+    // In a work queue, the first success means that the queue is empty, and the other workers will
+    // exit by themselves. So none is stopped, even above parallelism, and none is started.
     return round.succeeded > 0 ? active : round.spec.parallelism();
   }
 
@@ -67,7 +65,8 @@ final class WorkerScaling {
   }
 
   /**
-   * Starts workers for the lowest indexes that are unfinished and have no worker. An index that is waiting for its back-off still uses up one unit of parallelism, so it can delay higher indexes.
+   * Starts workers for the lowest indexes that are unfinished and have no worker. An index that is
+   * waiting for its back-off still uses up one unit of parallelism, so it can delay higher indexes.
    */
   private static void startIndexes(JobRound round, int missing) {
     if (round.spec.backoffLimitPerIndex() == null && isBackingOff(round, round.backoff)) {
@@ -75,7 +74,9 @@ final class WorkerScaling {
     }
     boolean waitsForExit = round.spec.replacesOnlyEnded();
     List<ObservedWorker> occupying =
-        round.workers.stream().filter(it -> it.isActive() || (waitsForExit && it.isTerminating())).toList();
+        round.workers.stream()
+            .filter(it -> it.isActive() || (waitsForExit && it.isTerminating()))
+            .toList();
     IndexRanges failed = Objects.requireNonNullElse(round.failedIndexes, IndexRanges.NONE);
     IndexRanges taken = round.completedIndexes.with(failed).with(WorkerCounts.indexes(occupying));
     for (int index : taken.missing(missing, round.spec.indexes())) {
@@ -89,16 +90,20 @@ final class WorkerScaling {
   }
 
   /**
-   * Returns the active workers to stop, in order, like Kubernetes' {@code activePodsForRemoval}. Workers with an out-of-range or duplicate index come first and are always included, even if they are more than {@code tooMany}.
+   * Returns the active workers to stop, in order, like Kubernetes' {@code activePodsForRemoval}.
+   * Workers with an out-of-range or duplicate index come first and are always included, even if
+   * they are more than {@code tooMany}.
    */
   private static List<ObservedWorker> surplus(JobRound round, int tooMany) {
     List<ObservedWorker> order = new ArrayList<>(round.active);
-    // The sort is stable, so of two otherwise equal workers, the one started later is stopped first.
+    // The sort is stable, so of two otherwise equal workers, the one started later is stopped
+    // first.
     Collections.reverse(order);
     order.sort(STOP_ORDER);
     Set<ObservedWorker> badIndex = new HashSet<>();
     Set<@Nullable Integer> taken = new HashSet<>();
-    // Iterate backwards, so that among workers with the same index, the one that would be stopped last is kept.
+    // Iterate backwards, so that among workers with the same index, the one that would be stopped
+    // last is kept.
     for (int i = order.size() - 1; i >= 0 && round.spec.isIndexed(); i--) {
       ObservedWorker worker = order.get(i);
       if (!WorkerCounts.belongsToJob(round.spec, worker) || !taken.add(worker.index())) {

@@ -1,6 +1,4 @@
-/**
- * The Job controller: pure functions that decide which of a Job's workers to start and stop.
- */
+/** The Job controller: pure functions that decide which of a Job's workers to start and stop. */
 @NullMarked
 package io.gleaner.coordinator.job;
 

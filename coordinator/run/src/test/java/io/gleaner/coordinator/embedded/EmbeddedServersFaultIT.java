@@ -151,7 +151,8 @@ class EmbeddedServersFaultIT {
 
       disk.free();
 
-      assertThat(said.poll(60, TimeUnit.SECONDS)).isEqualTo("there is room again: going on.");
+      assertThat(said.poll(60, TimeUnit.SECONDS))
+          .isEqualTo("there is room again: going on.");
       assertThat(Sandbox.redis(ledger, "GET", "seen")).startsWith("$");
       servers.requireUp();
     }

@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the validation errors of one manifest, with the same order and wording as the Kubernetes API server. This corresponds to Kubernetes' {@code field.ErrorList}.
+ * Collects the validation errors of one manifest, with the same order and wording as the Kubernetes
+ * API server. This corresponds to Kubernetes' {@code field.ErrorList}.
  */
 public final class ErrorList {
   private static final String LABEL = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
@@ -26,9 +27,7 @@ public final class ErrorList {
 
   private final List<ValidationError> errors = new ArrayList<>();
 
-  /**
-   * Returns the errors collected so far.
-   */
+  /** Returns the errors collected so far. */
   public List<ValidationError> errors() {
     return List.copyOf(errors);
   }
@@ -37,17 +36,13 @@ public final class ErrorList {
     errors.add(new ValidationError(field, message));
   }
 
-  /**
-   * Adds an "Invalid value" error. A string value is shown in quotation marks.
-   */
+  /** Adds an "Invalid value" error. A string value is shown in quotation marks. */
   public void invalid(String field, Object value, String detail) {
     Object shown = value instanceof String text ? quoted(text) : value;
     add(field, "Invalid value: " + shown + ": " + detail);
   }
 
-  /**
-   * Adds an "Invalid value" error unless {@code holds} is true.
-   */
+  /** Adds an "Invalid value" error unless {@code holds} is true. */
   public void must(boolean holds, String field, Object value, String detail) {
     if (!holds) {
       invalid(field, value, detail);
@@ -63,25 +58,19 @@ public final class ErrorList {
     }
   }
 
-  /**
-   * Adds a "Required value" error for a missing field.
-   */
+  /** Adds a "Required value" error for a missing field. */
   public void required(String field, String detail) {
     add(field, "Required value" + (detail.isEmpty() ? "" : ": " + detail));
   }
 
-  /**
-   * Adds a "Required value" error unless {@code holds} is true.
-   */
+  /** Adds a "Required value" error unless {@code holds} is true. */
   void require(boolean holds, String field, String detail) {
     if (!holds) {
       required(field, detail);
     }
   }
 
-  /**
-   * Adds an "Unsupported value" error unless the value is one of {@code supported}.
-   */
+  /** Adds an "Unsupported value" error unless the value is one of {@code supported}. */
   public void oneOf(String field, String value, List<String> supported) {
     if (supported.contains(value)) {
       return;
@@ -102,9 +91,7 @@ public final class ErrorList {
     }
   }
 
-  /**
-   * Checks that an object's {@code metadata.name} is a DNS subdomain as defined by RFC 1123.
-   */
+  /** Checks that an object's {@code metadata.name} is a DNS subdomain as defined by RFC 1123. */
   public void name(String name) {
     String field = "metadata.name";
     if (name.isEmpty()) {
@@ -120,7 +107,8 @@ public final class ErrorList {
   }
 
   /**
-   * Checks that a value is a valid label value. A Job's name must be one, because every pod carries it as a label.
+   * Checks that a value is a valid label value. A Job's name must be one, because every pod carries
+   * it as a label.
    */
   void label(String field, String value) {
     must(value.length() <= MAX_LABEL_LENGTH, field, value, tooLongMessage(MAX_LABEL_LENGTH));
@@ -132,9 +120,7 @@ public final class ErrorList {
     must(value.matches(LABEL_VALUE), field, value, detail);
   }
 
-  /**
-   * Returns whether the name is a DNS label as defined by RFC 1123.
-   */
+  /** Returns whether the name is a DNS label as defined by RFC 1123. */
   public static boolean isLabel(String name) {
     return name.length() <= MAX_LABEL_LENGTH && name.matches(LABEL);
   }
@@ -156,7 +142,8 @@ public final class ErrorList {
   }
 
   /**
-   * Checks that a condition type is a qualified name, such as {@code acme.io/Broken} or {@code Broken}.
+   * Checks that a condition type is a qualified name, such as {@code acme.io/Broken} or {@code
+   * Broken}.
    */
   void conditionType(String field, String type) {
     int slash = type.indexOf('/');
@@ -168,7 +155,11 @@ public final class ErrorList {
       invalid(field, type, "prefix part " + INVALID_SUBDOMAIN);
     }
     must(!name.isEmpty(), field, type, "name part must be non-empty");
-    must(name.length() <= MAX_LABEL_LENGTH, field, type, "name part " + tooLongMessage(MAX_LABEL_LENGTH));
+    must(
+        name.length() <= MAX_LABEL_LENGTH,
+        field,
+        type,
+        "name part " + tooLongMessage(MAX_LABEL_LENGTH));
     String detail =
         ("name part must consist of alphanumeric characters, '-', '_' or '.', and must start and"
                 + " end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc',"

@@ -17,7 +17,8 @@ import io.gleaner.failure.GleanerException;
 import java.util.stream.Collectors;
 
 /**
- * Converts between JSON and records as strictly as Kubernetes does for its Go structs: unknown fields are rejected, and no value is coerced to another type.
+ * Converts between JSON and records as strictly as Kubernetes does for its Go structs: unknown
+ * fields are rejected, and no value is coerced to another type.
  */
 public final class GoJson {
   private static final JsonMapper STRICT_MAPPER =
@@ -35,7 +36,8 @@ public final class GoJson {
           .build();
 
   /**
-   * Writes field names in UpperCamelCase, because the API server's error messages show a struct with its Go field names.
+   * Writes field names in UpperCamelCase, because the API server's error messages show a struct
+   * with its Go field names.
    */
   private static final JsonMapper GO_NAMES_MAPPER =
       JsonMapper.builder()
@@ -46,8 +48,10 @@ public final class GoJson {
 
   /**
    * Converts a JSON object to a record.
+   *
    * @param path where the object is in the manifest, such as {@code spec}; used in error messages
-   * @throws GleanerException a configuration error that names the field, if a field is unknown or has the wrong type
+   * @throws GleanerException a configuration error that names the field, if a field is unknown or
+   *     has the wrong type
    */
   public static <T> T read(String path, JsonNode sent, Class<T> type) {
     try {
@@ -72,16 +76,12 @@ public final class GoJson {
     return step.getFieldName() == null ? "[" + step.getIndex() + "]" : "." + step.getFieldName();
   }
 
-  /**
-   * Converts a record to JSON, omitting null fields.
-   */
+  /** Converts a record to JSON, omitting null fields. */
   public static ObjectNode write(Object value) {
     return STRICT_MAPPER.valueToTree(value);
   }
 
-  /**
-   * Converts a value to the JSON form that the API server uses in its error messages.
-   */
+  /** Converts a value to the JSON form that the API server uses in its error messages. */
   static JsonNode shown(Object value) {
     return GO_NAMES_MAPPER.valueToTree(value);
   }

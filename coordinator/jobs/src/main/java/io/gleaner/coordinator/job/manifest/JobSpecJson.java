@@ -10,13 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the JSON {@code spec} of a batch/v1 Job and fills in its defaults.
- */
+/** Reads the JSON {@code spec} of a batch/v1 Job and fills in its defaults. */
 public final class JobSpecJson {
-  /**
-   * Kubernetes' JobSpec as a client sends it, with the fields in the order of the Go struct.
-   */
+  /** Kubernetes' JobSpec as a client sends it, with the fields in the order of the Go struct. */
   private record SentJobSpec(
       @Nullable Integer parallelism,
       @Nullable Integer completions,
@@ -53,7 +49,9 @@ public final class JobSpecJson {
       @Nullable String succeededIndexes, @Nullable Integer succeededCount) {}
 
   /**
-   * The template fields that may be changed while a Job is suspended, in addition to each container's resources. See {@code validatePodTemplateUpdate} in Kubernetes 1.36 (KEP 2926, KEP 5440).
+   * The template fields that may be changed while a Job is suspended, in addition to each
+   * container's resources. See {@code validatePodTemplateUpdate} in Kubernetes 1.36 (KEP 2926, KEP
+   * 5440).
    */
   private static final List<String> MUTABLE_TEMPLATE_FIELDS =
       List.of(
@@ -67,7 +65,9 @@ public final class JobSpecJson {
   private JobSpecJson() {}
 
   /**
-   * Returns a copy of the spec with all defaults filled in, as the API server would store it. This corresponds to Kubernetes' {@code SetDefaults_Job}. A malformed spec causes the same exception as in {@link GoJson#read}.
+   * Returns a copy of the spec with all defaults filled in, as the API server would store it. This
+   * corresponds to Kubernetes' {@code SetDefaults_Job}. A malformed spec causes the same exception
+   * as in {@link GoJson#read}.
    */
   public static ObjectNode withDefaults(JsonNode sent) {
     JsonNodeFactory json = JsonNodeFactory.instance;
@@ -99,7 +99,9 @@ public final class JobSpecJson {
   }
 
   /**
-   * Fills in the defaults of parallelism and completions, which must be stored with the Job. Completions defaults to 1 only if neither field is given, so without storing it, setting parallelism later would change it.
+   * Fills in the defaults of parallelism and completions, which must be stored with the Job.
+   * Completions defaults to 1 only if neither field is given, so without storing it, setting
+   * parallelism later would change it.
    */
   public static void fillCounts(ObjectNode spec) {
     if (!spec.has("parallelism")) {
@@ -114,7 +116,8 @@ public final class JobSpecJson {
   }
 
   /**
-   * Converts a JSON spec to the controller's {@link JobSpec}. The spec must have passed {@link JobValidation}.
+   * Converts a JSON spec to the controller's {@link JobSpec}. The spec must have passed {@link
+   * JobValidation}.
    */
   public static JobSpec read(JsonNode sent) {
     ObjectNode spec = withDefaults(sent);
@@ -124,7 +127,8 @@ public final class JobSpecJson {
   }
 
   /**
-   * Returns whether the Job's template may be changed: either the Job has not started, or it is suspended and has no active worker.
+   * Returns whether the Job's template may be changed: either the Job has not started, or it is
+   * suspended and has no active worker.
    */
   public static boolean isTemplateOpen(JobStatus status) {
     return status.startTime() == null
@@ -132,7 +136,9 @@ public final class JobSpecJson {
   }
 
   /**
-   * Returns a copy of {@code before} in which the template fields that a suspended Job may change have their values from {@code after}. Any remaining difference between the two templates is a forbidden change.
+   * Returns a copy of {@code before} in which the template fields that a suspended Job may change
+   * have their values from {@code after}. Any remaining difference between the two templates is a
+   * forbidden change.
    */
   public static JsonNode carried(JsonNode before, JsonNode after) {
     ObjectNode spec = before.deepCopy();

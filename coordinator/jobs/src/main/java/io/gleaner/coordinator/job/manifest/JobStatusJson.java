@@ -15,18 +15,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a Job's status to and from JSON. The JSON has the fields of Kubernetes' JobStatus, plus the controller's private state in the field {@value #CONTROLLER}.
+ * Converts a Job's status to and from JSON. The JSON has the fields of Kubernetes' JobStatus, plus
+ * the controller's private state in the field {@value #CONTROLLER}.
  */
 public final class JobStatusJson {
   /**
-   * The name of the field that holds the controller's private state. Kubernetes has no such field, so omit it from output for users.
+   * The name of the field that holds the controller's private state. Kubernetes has no such field,
+   * so omit it from output for users.
    */
   public static final String CONTROLLER = "controller";
 
   private JobStatusJson() {}
 
   /**
-   * Converts a status to JSON. As in Kubernetes, active, succeeded and failed are omitted when they are 0.
+   * Converts a status to JSON. As in Kubernetes, active, succeeded and failed are omitted when they
+   * are 0.
    */
   public static ObjectNode write(JobStatus status) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -64,9 +67,7 @@ public final class JobStatusJson {
         .put("type", condition.type().text());
   }
 
-  /**
-   * Parses JSON produced by {@link #write}. An empty object yields the status of a new Job.
-   */
+  /** Parses JSON produced by {@link #write}. An empty object yields the status of a new Job. */
   public static JobStatus read(JsonNode json) {
     JsonNode controller = json.path(CONTROLLER);
     Stream<String> settled = controller.path("settled").valueStream().map(JsonNode::textValue);
@@ -100,18 +101,14 @@ public final class JobStatusJson {
     }
   }
 
-  /**
-   * Sets a field to a time in ISO 8601 format, or does nothing if the time is null.
-   */
+  /** Sets a field to a time in ISO 8601 format, or does nothing if the time is null. */
   public static void put(ObjectNode json, String name, @Nullable Instant time) {
     if (time != null) {
       json.put(name, time.toString());
     }
   }
 
-  /**
-   * Reads a time field written by {@link #put}, or returns null if the field is absent.
-   */
+  /** Reads a time field written by {@link #put}, or returns null if the field is absent. */
   public static @Nullable Instant time(JsonNode json, String name) {
     return json.has(name) ? Instant.parse(json.get(name).textValue()) : null;
   }

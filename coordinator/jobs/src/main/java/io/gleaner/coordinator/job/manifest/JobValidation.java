@@ -9,11 +9,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Validates a Job and reports the same errors, in the same order, as the Kubernetes API server's {@code ValidateJob} and {@code ValidateJobUpdate}.
+ * Validates a Job and reports the same errors, in the same order, as the Kubernetes API server's
+ * {@code ValidateJob} and {@code ValidateJobUpdate}.
  */
 public final class JobValidation {
   /**
-   * The maximum of parallelism and maxFailedIndexes in an Indexed Job. Lower limits apply if the Job has more completions than this and sets backoffLimitPerIndex.
+   * The maximum of parallelism and maxFailedIndexes in an Indexed Job. Lower limits apply if the
+   * Job has more completions than this and sets backoffLimitPerIndex.
    */
   private static final int MAX_INDEXES = 100_000;
 
@@ -28,7 +30,8 @@ public final class JobValidation {
   }
 
   /**
-   * Returns the validation errors of a new Job, or an empty list if it is valid. A malformed spec causes the same exception as in {@link GoJson#read}.
+   * Returns the validation errors of a new Job, or an empty list if it is valid. A malformed spec
+   * causes the same exception as in {@link GoJson#read}.
    */
   public static List<ValidationError> ofNew(String name, JsonNode sent) {
     JobValidation validation = new JobValidation(sent);
@@ -39,7 +42,9 @@ public final class JobValidation {
   }
 
   /**
-   * Returns the validation errors of an update to a Job. The new spec is checked like that of a new Job, and its immutable fields must not have changed; {@code metadata.name} is not checked again. A malformed spec causes the same exception as in {@link GoJson#read}.
+   * Returns the validation errors of an update to a Job. The new spec is checked like that of a new
+   * Job, and its immutable fields must not have changed; {@code metadata.name} is not checked
+   * again. A malformed spec causes the same exception as in {@link GoJson#read}.
    */
   public static List<ValidationError> ofChanged(String name, JsonNode before, JsonNode after) {
     JobValidation validation = new JobValidation(after);
@@ -58,7 +63,8 @@ public final class JobValidation {
     podReplacementPolicy();
     restartPolicy();
     if (spec.get("manualSelector").booleanValue() && !spec.has("selector")) {
-      // With manualSelector, the user must supply the selector. Without one, no pod would belong to the Job.
+      // With manualSelector, the user must supply the selector. Without one, no pod would belong to
+      // the Job.
       errors.required("spec.selector", "");
       String detail = "`selector` does not match template `labels`";
       errors.invalid("spec.template.metadata.labels", spec.nullNode(), detail);
@@ -104,8 +110,10 @@ public final class JobValidation {
     String maxFailedField = "spec.maxFailedIndexes";
     errors.require(counted, "spec.completions", "when completion mode is Indexed");
     atMost("parallelism", MAX_INDEXES, " when completion mode is Indexed");
-    boolean withinCompletions = !counted || !spec.has("maxFailedIndexes") || maxFailed <= completions;
-    errors.must(withinCompletions, maxFailedField, maxFailed, "must be less than or equal to completions");
+    boolean withinCompletions =
+        !counted || !spec.has("maxFailedIndexes") || maxFailed <= completions;
+    errors.must(
+        withinCompletions, maxFailedField, maxFailed, "must be less than or equal to completions");
     atMost("maxFailedIndexes", MAX_INDEXES, "");
     if (completions > MAX_INDEXES && spec.has("backoffLimitPerIndex")) {
       String above = "must be specified when completions is above " + MAX_INDEXES;
@@ -149,7 +157,8 @@ public final class JobValidation {
   }
 
   /**
-   * Checks that the longest pod hostname of an Indexed Job, which is {@code NAME-INDEX}, is a valid DNS label.
+   * Checks that the longest pod hostname of an Indexed Job, which is {@code NAME-INDEX}, is a valid
+   * DNS label.
    */
   private void hostname(String name) {
     int completions = spec.path("completions").intValue();
@@ -179,7 +188,8 @@ public final class JobValidation {
   }
 
   private void immutable(ObjectNode before, String field) {
-    // Values are compared as text, because Jackson treats an int and a long of the same value as different.
+    // Values are compared as text, because Jackson treats an int and a long of the same value as
+    // different.
     Comparator<JsonNode> values = Comparator.comparing(JsonNode::toString);
     if (!before.path(field).equals(values, spec.path(field))) {
       errors.invalid("spec." + field, JobSpecJson.shown(spec, field), "field is immutable");

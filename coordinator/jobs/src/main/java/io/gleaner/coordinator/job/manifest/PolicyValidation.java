@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Validates a Job's {@code podFailurePolicy} and {@code successPolicy}, and adds the problems to {@code errors}.
+ * Validates a Job's {@code podFailurePolicy} and {@code successPolicy}, and adds the problems to
+ * {@code errors}.
  */
 record PolicyValidation(ObjectNode spec, ErrorList errors) {
   private static final int MAX_RULES = 20;
@@ -109,7 +110,8 @@ record PolicyValidation(ObjectNode spec, ErrorList errors) {
       return;
     }
     if (!spec.has("completions")) {
-      // The missing completions field has already been reported, and the indexes cannot be checked without it.
+      // The missing completions field has already been reported, and the indexes cannot be checked
+      // without it.
       return;
     }
     JsonNode rules = policy.get("rules");
@@ -148,7 +150,8 @@ record PolicyValidation(ObjectNode spec, ErrorList errors) {
   }
 
   /**
-   * Returns the number of indexes in a text such as {@code 0,4-7}. If the text is invalid, adds an error and returns 0.
+   * Returns the number of indexes in a text such as {@code 0,4-7}. If the text is invalid, adds an
+   * error and returns 0.
    */
   private int indexes(String field, String text, int completions) {
     try {

@@ -6,12 +6,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One problem in a manifest: the path of the field, and the message that Kubernetes 1.36 gives for it.
+ * One problem in a manifest: the path of the field, and the message that Kubernetes 1.36 gives for
+ * it.
  */
 public record ValidationError(String field, String message) {
-  /**
-   * Returns the error as {@code field: message}.
-   */
+  /** Returns the error as {@code field: message}. */
   public String text() {
     return field + ": " + message;
   }
@@ -24,7 +23,8 @@ public record ValidationError(String field, String message) {
   }
 
   /**
-   * Combines errors into the message with which the API server rejects an object, such as {@code Job.batch "pi" is invalid: spec.completions: Required value: when completion mode is Indexed}.
+   * Combines errors into the message with which the API server rejects an object, such as {@code
+   * Job.batch "pi" is invalid: spec.completions: Required value: when completion mode is Indexed}.
    */
   public static String answer(String kind, String name, List<ValidationError> errors) {
     Set<String> texts = new LinkedHashSet<>(errors.stream().map(ValidationError::text).toList());
