@@ -214,8 +214,8 @@ public record Endpoints(URI broker, URI ledger) {
       refuseIf(
           Authority.parse(uri.getRawAuthority(), 1).isEmpty(),
           message(
-              "names no valid host (a name or an address, then perhaps ':' and a port between 1 and"
-                  + " 65535; several with commas between them)"
+              "names no valid host (expected HOST or HOST:PORT with a port between 1 and"
+                  + " 65535, or several of these separated by commas)"
                   + encodingHint(text),
               schemes));
       return uri;

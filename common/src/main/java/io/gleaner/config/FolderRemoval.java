@@ -56,7 +56,7 @@ final class FolderRemoval {
         deleteTree(leftover);
       }
     } catch (IOException e) {
-      LOG.debug("Remains of an earlier removal stay beside {}", folder, e);
+      LOG.debug("Cannot delete the leftovers of an earlier removal next to {}", folder, e);
     }
   }
 
@@ -81,7 +81,7 @@ final class FolderRemoval {
       if (!(e instanceof DirectoryNotEmptyException) && !isOpenFileMarker(path)) {
         throw e;
       }
-      LOG.debug("{} stays until a file is closed", path, e);
+      LOG.debug("{} cannot be deleted until an open file is closed", path, e);
     }
   }
 

@@ -67,7 +67,7 @@ public final class Quantities {
     Matcher rate = RATE.matcher(text);
     refuseIf(
         !rate.matches(),
-        "'%s' is not a rate: write how many a second, a minute or an hour, as in 5/s, 100/m or 1000/h."
+        "'%s' is not a rate: write a number per second, minute or hour, as in 5/s, 100/m or 1000/h."
             .formatted(text));
     long span = unit(rate.group(2)).toNanos() / 1_000;
     long number = Long.parseLong(rate.group(1));

@@ -41,7 +41,7 @@ public final class SizeLimits {
    */
   public static Optional<String> wrongItem(long bytes) {
     return checkRange(
-        bytes, LARGEST_ITEM, ": of something larger, let the item be a file's name.");
+        bytes, LARGEST_ITEM, ": put larger data in a file, and use its name as the item.");
   }
 
   /**
@@ -52,7 +52,7 @@ public final class SizeLimits {
     long max =
         Math.max(DEFAULT, Math.min(LARGEST_RESULT, MAX_BYTES_PER_WORKER / Math.max(1, slots)));
     String where = max < LARGEST_RESULT ? " with " + slots + " items at once in a worker" : "";
-    return checkRange(bytes, max, where + ": write more to a file, and its name to standard output.");
+    return checkRange(bytes, max, where + ": write more to a file, and print only its name.");
   }
 
   private static Optional<String> checkRange(long bytes, long max, String advice) {

@@ -72,7 +72,7 @@ public record StateFolder(JobName job, Path path) {
     makePrivate(path);
     GleanerException.refuseIf(
         !Files.isWritable(path),
-        "The state folder %s is not writable: mend its permissions, or set XDG_STATE_HOME."
+        "The state folder %s is not writable: fix its permissions, or set XDG_STATE_HOME."
             .formatted(path));
     return this;
   }
@@ -169,7 +169,7 @@ public record StateFolder(JobName job, Path path) {
 
   private static GleanerException notWritable(Path path, IOException cause) {
     return GleanerException.configuration(
-        "Cannot write %s (%s): mend the permissions, or set XDG_STATE_HOME to a folder of yours."
+        "Cannot write %s (%s): fix the permissions, or set XDG_STATE_HOME to a writable folder."
             .formatted(path, DiskSpace.reason(cause)));
   }
 }

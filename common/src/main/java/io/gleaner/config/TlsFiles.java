@@ -51,17 +51,18 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
       refuseIf(
           !Set.of(AUTHORITIES, CERTIFICATE, KEY).contains(name),
           server
-              + "'s URI has a parameter after its question mark that is none of cacertfile, certfile and keyfile.");
+              + "'s URI has a parameter after its question mark that is not supported. The"
+              + " supported ones are cacertfile, certfile and keyfile.");
       files.put(name, file(server, name, parameter.substring(name.length()).replaceFirst("=", "")));
     }
     Path certificate = files.get(CERTIFICATE);
     Path key = files.get(KEY);
     refuseIf(
         !tls,
-        server + "'s URI names files for TLS, but its scheme is without TLS: amqps or rediss.");
+        server + "'s URI names TLS files, but its scheme does not use TLS: use amqps or rediss.");
     refuseIf(
         (certificate == null) != (key == null),
-        "%s's URI names %s without %s: a certificate is of use only with its key."
+        "%s's URI names %s without %s: a client certificate needs both."
             .formatted(server, key == null ? CERTIFICATE : KEY, key == null ? KEY : CERTIFICATE));
     return new TlsFiles(files.get(AUTHORITIES), certificate, key);
   }

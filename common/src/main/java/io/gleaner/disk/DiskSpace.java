@@ -132,7 +132,7 @@ public final class DiskSpace {
     waiters++;
     if (waiters == 1) {
       notices.accept(
-          "disk full: there is no room for %s (%s). Waiting until there is."
+          "disk full: there is no room for %s (%s). Waiting for free space."
               .formatted(target, reason(cause)));
     }
   }
@@ -140,7 +140,7 @@ public final class DiskSpace {
   private static synchronized void endWaiting(boolean written) {
     waiters--;
     if (waiters == 0 && written) {
-      notices.accept("there is room again: going on.");
+      notices.accept("disk space is available again; continuing.");
     }
   }
 

@@ -10,6 +10,6 @@ public record Finding(String what, String remedy) {
   /** Returns the problem followed by its fix, for display to the user. */
   @Override
   public String toString() {
-    return what + ". To mend it: " + remedy;
+    return what + ". To fix it: " + remedy;
   }
 }

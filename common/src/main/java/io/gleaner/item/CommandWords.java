@@ -78,12 +78,14 @@ public final class CommandWords {
     for (String word : columns ? List.<String>of() : texts) {
       refuseIf(
           COLUMN.matcher(word).matches(),
-          ("The command has %s, but items are taken whole: {} is the item. If they have columns, say --columns.")
+          ("The command has %s, but items are taken whole, not split into columns. Use {} for the item, or add"
+                  + " --columns if the items have columns.")
               .formatted(word));
     }
     refuseIf(
         texts.contains(":::") || texts.contains("::::"),
-        "Items behind ::: are for gleaner run and gleaner fill: a worker gets those of its job.");
+        "Only gleaner run and gleaner fill accept items after ::: or ::::. A worker takes"
+            + " its items from the Job's queue.");
     return new CommandWords(texts, itemOnStdin, columns, style, Set.copyOf(keys));
   }
 
@@ -230,7 +232,8 @@ public final class CommandWords {
       ShellScript script = ShellScript.ofShellCall(text.text());
       if (script.runsValue(text.values())) {
         warnings.add(
-            "a placeholder stands for a command in the shell's script, so items are run as code. If they are names of programs, put it in double quotes.");
+            "a placeholder is used as a command in the shell's script, so items are run as"
+                + " code. If the items are program names, put the placeholder in double quotes.");
       } else if (script.protectsValue(text.values())) {
         warnings.add(
             "each item is quoted in the shell's script, so it stays one word. To have the shell"

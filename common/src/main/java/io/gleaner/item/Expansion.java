@@ -76,7 +76,7 @@ final class Expansion {
     for (String word : command.words()) {
       MarkedText text = mark(word);
       if (text.values().isEmpty() && command.columns() && isBracedName(word)) {
-        throw noColumn(word, " If it is to stay as it is, put a space inside its braces.");
+        throw noColumn(word, " To pass this text unchanged, put a space inside its braces.");
       }
       marked.add(text);
     }

@@ -25,13 +25,18 @@ public class HandlerOptions {
       names = {"-c", "--concurrency"},
       paramLabel = "K",
       description =
-          "How many items each worker runs at once. Default: 1.")
+          "Number of items that each worker process runs at once, from 1 to 1000. With -c,"
+              + " the -p of gleaner run counts worker processes, so -p 4 -c 2 runs 8 items at"
+              + " once. Default: 1, but gleaner run normally runs all -p items in as few processes"
+              + " as possible.")
   private @Nullable Integer concurrency;
 
   @Option(
       names = "--shell",
       description =
-          "Join the command's words and run them in your shell, with each placeholder quoted. Without a command, each item is a command.")
+          "Run the command in your shell, so that it can use pipes and redirections."
+              + " Placeholders are quoted for you. If no command is given, each item is run as a"
+              + " shell command.")
   private boolean shell;
 
   @Option(
@@ -52,29 +57,32 @@ public class HandlerOptions {
       hidden = true,
       paramLabel = "FOLDER",
       description =
-          "Run the command in FOLDER, which may have placeholders and is created.")
+          "Run the command in FOLDER, which may contain placeholders and is created if needed.")
   private @Nullable String workdir;
 
-  @Option(names = "--item-use", hidden = true, description = "What {} stands for; set by run.")
+  @Option(names = "--item-use", hidden = true, description = "How {} is expanded; set by run.")
   private ItemUse itemUse = ItemUse.ONCE;
 
   @Option(
       names = "--known-key",
       hidden = true,
       paramLabel = "KEY",
-      description = "A key that some items have, so that the others fail; set by run.")
+      description = "A column name that some items have; items without it fail. Set by run.")
   private final List<String> keys = new ArrayList<>();
 
   @Option(
       names = "--stdin",
       description =
-          "Write the item to the command's standard input instead of appending it.")
+          "Pass each item on the command's standard input instead of as its last argument.")
   private boolean stdin;
 
   @Option(
       names = "--columns",
       description =
-          "Items have columns: {1} is the first, {name} the one of that name, {} all of them. They are those of --csv, --colsep, -N and several :::, or the members of --jsonl's objects.")
+          "Treat each item as a JSON array or object of columns: {1} is the first column,"
+              + " {name} the column with that name, and {} all columns. Use it with --jsonl, or"
+              + " for a separately started worker if the Job was filled with --csv, --colsep, -N"
+              + " or several ::: lists.")
   private boolean columns;
 
   @Option(
@@ -82,7 +90,8 @@ public class HandlerOptions {
       paramLabel = "D",
       converter = Converters.OfDuration.class,
       description =
-          "How long one item may take. Default: as long as it likes.")
+          "Stop an item's attempt and count it as failed if it runs longer than this"
+              + " duration, such as 30s or 5m. Default: no limit.")
   private @Nullable Duration itemTimeout;
 
   @Option(
@@ -98,7 +107,8 @@ public class HandlerOptions {
       paramLabel = "D",
       converter = Converters.OfDuration.class,
       description =
-          "How long to wait for processes that a command leaves running in the background before they are killed. Default: 10s.")
+          "After a command exits, wait up to this duration for its background processes,"
+              + " and then kill them. Default: 10s.")
   private Duration linger = HandlerSettings.LINGER;
 
   @Option(
@@ -106,7 +116,8 @@ public class HandlerOptions {
       paramLabel = "D",
       converter = Converters.OfDuration.class,
       description =
-          "How long a handler has between SIGTERM and SIGKILL. Default: 2s.")
+          "When a running command has to be stopped, wait this duration after SIGTERM"
+              + " before sending SIGKILL. Default: 2s.")
   private Duration grace = HandlerSettings.GRACE;
 
   @Option(
@@ -114,7 +125,8 @@ public class HandlerOptions {
       paramLabel = "BYTES",
       converter = Converters.OfSize.class,
       description =
-          "The largest output of an item; a larger one fails it for good. Default: 1MiB.")
+          "Maximum size of one item's standard output, such as 64k or 8MiB. An item that"
+              + " prints more fails and is not retried. Default: 1MiB, or more with --pipe.")
   private @Nullable Long maxResult;
 
   private long defaultMaxResult = SizeLimits.DEFAULT;
@@ -123,15 +135,17 @@ public class HandlerOptions {
       names = "--handler-classpath",
       paramLabel = "PATH",
       description =
-          "Run a Java WorkHandler from these jars and folders instead of a command.")
+          "Process items with a Java WorkHandler instead of a command. PATH is its class"
+              + " path: jars and folders, separated by colons.")
   private @Nullable String handlerClasspath;
 
   @Option(
       names = "--handler",
       paramLabel = "NAME",
       description = {
-        "stream: start the command once a slot, and give it items as JSON Lines.",
-        "With --handler-classpath: which WorkHandler, of several."
+        "With the value 'stream', keep the command running and send it one item after"
+            + " another as JSON Lines, instead of starting it for each item.",
+        "With --handler-classpath, NAME selects the WorkHandler if there are several."
       })
   private @Nullable String handler;
 
@@ -139,21 +153,31 @@ public class HandlerOptions {
       names = "--output",
       paramLabel = "FILE",
       description =
-          "The file that the command writes for each item, as {.}.jpg. It writes it as {output}; when the item is done, it gets its name.")
+          "Name of the file that the command creates for each item, with placeholders. The"
+              + " command must write to {output}, a temporary path that is renamed to FILE when"
+              + " the item succeeds, so a failure never leaves a partial file. Example: --output"
+              + " '{.}.jpg' -- convert {} {output}")
   private @Nullable String output;
 
   @Option(
       names = "--when-newer",
       paramLabel = "FILE",
       description =
-          "Run only items whose FILE, as {}, is newer than their --output, or that have none yet.")
+          "Skip items that are up to date, as make does: run an item only if its --output"
+              + " file is missing or older than the input file FILE. FILE has placeholders, and is"
+              + " usually '{}'.")
   private @Nullable String whenNewer;
 
   @Parameters(
       paramLabel = "COMMAND",
       arity = "0..*",
       description =
-          "The command for each item. A shell runs it with --shell, or if it is one string. {} is the item, {.} without its ending, {/} its base name, {//} its folder, {/.} its base name without the ending, {#} its number from 1, {%%} the slot from 1. Without any, the item is the last argument.")
+          "The command to run for each item. It runs in a shell if you give --shell or"
+              + " write it as one quoted string. Placeholders: {} is the item, {.} the item"
+              + " without its extension, {/} its base name, {//} its folder, {/.} its base name"
+              + " without the extension, {#} its number from 1, and {%%} the number of the"
+              + " parallel slot that runs it, from 1. Without a placeholder, the item is appended"
+              + " as the last argument.")
   private final List<String> command = new ArrayList<>();
 
   /** Makes items be read as columns, as {@code --columns} does. */
@@ -258,17 +282,17 @@ public class HandlerOptions {
             .formatted(handler));
     refuseIf(
         whenNewer != null && output == null,
-        "--when-newer compares a file with what --output names: give that too, as in --output"
+        "--when-newer compares a file with what --output names, so it needs --output too, as in --output"
             + " '{.}.jpg' --when-newer '{}'.");
     refuseIf(
         replace != null && replace.isEmpty(),
-        "-I needs the text that stands for the item.");
+        "-I must not be empty: give a placeholder, as in -I @.");
     refuseIf(
         handlerClasspath != null && (shell || workdir != null),
         "--shell and --workdir are for commands: a Java handler runs inside the worker.");
     refuseIf(
         workdir != null && (handler != null || output != null),
-        "--workdir cannot be combined with --handler or --output: change the folder in the command.");
+        "--workdir cannot be combined with --handler or --output: use cd in the command instead.");
     refuseIf(
         Objects.equals(workdir, "..."),
         "--workdir ... (a temporary folder) is not supported: name a folder, such as 'work/{#}'.");

@@ -106,7 +106,7 @@ public record HandlerSettings(
       problems.accept(Setting.CLASSPATH, "names a Java handler: give that or a command, not both.");
     }
     boolean longRunning = classpath != null || handler != null;
-    String forEach = "is for a command that is started for each item: a handler that stays ";
+    String forEach = "is for a command that is started for each item: a stream or Java handler ";
     if (longRunning && stdin) {
       problems.accept(Setting.STDIN, forEach + "is given its items anyway.");
     }
@@ -116,11 +116,11 @@ public record HandlerSettings(
       String words = String.join(" ", command).replace("$" + OutputSettings.PLACE, "");
       if (!longRunning && !columns && words.contains(OutputSettings.PLACE)) {
         String message =
-            "is missing, though the command has {output}: name that file, as '{.}.jpg'.";
+            "is missing, though the command has {output}: name that file, such as '{.}.jpg'.";
         problems.accept(Setting.OUTPUT, message);
       }
     } else if (longRunning) {
-      problems.accept(Setting.OUTPUT, forEach + "names its files itself.");
+      problems.accept(Setting.OUTPUT, forEach + "must write its own files.");
     } else {
       output.validate().ifPresent(message -> problems.accept(Setting.OUTPUT, message));
     }

@@ -14,7 +14,8 @@ public final class MetricsOptions {
       names = "--metrics",
       paramLabel = "[HOST:]PORT",
       description =
-          "Answer Prometheus at http://HOST:PORT/metrics. Default host: 127.0.0.1; 0.0.0.0 for other machines.")
+          "Serve Prometheus metrics at http://HOST:PORT/metrics. HOST defaults to"
+              + " 127.0.0.1; use 0.0.0.0 to accept connections from other machines.")
   private @Nullable String address;
 
   /** Returns whether {@code --metrics} was given. */
@@ -35,7 +36,7 @@ public final class MetricsOptions {
     Optional<Authority> authority =
         Authority.parse(address.matches("\\d+") ? "127.0.0.1:" + address : address, 9464);
     GleanerException.refuseIf(
-        authority.isEmpty(), "--metrics wants a port, or a host and a port, not " + address + ".");
+        authority.isEmpty(), "--metrics must be PORT or HOST:PORT, not " + address + ".");
     return MetricsServer.start(authority.get().hosts().get(0), text);
   }
 }

@@ -38,7 +38,7 @@ public record OutputSettings(
    */
   Optional<String> validate() {
     if (file.contains("{%}")) {
-      return Optional.of("must not have {%}: another attempt at the item may have another slot.");
+      return Optional.of("must not have {%}: a retry of the item may run in a different slot.");
     }
     if (file.indexOf('\uFFFD') >= 0) {
       return Optional.of("has letters that this locale does not know: set LC_ALL=C.UTF-8.");
@@ -49,7 +49,8 @@ public record OutputSettings(
     return (columns ? BRACES : WHOLE_ITEM_PLACEHOLDER).matcher(file).find()
         ? Optional.empty()
         : Optional.of(
-            "must have something of the item in it, as {.}.out or {#}.out: else all items would write the same file.");
+            "must have something of the item in it: use a placeholder, as in {.}.out or"
+                + " {#}.out, or all items would write the same file.");
   }
 
   /**
@@ -114,10 +115,14 @@ public record OutputSettings(
   public OutputSettings asSent() {
     refuseIf(
         whenNewer != null,
-        "--when-newer looks at files where the command runs, and there the files of earlier runs are not: they come home with the results. Leave it out.");
+        "--when-newer cannot be used when output files are sent back with the results"
+            + " (--send-output, or on Kubernetes), because workers cannot see the files of"
+            + " earlier runs. Leave it out.");
     refuseIf(
         file.startsWith("/"),
-        "--output must not begin with a slash where files come home with the results: they land below the folder in which those are collected.");
+        "--output must not begin with a slash when output files are sent back with the"
+            + " results (--send-output, or on Kubernetes). Give a path relative to the folder in"
+            + " which results are collected.");
     return new OutputSettings(file, null, columns, true);
   }
 

@@ -17,28 +17,32 @@ public class ServerOptions {
       names = "--broker",
       paramLabel = "URI",
       description =
-          "The broker, amqp(s)://user:password@host:port. Default: $GLEANER_BROKER.")
+          "URI of the RabbitMQ server that holds the queue of items:"
+              + " amqp(s)://user:password@host:port. Default: $GLEANER_BROKER.")
   private @Nullable String broker;
 
   @Option(
       names = "--ledger",
       paramLabel = "URI",
       description =
-          "The Redis of the ledger, redis(s)://user:password@host:port. Default: $GLEANER_LEDGER.")
+          "URI of the Redis server that records the Job's progress and results:"
+              + " redis(s)://user:password@host:port. Default: $GLEANER_LEDGER.")
   private @Nullable String ledger;
 
   @Option(
       names = "--broker-file",
       paramLabel = "FILE",
       description =
-          "A file that holds the broker's URI. Default: $GLEANER_BROKER_FILE.")
+          "Read the --broker URI from FILE, which keeps its password off the command line."
+              + " Default: $GLEANER_BROKER_FILE.")
   private @Nullable String brokerFile;
 
   @Option(
       names = "--ledger-file",
       paramLabel = "FILE",
       description =
-          "A file that holds the ledger's URI. Default: $GLEANER_LEDGER_FILE.")
+          "Read the --ledger URI from FILE, which keeps its password off the command line."
+              + " Default: $GLEANER_LEDGER_FILE.")
   private @Nullable String ledgerFile;
 
   @Option(
@@ -47,7 +51,8 @@ public class ServerOptions {
       defaultValue = "0",
       converter = Converters.OfDuration.class,
       description =
-          "How long to wait at the start for configured servers that do not answer yet. Default: not at all.")
+          "If the broker or ledger is not reachable at startup, keep trying for this"
+              + " duration, such as 30s or 2m. Default: 0, which fails at once.")
   private Duration awaitServers = Duration.ZERO;
 
   /**

@@ -36,7 +36,7 @@ public final class LeftoverProcesses {
       maxFound = Math.max(maxFound, left);
       if (System.nanoTime() - startedAt > KILL_TIMEOUT.toNanos()) {
         throw GleanerException.unreachable(
-            left + " processes of worker " + workerId + " do not end, though killed", null);
+            left + " processes of worker " + workerId + " are still running after SIGKILL", null);
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }

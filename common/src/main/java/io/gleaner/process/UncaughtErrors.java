@@ -60,7 +60,8 @@ public final class UncaughtErrors {
     return error instanceof OutOfMemoryError
         ? "out of memory ("
             + error.getMessage()
-            + "). What is done is kept. Set GLEANER_JAVA_OPTS=-Xmx2g, for example, or take smaller items and results."
+            + "). Finished items are kept. Give Java more memory, for example with"
+            + " GLEANER_JAVA_OPTS=-Xmx2g, or use smaller items and results."
         : "internal error in thread " + thread.getName() + ": " + error + ". Please report it.";
   }
 }

@@ -220,7 +220,8 @@ public final class ShellScript {
       if (nested && (slot.needsVariable || slot.rewritten)) {
         GleanerException.refuseIf(
             !HARMLESS.matcher(value).matches(),
-            "the item was not run: a second shell in the command would take its spaces or quotes for code. Pass it to that shell as an argument: sh -c '... \"$1\"' sh {}");
+            "the item was not run: a second shell in the command would interpret its spaces"
+                + " or quotes as code. Pass it to that shell as an argument: sh -c '... \"$1\"' sh {}");
         return value;
       }
       if (nested || (inPlace && !slot.needsVariable)) {

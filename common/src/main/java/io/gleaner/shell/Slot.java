@@ -75,11 +75,11 @@ final class Slot implements Part {
     ANYTHING("(?s).*", ""),
     NUMBER(
         "[ \\t\\r]*+[-+(]*+[0-9](?:[xX][0-9a-fA-F]++|[-+*/%()<>&|^~.0-9 \\t\\r])*+",
-        "the shell's arithmetic, which would evaluate it, and it is not a number"),
+        "in shell arithmetic, where only a number is safe, and it is not a number"),
     SUBSCRIPT(
         "[\\w.,:@%+/ \\x80-\\xff-]+",
-        "an array subscript, which the shell would evaluate, and it is not a number or a name"),
-    NAME("\\w+", "a name of the shell, and it is not made of letters, digits and underscores");
+        "as an array subscript, which the shell evaluates, and it is not a number or a name"),
+    NAME("\\w+", "as a shell name, which may contain only letters, digits and underscores");
 
     private final Pattern pattern;
     private final String refusal;
@@ -92,7 +92,7 @@ final class Slot implements Part {
     void require(String value) {
       if (this != ANYTHING && !pattern.matcher(value).matches()) {
         throw GleanerException.configuration(
-            "the item was not run: it would stand in " + refusal);
+            "the item was not run: the command uses it " + refusal);
       }
     }
   }

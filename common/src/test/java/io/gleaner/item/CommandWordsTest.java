@@ -112,7 +112,7 @@ class CommandWordsTest {
     assertThatThrownBy(() -> expand(ROW, "{nmae}"))
         .isInstanceOf(GleanerException.class)
         .hasMessage(
-            "There is no column {nmae}. The items have file, n. If it is to stay as it is, put a"
+            "There is no column {nmae}. The items have file, n. To pass this text unchanged, put a"
                 + " space inside its braces.");
     assertThatThrownBy(() -> expand(ROW, "{3}")).hasMessageStartingWith("There is no column {3}.");
     CommandWords words = CommandWords.of(List.of(Bytes.utf8("a{3}")), false, true);

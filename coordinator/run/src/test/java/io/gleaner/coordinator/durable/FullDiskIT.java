@@ -41,12 +41,12 @@ class FullDiskIT {
 
         assertThat(said.poll(30, TimeUnit.SECONDS))
             .isEqualTo(
-                "disk full: there is no room for %s (No space left on device). Waiting until there is.",
+                "disk full: there is no room for %s (No space left on device). Waiting for free space.",
                 file);
         assertThat(writing).isNotDone();
         disk.free();
         writing.get(30, TimeUnit.SECONDS);
-        assertThat(said).containsExactly("there is room again: going on.");
+        assertThat(said).containsExactly("disk space is available again; continuing.");
       }
       assertThat(lengths(file)).hasSize(LINES).containsOnly(100_000);
     }

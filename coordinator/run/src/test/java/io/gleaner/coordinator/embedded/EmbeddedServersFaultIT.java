@@ -152,7 +152,7 @@ class EmbeddedServersFaultIT {
       disk.free();
 
       assertThat(said.poll(60, TimeUnit.SECONDS))
-          .isEqualTo("there is room again: going on.");
+          .isEqualTo("disk space is available again; continuing.");
       assertThat(Sandbox.redis(ledger, "GET", "seen")).startsWith("$");
       servers.requireUp();
     }
