@@ -91,16 +91,16 @@ public record HandlerSettings(
         LINGER);
   }
 
-  /** Tells what is wrong with them for a command, each time the rest of a sentence about one. */
-  public void check(List<String> command, BiConsumer<Setting, String> wrong) {
-    if (concurrency < 1 || concurrency > MOST_CONCURRENT) {
-      String range = "must be between 1 and %s, not %s.".formatted(MOST_CONCURRENT, concurrency);
-      wrong.accept(Setting.CONCURRENCY, range);
+  /** Reports each setting that is invalid for this command, with a phrase that completes a sentence about it. */
+  public void check(List<String> command, BiConsumer<Setting, String> problems) {
+    if (concurrency < 1 || concurrency > MAX_CONCURRENCY) {
+      String range = "must be between 1 and %s, not %s.".formatted(MAX_CONCURRENCY, concurrency);
+      problems.accept(Setting.CONCURRENCY, range);
     }
     SizeLimits.wrongResult(maxResult, concurrency)
-        .ifPresent(why -> wrong.accept(Setting.MAX_RESULT, why));
+        .ifPresent(why -> problems.accept(Setting.MAX_RESULT, why));
     if (itemTimeout != null && itemTimeout.toMillis() <= 0) {
-      wrong.accept(Setting.ITEM_TIMEOUT, "must be more than 0; leave it out for no limit.");
+      problems.accept(Setting.ITEM_TIMEOUT, "must be more than 0; leave it out for no limit.");
     }
     if (classpath != null && !command.isEmpty()) {
       problems.accept(Setting.CLASSPATH, "names a Java handler: give that or a command, not both.");
@@ -136,7 +136,7 @@ public record HandlerSettings(
 
   /** Returns whether one worker can run this many items at once and hold their results. */
   public boolean fitsInOneWorker(int slots) {
-    return slots <= MOST_CONCURRENT && SizeLimits.fitsIn(maxResult, slots);
+    return slots <= MAX_CONCURRENCY && SizeLimits.fitsIn(maxResult, slots);
   }
 
   /** How many items a {@link Chunk} should have for such a handler. */

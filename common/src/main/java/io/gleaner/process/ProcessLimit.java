@@ -37,7 +37,7 @@ public final class ProcessLimit {
     return roomOfControlGroup(read(Path.of("/proc/self/cgroup")), CGROUPS);
   }
 
-  static long remainingInControlGroup(String memberships, Path mount) {
+  static long roomOfControlGroup(String memberships, Path mount) {
     long room = Long.MAX_VALUE;
     for (String line : memberships.split("\n", -1)) {
       // A line is "0::/path" in cgroup v2, and "5:pids:/path" in cgroup v1.
