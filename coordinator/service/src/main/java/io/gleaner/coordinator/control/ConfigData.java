@@ -32,7 +32,7 @@ public final class ConfigData {
    */
   public static byte[] decode(String base64) {
     String joined = base64.replace("\n", "").replace("\r", "");
-    // Java would accept missing padding, and so take many a plain password for base64.
+    // Java's decoder accepts missing padding, so it would mistake many plain passwords for base64.
     if (joined.length() % 4 != 0) {
       throw new IllegalArgumentException("The length of base64 is a multiple of 4.");
     }

@@ -8,73 +8,82 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** What was told of an object, as kubectl shows it: SuccessfulCreate, from job-controller. */
+/**
+ * A Kubernetes-style event of an object, such as SuccessfulCreate from job-controller. One instance
+ * stands for {@code count} occurrences between the times {@code first} and {@code last}.
+ */
 public record Event(
     Type type, String reason, String from, String message, Instant first, Instant last, int count) {
-  /** The most that is kept of an object; the oldest go first. */
-  public static final int MOST = 64;
+  /** The maximum number of events stored per object. The oldest are dropped first. */
+  public static final int MAX_PER_OBJECT = 64;
 
-  /** From so many different sentences on, similar events become one. */
-  static final int MOST_SIMILAR = 10;
+  /** Similar events are combined into one once a series has this many different messages. */
+  static final int MAX_SIMILAR = 10;
 
-  /** What comes later than this after the one before it begins a new series. */
-  static final Duration SERIES = Duration.ofMinutes(10);
+  /** A gap longer than this between two similar events starts a new series. */
+  static final Duration SERIES_GAP = Duration.ofMinutes(10);
 
   private static final String COMBINED = "(combined from similar events): ";
 
-  /** Whether an event is as it should be. */
+  /** Says whether an event is routine or reports a problem. */
   public enum Type implements KubernetesWord {
     NORMAL,
     WARNING
   }
 
-  /** An event that is told for the first time. */
+  /** Creates an event that has occurred once, at {@code now}. */
   public static Event of(Type type, String from, String reason, String message, Instant now) {
     return new Event(type, reason, from, message, now, now, 1);
   }
 
-  /** Whether it is about the same as another, whatever the sentences say. */
+  /**
+   * Returns true if both events have the same type, reason and source. Their messages may differ.
+   */
   boolean isSimilarTo(Event other) {
     return type == other.type && reason.equals(other.reason) && from.equals(other.from);
   }
 
   /**
-   * Adds an event to a copy of those there, in the order of their last times: what is told again is
-   * counted, of many similar ones only the latest is written out. Kubernetes: EventCorrelator.
+   * Returns a copy of the list with the event added, sorted by latest occurrence. As in Kubernetes'
+   * EventCorrelator, a repeated event only increases a count, and many similar events are combined
+   * into one that shows the latest message.
    */
-  public static List<Event> add(List<Event> kept, Event told) {
-    List<Event> similar = kept.stream().filter(told::isSimilarTo).toList();
-    boolean combined = isSeries(similar, told);
-    String sentence = combined ? COMBINED + told.message : told.message;
+  public static List<Event> add(List<Event> existing, Event added) {
+    List<Event> similar = existing.stream().filter(added::isSimilarTo).toList();
+    boolean combined = mustCombine(similar, added);
+    String sentence = combined ? COMBINED + added.message : added.message;
     Optional<Event> before =
         similar.stream()
             .filter(it -> combined ? it.isCombined() : it.message.equals(sentence))
             .findFirst();
-    Instant first = before.map(Event::first).orElse(told.last);
+    Instant first = before.map(Event::first).orElse(added.last);
     int count = before.map(Event::count).orElse(0) + 1;
-    List<Event> events = new ArrayList<>(kept);
+    List<Event> events = new ArrayList<>(existing);
     before.ifPresent(events::remove);
-    events.add(new Event(told.type, told.reason, told.from, sentence, first, told.last, count));
+    events.add(new Event(added.type, added.reason, added.from, sentence, first, added.last, count));
     events.sort(Comparator.comparing(Event::last));
-    return List.copyOf(events.subList(Math.max(0, events.size() - MOST), events.size()));
+    return List.copyOf(events.subList(Math.max(0, events.size() - MAX_PER_OBJECT), events.size()));
   }
 
-  /** Whether it would be one sentence too many of its kind within a short time. */
-  private static boolean isSeries(List<Event> similar, Event told) {
-    Instant begin = told.last;
-    int sentences = 1;
+  /**
+   * Returns true if the new event must be combined, because its series has reached {@link
+   * #MAX_SIMILAR} different messages.
+   */
+  private static boolean mustCombine(List<Event> similar, Event added) {
+    Instant begin = added.last;
+    int distinctMessages = 1;
     for (int i = similar.size() - 1; i >= 0; i--) {
       Event event = similar.get(i);
-      if (event.message.equals(told.message)) {
-        // Counted as what it is.
+      if (event.message.equals(added.message)) {
+        // An exact repeat increases the count of the existing event instead.
         return false;
       }
-      if (!event.last.plus(SERIES).isBefore(begin)) {
+      if (!event.last.plus(SERIES_GAP).isBefore(begin)) {
         begin = event.first.isBefore(begin) ? event.first : begin;
-        sentences += event.isCombined() ? 0 : 1;
+        distinctMessages += event.isCombined() ? 0 : 1;
       }
     }
-    return sentences >= MOST_SIMILAR;
+    return distinctMessages >= MAX_SIMILAR;
   }
 
   private boolean isCombined() {

@@ -6,13 +6,16 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The kinds of objects, by kubectl's names; {@link #text} is that in a manifest. */
+/**
+ * The kinds of objects, with the names that kubectl accepts for them. {@link #text} returns the
+ * spelling used in a manifest.
+ */
 public enum Kind implements KubernetesWord {
   JOB("batch", "jobs", "job"),
   CRON_JOB("batch", "cronjobs", "cj"),
-  /** A Job with items and a handler: gleaner.io/v1, Gleaner's own. */
+  /** Gleaner's own kind (gleaner.io/v1): a Job that runs a handler for each of its items. */
   WORK_QUEUE_JOB("gleaner.io", "workqueuejobs", "wqj"),
-  /** A Job's worker, which kubectl's users call a pod. It is shown, and never applied. */
+  /** A worker of a Job, which kubectl's users know as a pod. It can be listed but not applied. */
   WORKER("", "workers", "pod pods po"),
   CONFIG_MAP("", "configmaps", "cm"),
   SECRET("", "secrets", "secret");
@@ -27,7 +30,7 @@ public enum Kind implements KubernetesWord {
     this.otherNames = otherNames;
   }
 
-  /** Those that can be applied. */
+  /** Returns the kinds that a manifest may contain. */
   public static Kind[] applied() {
     return new Kind[] {JOB, CRON_JOB, WORK_QUEUE_JOB, CONFIG_MAP, SECRET};
   }
@@ -37,7 +40,7 @@ public enum Kind implements KubernetesWord {
     return this == CONFIG_MAP || this == SECRET;
   }
 
-  /** What may stand in the field {@code apiVersion}; the first is the one to write. */
+  /** Returns the accepted values of {@code apiVersion}. Gleaner writes the first one. */
   public List<String> apiVersions() {
     if (holdsData()) {
       return List.of("v1");
@@ -45,22 +48,28 @@ public enum Kind implements KubernetesWord {
     return this == CRON_JOB ? List.of("batch/v1", "batch/v1beta1") : List.of(group + "/v1");
   }
 
-  /** Several of them: {@code cronjobs}. */
+  /** Returns the lower-case plural name, such as {@code cronjobs}. */
   public String plural() {
     return plural;
   }
 
-  /** One of its names with its group, which workers have not: {@code cronjobs.batch}. */
+  /**
+   * Appends this kind's API group to a name, as in {@code cronjobs.batch}. A kind without a group
+   * returns the name unchanged.
+   */
   public String inGroup(String word) {
     return group.isEmpty() ? word : word + "." + group;
   }
 
-  /** One of them: {@code cronjob}. */
+  /** Returns the lower-case singular name, such as {@code cronjob}. */
   public String singular() {
     return text().toLowerCase(Locale.ROOT);
   }
 
-  /** The kind that a name means, in any case, also with its group ({@code jobs.batch}). */
+  /**
+   * Finds a kind by its singular, plural or short name, ignoring case. The name may include the API
+   * group, as in {@code jobs.batch}.
+   */
   public static Optional<Kind> named(String word) {
     String name = word.toLowerCase(Locale.ROOT);
     return Stream.of(values()).filter(kind -> kind.isNamed(name)).findFirst();

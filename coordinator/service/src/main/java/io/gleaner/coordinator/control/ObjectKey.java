@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.control;
 
-/** Which object: there is at most one of a kind and a name. */
+/** Identifies an object by kind and name. At most one stored object has a given key. */
 public record ObjectKey(Kind kind, String name) {
-  /** As kubectl names an object: {@code job.batch/pi}. */
+  /** Returns the key in kubectl's notation, such as {@code job.batch/pi}. */
   @Override
   public String toString() {
     return kind.inGroup(kind.singular()) + "/" + name;

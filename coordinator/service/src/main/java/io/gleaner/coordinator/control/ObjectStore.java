@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where objects are kept. What a method says has happened is durable when it returns. For any
- * thread; all throw {@link io.gleaner.failure.GleanerException}: if it is transient, nobody knows
- * whether a change was made.
+ * Stores applied objects. Implementations are thread-safe, and a change is durable when its method
+ * returns.
+ *
+ * <p>Every method may throw a {@link io.gleaner.failure.GleanerException}. After a transient one,
+ * the change may or may not have been made.
  */
 public interface ObjectStore {
-  /** Keeps a new object, and returns it with its version; empty if another one has the name. */
+  /** Stores a new object and returns it with its version. Returns empty if the name is taken. */
   Optional<StoredObject> create(StoredObject object);
 
   Optional<StoredObject> get(ObjectKey key);
@@ -21,12 +23,21 @@ public interface ObjectStore {
   /** Returns the objects of one kind, sorted by name. This also lists ConfigMaps and Secrets. */
   List<StoredObject> list(Kind kind);
 
-  /** Replaces an object by a changed copy of what was read; empty if it has changed since. */
+  /**
+   * Stores a changed copy of an object that was read earlier, and returns it with its new version.
+   * Returns empty if the stored object has changed since it was read.
+   */
   Optional<StoredObject> replace(StoredObject changed);
 
-  /** Removes an object and nothing else; does nothing if it is gone or is another one by now. */
+  /**
+   * Removes an object, but not the objects that it owns. Does nothing if no object has this key and
+   * uid.
+   */
   void remove(ObjectKey key, String uid);
 
-  /** Waits for a change after a version, 0 for none; returns the version that is there then. */
+  /**
+   * Waits until the store's version exceeds {@code afterVersion} or the timeout passes, and returns
+   * the current version. A store that was never changed has version 0.
+   */
   long awaitChange(long afterVersion, Duration timeout);
 }

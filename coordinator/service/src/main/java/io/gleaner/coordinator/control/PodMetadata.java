@@ -14,14 +14,19 @@ public final class PodMetadata {
 
   private PodMetadata() {}
 
-  /** Returns an object's labels. As in Kubernetes, a Job without any has those of its pods. */
+  /**
+   * Returns an object's labels. As in Kubernetes, a Job without labels gets the labels of its pods.
+   */
   public static Map<String, String> labels(StoredObject object) {
     Map<String, String> own = strings(object.manifest().at("/metadata/labels"));
     boolean isJob = object.key().kind() == Kind.JOB || object.key().kind() == Kind.WORK_QUEUE_JOB;
     return own.isEmpty() && isJob ? podLabels(object.asOwner(), object) : own;
   }
 
-  /** Returns a worker's labels. Those of the pod template are missing if the Job is gone (null). */
+  /**
+   * Returns a worker's labels. If its Job is gone, {@code job} is null and the pod template's
+   * labels are left out.
+   */
   public static Map<String, String> labels(WorkerRecord worker, @Nullable StoredObject job) {
     return withIndex(podLabels(worker.owner(), job), worker);
   }

@@ -9,36 +9,47 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs workers' programs. They run on without the coordinator; the next one finds them by uid. */
+/**
+ * Starts, inspects and stops the programs of workers. The programs keep running when the
+ * coordinator exits, and the next coordinator finds them by the worker's uid.
+ */
 public interface ProgramRunner {
   /**
-   * Starts a worker's program, unless this start, of {@code restarts}, was made before: so it may
-   * be asked again. Transient if there can be no process.
+   * Starts a worker's program at most once for each value of {@link WorkerRecord#restarts}, so the
+   * call can safely be repeated. Throws a transient {@code GleanerException} if the process cannot
+   * be created.
    */
   void start(WorkerRecord worker, Program program);
 
-  /** The worker's current start, if it was made. Once that has ended, nothing is left of it. */
+  /**
+   * Returns the state of the worker's current run, or empty if that run has not started. A run is
+   * reported as finished only when all its processes are gone.
+   */
   Optional<WorkerRecord.ProgramRun> look(WorkerRecord worker);
 
-  /** Asks the program to end (SIGTERM), or never to start; false if that is to be tried again. */
+  /**
+   * Asks the program to exit (SIGTERM), or prevents it from starting. Returns false if the caller
+   * must try again.
+   */
   boolean stop(WorkerRecord worker);
 
-  /** Ends the program and all that it has started (SIGKILL). */
+  /** Kills the program and all the processes that it has started (SIGKILL). */
   void kill(WorkerRecord worker);
 
-  /** Removes what is kept of a worker that has ended: its log too. */
+  /** Deletes the files of a worker that has ended, including its log. */
   void forget(WorkerRecord worker);
 
   String logFile(String workerUid);
 
   /**
-   * What a worker runs: the container of a pod template, as far as it means something here.
+   * The program that a worker runs: the parts of a pod template's container that apply to a local
+   * process.
    *
-   * @param env variables to be added to the coordinator's own
-   * @param workingDir where it runs; null for the coordinator's folder
-   * @param graceSeconds how long it may take to end when asked to
-   * @param tied whether its standard input ends with the coordinator, rather than being empty: for
-   *     a program that is of no use without it
+   * @param env variables to add to the coordinator's own environment
+   * @param workingDir the working directory, or null for the coordinator's
+   * @param graceSeconds how long the program may take to exit after it is asked to stop
+   * @param tied true if the program's standard input is a pipe that closes when the coordinator
+   *     exits, for a program that is useless without it; false for an empty standard input
    */
   public record Program(
       String container,
@@ -51,8 +62,8 @@ public interface ProgramRunner {
     public static final long DEFAULT_GRACE_SECONDS = 30;
 
     /**
-     * Returns a Job's program with only those variables that its manifest spells out. A
-     * WorkQueueJob's command is the one for each item, and is empty for a Java handler.
+     * Returns a Job's program with only the variables that have a literal value in its manifest.
+     * For a WorkQueueJob, the command is the one to run for each item, or empty for a Java handler.
      */
     public static Program of(StoredObject job) {
       Map<String, String> env = new LinkedHashMap<>();
@@ -68,7 +79,7 @@ public interface ProgramRunner {
     /** Returns a Job's program with these variables, which are also expanded in its command. */
     public static Program of(StoredObject job, Map<String, String> env) {
       JsonNode container = job.container();
-      // Without an image to ask for its entry point, args alone are the command.
+      // There is no image to supply an entry point, so args without a command become the command.
       List<String> command =
           Stream.of("command", "args")
               .flatMap(part -> container.path(part).valueStream())

@@ -8,19 +8,26 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A request to put dead letters back, all if none is named; an annotation of the object. */
+/**
+ * A request to queue a WorkQueueJob's dead letters again. It is stored as an annotation of the
+ * object.
+ *
+ * @param indexes the indexes of the items to retry, or empty for all dead letters
+ */
 public record RetryRequest(String id, List<Long> indexes) {
-  /** The annotation. */
+  /** The key of the annotation that holds the request. */
   public static final String ANNOTATION = "gleaner.io/retry";
 
-  /** As the annotation has it: the id, then the indexes, blanks between them. */
+  /** Returns the annotation's value: the id and then the indexes, separated by spaces. */
   public String text() {
     return Stream.concat(Stream.of(id), indexes.stream())
         .map(Object::toString)
         .collect(Collectors.joining(" "));
   }
 
-  /** Reads {@link #text}, and refuses what is something else. */
+  /**
+   * Parses the format of {@link #text}. Throws a configuration error if an index is not a number.
+   */
   public static RetryRequest parse(String text) {
     String[] words = text.strip().split(" +", -1);
     try {
@@ -31,12 +38,12 @@ public record RetryRequest(String id, List<Long> indexes) {
     }
   }
 
-  /** What came of it, as the object's status has it in {@code retried}. */
+  /** Builds the reply to this request, which is stored in the field {@code status.retried}. */
   public ObjectNode answer(String sentence) {
     return JsonNodeFactory.instance.objectNode().put("message", sentence).put("request", id);
   }
 
-  /** Whether that is an answer to it. */
+  /** Returns true if the given value of {@code status.retried} is the reply to this request. */
   public boolean isAnswered(JsonNode answer) {
     return answer.path("request").asText().equals(id);
   }

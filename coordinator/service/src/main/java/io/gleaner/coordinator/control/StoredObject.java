@@ -12,14 +12,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object as it is kept.
+ * An applied object as the store holds it.
  *
- * @param uid its identity, without blanks: another object that gets its name later has another one
- * @param resourceVersion grows with every change of anything in the store; 0 before it is kept
- * @param generation from 1; grows with every change of {@code spec}
- * @param manifest what was sent, as a checked manifest has it. Not to be changed
- * @param status what has become of it, empty at first. Not to be changed
- * @param owner what it belongs to; null if to nothing
+ * @param uid a unique id without spaces; a later object with the same name gets a different one
+ * @param resourceVersion the store's version at the object's last change, or 0 before it is stored;
+ *     every change in the store increases that version
+ * @param generation starts at 1 and increases with every change of {@code spec}
+ * @param manifest the validated manifest; callers must not modify it
+ * @param status the state that the coordinator has recorded, initially empty; callers must not
+ *     modify it
+ * @param owner the object that owns this one, or null
+ * @param deletion the pending request to delete the object, or null
  */
 public record StoredObject(
     ObjectKey key,
@@ -31,82 +34,90 @@ public record StoredObject(
     ObjectNode status,
     @Nullable Owner owner,
     @Nullable Deletion deletion) {
-  /** An object to be created. */
+  /** Returns a new object that has not been stored yet. */
   public static StoredObject created(
       ObjectKey key, String uid, Instant now, ObjectNode manifest, @Nullable Owner owner) {
     return new StoredObject(key, uid, 0, 1, now, manifest, manifest.objectNode(), owner, null);
   }
 
-  /** The same with another manifest. */
+  /** Returns a copy with the given manifest. The generation increases if the spec differs. */
   public StoredObject withManifest(ObjectNode changed) {
     long next = changed.path("spec").equals(spec()) ? generation : generation + 1;
     return new StoredObject(
         key, uid, resourceVersion, next, createdAt, changed, status, owner, deletion);
   }
 
-  /** The same with a change of the object at a JSON pointer into its manifest. */
+  /**
+   * Returns a copy in which {@code edit} has changed the part of the manifest at a JSON pointer.
+   */
   public StoredObject edited(String pointer, Consumer<ObjectNode> edit) {
     ObjectNode changed = manifest.deepCopy();
     edit.accept(changed.withObject(pointer));
     return withManifest(changed);
   }
 
-  /** The same with another status. */
+  /** Returns a copy with the given status. */
   public StoredObject withStatus(ObjectNode changed) {
     return new StoredObject(
         key, uid, resourceVersion, generation, createdAt, manifest, changed, owner, deletion);
   }
 
-  /** The same, to be deleted. Asked again, the policy changes, and the time stays. */
+  /**
+   * Returns a copy that is marked for deletion. If the object is already marked, the policy is
+   * replaced and the time of the first request is kept.
+   */
   public StoredObject deleting(Deletion.Policy policy, Instant now) {
     Deletion asked = new Deletion(deletion == null ? now : deletion.requestedAt(), policy);
     return new StoredObject(
         key, uid, resourceVersion, generation, createdAt, manifest, status, owner, asked);
   }
 
-  /** The same, belonging to nothing. */
+  /** Returns a copy that has no owner. */
   public StoredObject orphaned() {
     return new StoredObject(
         key, uid, resourceVersion, generation, createdAt, manifest, status, null, deletion);
   }
 
-  /** The same as of a version of the store. */
+  /** Returns a copy with the given resource version. */
   public StoredObject at(long version) {
     return new StoredObject(
         key, uid, version, generation, createdAt, manifest, status, owner, deletion);
   }
 
-  /** This object as the owner of others. */
+  /** Returns the reference that Jobs and workers use to name this object as their owner. */
   public Owner asOwner() {
     return new Owner(key, uid);
   }
 
-  /** Whether it belongs to that object. */
+  /** Returns true if {@code other} owns this object. */
   public boolean belongsTo(StoredObject other) {
     return other.asOwner().equals(owner);
   }
 
-  /** Its name. */
+  /** Returns the object's {@code metadata.name}. */
   public String name() {
     return key.name();
   }
 
-  /** What is wanted of it. */
+  /** Returns the manifest's {@code spec}, which describes the desired state. */
   public JsonNode spec() {
     return manifest.path("spec");
   }
 
-  /** The spec of its Jobs: a CronJob's template has it. */
+  /** Returns the spec of this Job or, for a CronJob, the spec in its Job template. */
   public JsonNode jobSpec() {
     return key.kind() == Kind.CRON_JOB ? spec().path("jobTemplate").path("spec") : spec();
   }
 
-  /** The container of its Jobs' template. */
+  /** Returns the container of the pod template. */
   public JsonNode container() {
     return jobSpec().at("/template/spec/containers/0");
   }
 
-  /** How a Job has ended, Complete or Failed; empty while it has not, and for a CronJob. */
+  /**
+   * Returns Complete or Failed for a finished Job. Returns empty for an unfinished Job and for a
+   * CronJob.
+   */
   public Optional<ConditionType> end() {
     List<String> conditions = status.path("conditions").findValuesAsText("type");
     return Stream.of(ConditionType.COMPLETE, ConditionType.FAILED)
@@ -114,19 +125,31 @@ public record StoredObject(
         .findFirst();
   }
 
-  /** Since when an object is to be deleted. It stays until what goes with it is removed. */
+  /**
+   * A request to delete an object. The object stays in the store until the coordinator has carried
+   * the request out.
+   */
   public record Deletion(Instant requestedAt, Policy policy) {
-    /** Kubernetes: {@code propagationPolicy}. */
+    /**
+     * Says what happens to the Jobs and workers of a deleted object, like Kubernetes' {@code
+     * propagationPolicy}.
+     */
     public enum Policy implements KubernetesWord {
-      /** The object goes at once, what belongs to it afterwards. */
+      /**
+       * The object is removed at once, and the Jobs and workers that it owns are removed
+       * afterwards.
+       */
       BACKGROUND,
-      /** The object goes when everything that belongs to it is gone. */
+      /** The object is removed only after all the Jobs and workers that it owns are gone. */
       FOREGROUND,
-      /** What belongs to the object stays, and belongs to nobody any more. */
+      /** The object is removed, and its Jobs and workers remain without an owner. */
       ORPHAN
     }
   }
 
-  /** What an object or a worker belongs to, and goes with: its controller, to Kubernetes. */
+  /**
+   * Refers to the object that owns a Job or a worker, like a controller reference in Kubernetes.
+   * Deleting the owner normally deletes what it owns.
+   */
   public record Owner(ObjectKey key, String uid) {}
 }

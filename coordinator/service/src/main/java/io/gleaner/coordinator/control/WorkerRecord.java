@@ -6,15 +6,18 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker of a Job, Kubernetes' pod. It is recorded before its process is started, so that a
- * coordinator that dies in between neither forgets nor doubles it.
+ * The stored record of one worker of a Job, the equivalent of a Kubernetes pod. It is stored before
+ * the process starts, so a coordinator that crashes in between neither loses the worker nor starts
+ * it twice.
  *
- * @param name as Kubernetes names pods: {@code pi-x7k2p}, {@code pi-3-x7k2p} in an Indexed Job
- * @param owner its Job; of an uid that is empty if it belongs to nobody any more
- * @param ordinal how many were started in its Job before it, for the order of starts
- * @param run the last start of its program, as far as it is known; null before the first
- * @param graceSeconds how long it may take to stop, also when its Job is gone; null for the default
- * @param configError why its program cannot start yet, such as a missing Secret; otherwise null
+ * @param name a pod-style name, such as {@code pi-x7k2p}, or {@code pi-3-x7k2p} in an Indexed Job
+ * @param owner the worker's Job; its uid is empty if the worker was orphaned
+ * @param ordinal the number of workers that the Job had when this one was created; it orders
+ *     workers with the same creation time
+ * @param run the latest known run of the program, or null before the first
+ * @param graceSeconds how long the worker may take to stop, or null for the default; stored here
+ *     because the Job may be gone by then
+ * @param configError why the program cannot start yet, such as a missing Secret, or null
  */
 public record WorkerRecord(
     String name,
@@ -34,16 +37,16 @@ public record WorkerRecord(
   /** The kubelet's name for the state of a worker that has a {@link #configError}. */
   public static final String CONFIG_ERROR = "CreateContainerConfigError";
 
-  /** How far a worker is. */
+  /** The stage of its life cycle that a worker is in. */
   public enum PodPhase {
-    /** Its program is about to be started. */
+    /** The worker's program is about to be started. */
     PENDING("Pending"),
     RUNNING("Running"),
-    /** Its program has failed and waits for its restart in place. */
+    /** The worker's program has failed, and will be restarted after a back-off delay. */
     BACKING_OFF("CrashLoopBackOff"),
-    /** It has ended well. */
+    /** The worker's program has exited with code 0. */
     SUCCEEDED("Completed"),
-    /** It has ended otherwise. */
+    /** The worker's program has failed or was lost, and will not be restarted. */
     FAILED("Error");
 
     private final String text;
@@ -52,20 +55,24 @@ public record WorkerRecord(
       this.text = text;
     }
 
-    /** The word of kubectl's column STATUS, unless it is to stop. */
+    /** Returns the word that kubectl's STATUS column shows for this phase. */
     public String text() {
       return text;
     }
 
-    /** Whether nothing comes after it. */
+    /** Returns true for the final phases, SUCCEEDED and FAILED. */
     public boolean isEnd() {
       return this == SUCCEEDED || this == FAILED;
     }
   }
 
   /**
-   * One start of a worker's program; pid and token are those of what watches over it. The exit code
-   * is 128 + n after signal n, and null while it runs or if nobody knows.
+   * One run of a worker's program.
+   *
+   * @param pid the id of the shell process that supervises the program
+   * @param startToken distinguishes that shell from a later process with the same pid
+   * @param exitCode the exit code, which is 128 + n after signal n; null while the program runs or
+   *     if the code is unknown
    */
   public record ProgramRun(
       long pid,
@@ -78,32 +85,38 @@ public record WorkerRecord(
     }
   }
 
-  /** The word of kubectl's column STATUS: what is asked of it goes before how it is. */
+  /**
+   * Returns the text of the STATUS column: Terminating while the worker is being stopped, and
+   * otherwise its phase.
+   */
   public String status() {
     return stopAskedAt != null && !phase.isEnd() ? "Terminating" : phase.text();
   }
 
-  /** The same, asked to stop; if it was asked before, that stays so. */
+  /** Returns a copy that has been asked to stop. The time of an earlier request is kept. */
   public WorkerRecord stopping(Instant at) {
     return with(owner, stopAskedAt == null ? at : stopAskedAt, phase, restarts, run, null);
   }
 
-  /** The same, belonging to nobody on purpose: it runs to its end. */
+  /** Returns a copy without an owner. Such a worker keeps running after its Job is deleted. */
   public WorkerRecord orphaned() {
     return with(new Owner(owner.key(), ""), stopAskedAt, phase, restarts, run, configError);
   }
 
-  /** Whether it was {@link #orphaned}. */
+  /** Returns true if the worker was detached from its Job by {@link #orphaned}. */
   public boolean isOrphan() {
     return owner.uid().isEmpty();
   }
 
-  /** The same, further on in its life. */
+  /**
+   * Returns a copy with the given phase, restart count and latest run, and without a configuration
+   * error.
+   */
   public WorkerRecord in(PodPhase now, int restarted, @Nullable ProgramRun lastRun) {
     return with(owner, stopAskedAt, now, restarted, lastRun, null);
   }
 
-  /** Returns a copy with the reason why its program cannot start yet. */
+  /** Returns a copy that records why the worker's program cannot start yet. */
   public WorkerRecord withConfigError(String message) {
     return with(owner, stopAskedAt, phase, restarts, run, message);
   }

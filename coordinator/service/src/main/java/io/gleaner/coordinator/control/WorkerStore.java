@@ -4,43 +4,63 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Where workers' records and objects' events are kept, and who may change them: the leader, by its
- * token. As durable as an {@link ObjectStore}, but for the latest events.
+ * Stores worker records and the events of objects, and elects the leading coordinator. Only the
+ * leader may write, which it proves with its token. Changes are as durable as those of an {@link
+ * ObjectStore}, except that a crash may lose the latest events.
  */
 public interface WorkerStore {
   /**
-   * How long the lead lasts unless it is renewed. Every holder must ask for this duration, because
-   * a request for a shorter one would shorten the current lead.
+   * How long leadership lasts unless it is renewed. Every caller must request this duration,
+   * because a request for a shorter one would shorten the current leader's term.
    */
   Duration LEAD_TIME = Duration.ofSeconds(10);
 
-  /** Takes or renews the lead, for so long on the store's clock. A holder is one process. */
+  /**
+   * Acquires or renews leadership for {@code ttl}, measured on the store's clock. {@code holder}
+   * must be unique to the calling process.
+   */
   LeadReply lead(String holder, Duration ttl);
 
-  /** Gives the lead back; does nothing if another one leads by now. */
+  /** Gives up leadership. Does nothing if another coordinator has become the leader. */
   void stepDown(long token);
 
-  /** Keeps a worker's record, over an older one; false if another one leads by now. */
+  /**
+   * Creates or replaces a worker's record. Returns false if the token is no longer the leader's.
+   */
   boolean put(long token, WorkerRecord worker);
 
-  /** Removes a worker's record, if it is there; false if another one leads by now. */
+  /**
+   * Removes a worker's record, if it exists. Returns false if the token is no longer the leader's.
+   */
   boolean remove(long token, String uid);
 
-  /** All workers, in the order of their starts. */
+  /** Returns the workers of all Jobs, in order of creation. */
   List<WorkerRecord> workers();
 
-  /** The events of an object, as they were kept; none if there is no such object. */
+  /**
+   * Returns the stored events of the object with this uid, or an empty list if there is no such
+   * object.
+   */
   List<Event> events(String uid);
 
-  /** Replaces an object's events, if it is there and the token leads. Wakes nobody who waits. */
+  /**
+   * Replaces an object's events, if the object exists and the token is the leader's. This does not
+   * wake callers of {@link ObjectStore#awaitChange}.
+   */
   void keep(long token, ObjectKey key, String uid, List<Event> events);
 
-  /** The answer to a coordinator that wants to lead. */
+  /** The result of a request for leadership. */
   public sealed interface LeadReply {
-    /** It leads. The token says so, and grows with every new leader, from 1. */
+    /**
+     * The caller is the leader. The token proves that; it starts at 1 and increases with each new
+     * leader.
+     */
     record Leading(long token) implements LeadReply {}
 
-    /** Another one leads, for so long unless it renews its lead. */
+    /**
+     * Another coordinator is the leader, for {@code waitMillis} more unless it renews its
+     * leadership.
+     */
     record LedBy(String holder, long waitMillis) implements LeadReply {}
   }
 }

@@ -1,4 +1,7 @@
-/** What was applied and what runs of it, and the ports to where both are kept. Pure. */
+/**
+ * The model of applied objects and their workers, and the interfaces for storing them and running
+ * their programs. The package does no I/O.
+ */
 @NullMarked
 package io.gleaner.coordinator.control;
 

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Spans of time as kubectl writes them: {@code k8s.io/apimachinery/pkg/util/duration}. */
+/** Formats durations as kubectl does (see {@code k8s.io/apimachinery/pkg/util/duration}). */
 public final class Ages {
   private static final List<Unit> UNITS =
       List.of(
@@ -17,14 +17,17 @@ public final class Ages {
 
   private Ages() {}
 
-  /** How long ago something was; {@code <unknown>} if it never was. */
+  /** Formats the time elapsed since {@code then}, or returns {@code <unknown>} if it is null. */
   static String since(@Nullable Instant then, Instant now) {
     return then == null ? "<unknown>" : human(Duration.between(then, now));
   }
 
-  /** HumanDuration: two units where the first alone would say too little, {@code 5m30s}. */
+  /**
+   * Formats a duration like Kubernetes' {@code HumanDuration}. It uses two units, as in {@code
+   * 5m30s}, when one would be too imprecise.
+   */
   public static String human(Duration span) {
-    // As Go cuts a span to whole seconds: towards zero.
+    // Truncate towards zero, as Go does.
     long seconds = span.toMillis() / 1_000;
     if (seconds < 0) {
       return seconds < -1 ? "<invalid>" : "0s";
@@ -43,6 +46,11 @@ public final class Ages {
     return count + unit.name() + (rest == 0 ? "" : rest + next.name());
   }
 
-  /** One that is used from so many on, and without the next smaller one from so many on. */
+  /**
+   * A unit of time for display.
+   *
+   * @param from the smallest count at which this unit is used
+   * @param alone the smallest count at which the next smaller unit is omitted
+   */
   private record Unit(String name, long seconds, long from, long alone) {}
 }

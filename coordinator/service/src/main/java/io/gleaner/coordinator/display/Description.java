@@ -11,7 +11,7 @@ import io.gleaner.coordinator.control.WorkerRecord.PodPhase;
 import io.gleaner.coordinator.control.WorkerRecord.ProgramRun;
 import io.gleaner.coordinator.control.client.Applier;
 import io.gleaner.coordinator.cron.CronJobStatus;
-import io.gleaner.coordinator.display.Tables.JobFacts;
+import io.gleaner.coordinator.display.Tables.JobView;
 import io.gleaner.coordinator.job.JobCondition;
 import io.gleaner.coordinator.job.JobSpec;
 import io.gleaner.coordinator.job.JobStatus;
@@ -24,7 +24,10 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Objects as {@code kubectl describe} shows them, without what has no meaning here. */
+/**
+ * Formats objects as {@code kubectl describe} does, omitting the fields that only matter in a
+ * cluster.
+ */
 public final class Description {
   private static final String NONE = "<none>";
   private static final String UNSET = "<unset>";
@@ -40,7 +43,7 @@ public final class Description {
     this.zone = zone;
   }
 
-  /** An object with what was told of it. */
+  /** Returns the description of an object, including its events. */
   public static String of(StoredObject object, List<Event> events, ZoneId zone, Instant now) {
     Description text = new Description(zone);
     text.head(object);
@@ -50,13 +53,13 @@ public final class Description {
     if (object.key().kind() == Kind.CRON_JOB) {
       text.cronJob(object);
     } else {
-      text.job(object, new JobFacts(object), now);
+      text.job(object, new JobView(object), now);
     }
     text.events(events, now);
     return text.out.toString();
   }
 
-  /** A worker. */
+  /** Returns the description of a worker. */
   public static String of(WorkerRecord worker, ZoneId zone) {
     Description text = new Description(zone);
     text.worker(worker, worker.run());
@@ -70,27 +73,27 @@ public final class Description {
     }
     pairs(0, "Labels", object.manifest().at("/metadata/labels"), "=");
     ObjectNode annotations = object.manifest().deepCopy().withObject("/metadata/annotations");
-    // kubectl does not show it either: it is the whole object once more.
+    // Like kubectl, hide this annotation, because it repeats the whole object.
     annotations.remove(Applier.LAST_APPLIED);
     pairs(0, "Annotations", annotations, ": ");
     field("Controlled By", object.owner());
   }
 
-  private void job(StoredObject job, JobFacts facts, Instant now) {
+  private void job(StoredObject job, JobView view, Instant now) {
     JsonNode spec = job.spec();
-    JobStatus status = facts.status();
-    field("Parallelism", facts.parallelism());
-    field("Completions", facts.completions() == null ? UNSET : facts.completions());
+    JobStatus status = view.status();
+    field("Parallelism", view.parallelism());
+    field("Completions", view.completions() == null ? UNSET : view.completions());
     String mode = spec.path("completionMode").asText("NonIndexed");
     field("Completion Mode", mode);
     field("Suspend", spec.path("suspend").asBoolean(false));
-    boolean each = spec.has("backoffLimitPerIndex");
-    int usual = each ? Integer.MAX_VALUE : JobSpec.DEFAULT_BACKOFF_LIMIT;
-    field("Backoff Limit", spec.path("backoffLimit").asInt(usual));
+    boolean hasLimitPerIndex = spec.has("backoffLimitPerIndex");
+    int defaultLimit = hasLimitPerIndex ? Integer.MAX_VALUE : JobSpec.DEFAULT_BACKOFF_LIMIT;
+    field("Backoff Limit", spec.path("backoffLimit").asInt(defaultLimit));
     ifSet("TTL Seconds After Finished", spec.path("ttlSecondsAfterFinished"), "");
     field("Start Time", status.startTime());
     field("Completed At", status.completionTime());
-    field("Duration", status.completionTime() == null ? null : facts.duration(now));
+    field("Duration", status.completionTime() == null ? null : view.duration(now));
     ifSet("Active Deadline Seconds", spec.path("activeDeadlineSeconds"), "s");
     field(
         "Pods Statuses",
@@ -106,11 +109,13 @@ public final class Description {
       row("Type", "Status", "Reason", "Message");
     }
     for (JobCondition it : status.conditions()) {
-      row(it.type().text(), truth(it.status()), it.reason(), it.message());
+      row(it.type().text(), trueOrFalse(it.status()), it.reason(), it.message());
     }
   }
 
-  /** Of a WorkQueueJob, once something is known of them. */
+  /**
+   * Writes a WorkQueueJob's item counts, results file and current problem, if its status has them.
+   */
   private void items(JsonNode status) {
     JsonNode items = status.path("items");
     if (items.isObject()) {
@@ -132,7 +137,7 @@ public final class Description {
     field("Schedule", spec.path("schedule").asText());
     ifSet("Time Zone", spec.path("timeZone"), "");
     field("Concurrency Policy", spec.path("concurrencyPolicy").asText("Allow"));
-    field("Suspend", truth(spec.path("suspend").asBoolean()));
+    field("Suspend", trueOrFalse(spec.path("suspend").asBoolean()));
     field("Successful Job History Limit", spec.path("successfulJobsHistoryLimit").asText("3"));
     field("Failed Job History Limit", spec.path("failedJobsHistoryLimit").asText("1"));
     JsonNode deadline = spec.path("startingDeadlineSeconds");
@@ -159,18 +164,18 @@ public final class Description {
     out.line("Containers:");
     out.line(1, "worker:");
     field(2, "Process ID", run == null ? null : run.pid());
-    boolean runs = worker.phase() == PodPhase.RUNNING && run != null;
-    boolean begins = worker.phase() == PodPhase.PENDING;
-    field(2, "State", runs ? "Running" : worker.phase().isEnd() ? "Terminated" : "Waiting");
+    boolean running = worker.phase() == PodPhase.RUNNING && run != null;
+    boolean pending = worker.phase() == PodPhase.PENDING;
+    field(2, "State", running ? "Running" : worker.phase().isEnd() ? "Terminated" : "Waiting");
     String waiting = worker.configError() == null ? "ContainerCreating" : WorkerRecord.CONFIG_ERROR;
-    field(3, "Reason", runs ? null : begins ? waiting : worker.phase().text());
+    field(3, "Reason", running ? null : pending ? waiting : worker.phase().text());
     field(3, "Message", worker.configError());
     if (run != null) {
-      field(3, "Exit Code", runs ? null : run.exitCode());
+      field(3, "Exit Code", running ? null : run.exitCode());
       field(3, "Started", run.startedAt());
       field(3, "Finished", run.finishedAt());
     }
-    field(2, "Ready", truth(worker.phase() == PodPhase.RUNNING));
+    field(2, "Ready", trueOrFalse(worker.phase() == PodPhase.RUNNING));
     field(2, "Restart Count", worker.restarts());
   }
 
@@ -227,7 +232,7 @@ public final class Description {
     }
   }
 
-  static String truth(boolean value) {
+  static String trueOrFalse(boolean value) {
     return value ? "True" : "False";
   }
 
@@ -239,7 +244,9 @@ public final class Description {
     field(0, name, value);
   }
 
-  /** A line, unless there is no value. */
+  /**
+   * Writes a "name: value" line at the given indentation level, or nothing if the value is null.
+   */
   private void field(int level, String name, @Nullable Object value) {
     if (value instanceof Instant time) {
       field(level, name, TIME.format(time.atZone(zone)));

@@ -12,11 +12,11 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Objects and workers whole, as {@code get -o json} shows them. */
+/** Converts objects and workers to the JSON that {@code get -o json} prints. */
 public final class ObjectJson {
   private ObjectJson() {}
 
-  /** An object. */
+  /** Returns an object's manifest together with its generated metadata and its status. */
   public static ObjectNode of(StoredObject object) {
     ObjectNode json = object.manifest().deepCopy();
     ObjectNode metadata = json.withObjectProperty("metadata");
@@ -34,7 +34,7 @@ public final class ObjectJson {
       owner(owner, reference.put("blockOwnerDeletion", true).put("controller", true));
     }
     if (!object.key().kind().holdsData()) {
-      // What the controller remembers there is nobody else's business.
+      // Hide the part of the status that is the controller's private bookkeeping.
       json.set("status", object.status().deepCopy().without(JobStatusJson.CONTROLLER));
     }
     return json;
@@ -50,7 +50,7 @@ public final class ObjectJson {
         .putArray("conditions")
         .addObject()
         .put("type", "Ready")
-        .put("status", Description.truth(ready));
+        .put("status", Description.trueOrFalse(ready));
     ObjectNode container = status.putArray("containerStatuses").addObject();
     container.put("name", job == null ? "worker" : job.container().path("name").asText());
     container.put("ready", ready).put("restartCount", worker.restarts());
@@ -58,7 +58,9 @@ public final class ObjectJson {
     return json;
   }
 
-  /** Repeats a worker's status in the fields where scripts look for that of a pod's container. */
+  /**
+   * Copies a worker's status into the container state, where scripts written for pods expect it.
+   */
   private static void containerState(WorkerRecord worker, ObjectNode status, ObjectNode state) {
     if (worker.phase().isEnd()) {
       ObjectNode terminated = state.putObject("terminated").put("reason", worker.phase().text());

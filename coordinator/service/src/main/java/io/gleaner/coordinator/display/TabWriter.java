@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Lines with cells between tabs, aligned as Go's {@code text/tabwriter} does: a column is a block
- * of lines that follow each other and all have that cell; the last cell of a line is in no column.
+ * Aligns tab-separated cells as Go's {@code text/tabwriter} does. A column's width is computed over
+ * each run of consecutive lines that have that column. The last cell of a line is never padded.
  */
 final class TabWriter {
   private final int minimum;
@@ -46,7 +46,7 @@ final class TabWriter {
         for (; start < end; start++) {
           cells[start][column] += " ".repeat(width - cells[start][column].length());
         }
-        // This line has no such column.
+        // Skip the line that ended the run, because it does not have this column.
         start++;
       }
     }

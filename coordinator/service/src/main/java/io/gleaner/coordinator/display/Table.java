@@ -5,12 +5,16 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A table as {@code kubectl get} shows it, some of its last columns with {@code -o wide} only. */
+/**
+ * A table in the format of {@code kubectl get}.
+ *
+ * @param wide the number of trailing columns that are shown only with {@code -o wide}
+ */
 public record Table(List<String> headers, int wide, List<List<String>> rows) {
-  private static final int NARROWEST = 6;
-  private static final int GAP = 3;
+  private static final int MIN_COLUMN_WIDTH = 6;
+  private static final int COLUMN_GAP = 3;
 
-  /** A column: its header, and its cell for each that is shown. */
+  /** A column's header and the function that computes its cell in each row. */
   record Column<T>(String header, Function<T, String> cell) {}
 
   @SafeVarargs
@@ -26,11 +30,14 @@ public record Table(List<String> headers, int wide, List<List<String>> rows) {
   }
 
   /**
-   * The table as text, perhaps with its wide columns, and with a prefix before each name, as {@code
-   * job.batch/} where several kinds are shown.
+   * Formats the table.
+   *
+   * @param all whether to include the columns of {@code -o wide}
+   * @param prefix text to put before each name, such as {@code job.batch/} when several kinds are
+   *     listed
    */
   public String text(boolean withHeaders, boolean all, String prefix) {
-    TabWriter writer = new TabWriter(NARROWEST, GAP);
+    TabWriter writer = new TabWriter(MIN_COLUMN_WIDTH, COLUMN_GAP);
     int columns = all ? headers.size() : headers.size() - wide;
     if (withHeaders) {
       writer.line(String.join("\t", headers.subList(0, columns)));
@@ -41,7 +48,10 @@ public record Table(List<String> headers, int wide, List<List<String>> rows) {
     return writer.toString();
   }
 
-  /** The rows alone, with columns as wide as they were before: for rows that come later. */
+  /**
+   * Formats the rows without a header, with columns at least as wide as those of a table that was
+   * printed earlier.
+   */
   public String textAfter(Table before, boolean all) {
     List<List<String>> both = new ArrayList<>(before.rows());
     both.addAll(rows);

@@ -16,43 +16,45 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The tables of {@code get}. Kubernetes: {@code pkg/printers/internalversion}. */
+/**
+ * Builds the tables of {@code gleaner get}. The columns follow Kubernetes' {@code
+ * pkg/printers/internalversion}.
+ */
 public final class Tables {
   private static final String NONE = "<none>";
 
   private Tables() {}
 
-  /** Jobs. */
+  /** Lists Jobs. */
   public static Table jobs(List<StoredObject> jobs, Instant now) {
     return Table.of(
-        jobs.stream().map(JobFacts::new).toList(),
+        jobs.stream().map(JobView::new).toList(),
         3,
-        new Column<>("NAME", facts -> facts.job().name()),
-        new Column<>("STATUS", JobFacts::statusColumn),
-        new Column<>("COMPLETIONS", JobFacts::completionsColumn),
-        new Column<>("DURATION", facts -> facts.duration(now)),
-        new Column<>("AGE", facts -> age(facts.job(), now)),
-        new Column<>("CONTAINERS", facts -> container(facts.job(), "name")),
-        new Column<>("IMAGES", facts -> container(facts.job(), "image")),
-        new Column<>(
-            "SELECTOR", facts -> "batch.kubernetes.io/controller-uid=" + facts.job().uid()));
+        new Column<>("NAME", view -> view.job().name()),
+        new Column<>("STATUS", JobView::statusColumn),
+        new Column<>("COMPLETIONS", JobView::completionsColumn),
+        new Column<>("DURATION", view -> view.duration(now)),
+        new Column<>("AGE", view -> age(view.job(), now)),
+        new Column<>("CONTAINERS", view -> container(view.job(), "name")),
+        new Column<>("IMAGES", view -> container(view.job(), "image")),
+        new Column<>("SELECTOR", view -> "batch.kubernetes.io/controller-uid=" + view.job().uid()));
   }
 
-  /** WorkQueueJobs: as Jobs, with how many of the items have ended. */
+  /** Lists WorkQueueJobs, with the columns of a Job and the number of finished items. */
   public static Table workQueueJobs(List<StoredObject> jobs, Instant now) {
     return Table.of(
-        jobs.stream().map(JobFacts::new).toList(),
+        jobs.stream().map(JobView::new).toList(),
         1,
-        new Column<>("NAME", facts -> facts.job().name()),
-        new Column<>("STATUS", JobFacts::statusColumn),
-        new Column<>("ITEMS", JobFacts::itemsColumn),
-        new Column<>("COMPLETIONS", JobFacts::completionsColumn),
-        new Column<>("DURATION", facts -> facts.duration(now)),
-        new Column<>("AGE", facts -> age(facts.job(), now)),
-        new Column<>("CONTAINERS", facts -> container(facts.job(), "name")));
+        new Column<>("NAME", view -> view.job().name()),
+        new Column<>("STATUS", JobView::statusColumn),
+        new Column<>("ITEMS", JobView::itemsColumn),
+        new Column<>("COMPLETIONS", JobView::completionsColumn),
+        new Column<>("DURATION", view -> view.duration(now)),
+        new Column<>("AGE", view -> age(view.job(), now)),
+        new Column<>("CONTAINERS", view -> container(view.job(), "name")));
   }
 
-  /** CronJobs. */
+  /** Lists CronJobs. */
   public static Table cronJobs(List<StoredObject> cronJobs, Instant now) {
     return Table.of(
         cronJobs,
@@ -60,7 +62,8 @@ public final class Tables {
         new Column<>("NAME", StoredObject::name),
         new Column<>("SCHEDULE", job -> job.spec().path("schedule").asText()),
         new Column<>("TIMEZONE", job -> job.spec().path("timeZone").asText(NONE)),
-        new Column<>("SUSPEND", job -> Description.truth(job.spec().path("suspend").asBoolean())),
+        new Column<>(
+            "SUSPEND", job -> Description.trueOrFalse(job.spec().path("suspend").asBoolean())),
         new Column<>("ACTIVE", job -> String.valueOf(job.status().path("active").size())),
         new Column<>("LAST SCHEDULE", job -> lastSchedule(job, now)),
         new Column<>("AGE", job -> age(job, now)),
@@ -95,7 +98,7 @@ public final class Tables {
     return String.valueOf(manifest.path("data").size() + manifest.path("binaryData").size());
   }
 
-  /** Workers, as {@code kubectl get pods} shows pods. */
+  /** Lists local workers as {@code kubectl get pods} lists pods. */
   public static Table workers(List<WorkerRecord> workers, Instant now) {
     return Table.of(
         workers,
@@ -113,7 +116,7 @@ public final class Tables {
         new Column<>("READINESS GATES", worker -> NONE));
   }
 
-  /** Workers of a cluster. */
+  /** Lists the workers that run as pods in a Kubernetes cluster. */
   public static Table clusterWorkers(List<ClusterWorker> workers, Instant now) {
     return Table.of(
         workers,
@@ -150,9 +153,9 @@ public final class Tables {
     return object.container().path(field).asText();
   }
 
-  /** What is shown of a Job, from its manifest and its status. */
-  record JobFacts(StoredObject job, JobStatus status) {
-    JobFacts(StoredObject job) {
+  /** Computes the displayed values of a Job from its manifest and its status. */
+  record JobView(StoredObject job, JobStatus status) {
+    JobView(StoredObject job) {
       this(job, JobStatusJson.read(job.status()));
     }
 
@@ -173,7 +176,7 @@ public final class Tables {
       return status.completions(completions(), parallelism());
     }
 
-    /** How many items have ended, of how many; a question mark until that is known. */
+    /** Returns "finished/total" for the items. The total is a question mark until it is known. */
     String itemsColumn() {
       JsonNode items = job.status().path("items");
       long ended = items.path("done").asLong() + items.path("failed").asLong();
@@ -184,7 +187,10 @@ public final class Tables {
       return status.word(job.deletion() != null);
     }
 
-    /** As kubectl has it: of a Job that failed it goes on, since that has no completionTime. */
+    /**
+     * Returns how long the Job has run. As in kubectl, the duration of a failed Job keeps growing,
+     * because it has no completionTime.
+     */
     String duration(Instant now) {
       Instant start = status.startTime();
       Instant end = status.completionTime();

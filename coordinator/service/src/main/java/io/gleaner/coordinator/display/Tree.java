@@ -4,11 +4,13 @@ import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerRecord;
 import io.gleaner.coordinator.control.WorkerRecord.PodPhase;
-import io.gleaner.coordinator.display.Tables.JobFacts;
+import io.gleaner.coordinator.display.Tables.JobView;
 import java.time.Instant;
 import java.util.List;
 
-/** What belongs to what, drawn as the plugin {@code kubectl tree} does. */
+/**
+ * Draws an object with the Jobs and workers that it owns, as the {@code kubectl tree} plugin does.
+ */
 public final class Tree {
   private final List<StoredObject> jobs;
   private final List<WorkerRecord> workers;
@@ -22,7 +24,10 @@ public final class Tree {
     text.line("NAME\tREADY\tREASON\tSTATUS\tAGE");
   }
 
-  /** An object with all that belongs to it; other objects may be among the Jobs. */
+  /**
+   * Returns the tree below {@code root}. Entries of {@code jobs} and {@code workers} that do not
+   * belong to it are ignored.
+   */
   public static String of(
       StoredObject root, List<StoredObject> jobs, List<WorkerRecord> workers, Instant now) {
     Tree tree = new Tree(jobs, workers, now);
@@ -33,7 +38,7 @@ public final class Tree {
   private void object(StoredObject object, String first, String rest) {
     boolean hasStatus = object.key().kind() != Kind.CRON_JOB && !object.key().kind().holdsData();
     String name = first + object.key().kind().text() + "/" + object.name();
-    row(name, "-", "", hasStatus ? new JobFacts(object).statusColumn() : "", object.createdAt());
+    row(name, "-", "", hasStatus ? new JobView(object).statusColumn() : "", object.createdAt());
     List<StoredObject> children = jobs.stream().filter(job -> job.belongsTo(object)).toList();
     List<WorkerRecord> own =
         workers.stream().filter(worker -> worker.owner().equals(object.asOwner())).toList();
@@ -57,7 +62,7 @@ public final class Tree {
           case SUCCEEDED -> "PodCompleted";
           case FAILED -> "PodFailed";
         };
-    String ready = Description.truth(worker.phase() == PodPhase.RUNNING);
+    String ready = Description.trueOrFalse(worker.phase() == PodPhase.RUNNING);
     row(first + "Worker/" + worker.name(), ready, reason, worker.status(), worker.createdAt());
   }
 

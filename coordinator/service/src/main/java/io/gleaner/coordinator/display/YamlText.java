@@ -8,24 +8,25 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** JSON as YAML, in kubectl's manner: blocks, and fields in order of their names. */
+/** Formats JSON as YAML in kubectl's style, with block syntax and fields sorted by name. */
 public final class YamlText {
-  /** What no reader of YAML takes for anything but this text. */
+  /** Matches strings whose characters need no quotation marks in YAML. */
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z_/][A-Za-z0-9_./-]*");
 
-  /** What YAML 1.1 takes for something else. */
-  private static final Pattern WORD = Pattern.compile("(?i)y|n|yes|no|on|off|true|false|null");
+  /** Matches words that need quotation marks, because YAML 1.1 reads them as a boolean or null. */
+  private static final Pattern RESERVED_WORD =
+      Pattern.compile("(?i)y|n|yes|no|on|off|true|false|null");
 
   private YamlText() {}
 
-  /** A document. */
+  /** Returns the value as one YAML document. */
   public static String of(JsonNode json) {
     return String.join("\n", lines(json)) + "\n";
   }
 
   private static List<String> lines(JsonNode json) {
     if (json.isEmpty()) {
-      // So is each single value.
+      // isEmpty() is true for every scalar, as well as for empty lists and objects.
       return List.of(json.isTextual() ? text(json.textValue()) : json.toString());
     }
     List<String> all = new ArrayList<>();
@@ -52,7 +53,7 @@ public final class YamlText {
   }
 
   private static String text(String text) {
-    return PLAIN.matcher(text).matches() && !WORD.matcher(text).matches()
+    return PLAIN.matcher(text).matches() && !RESERVED_WORD.matcher(text).matches()
         ? text
         : JsonNodeFactory.instance.textNode(text).toString();
   }

@@ -1,4 +1,7 @@
-/** Objects and workers as kubectl shows them: tables, descriptions, trees. No I/O, no clock. */
+/**
+ * Formats objects and workers as kubectl does: tables, descriptions and trees. The package does no
+ * I/O and reads no clock.
+ */
 @NullMarked
 package io.gleaner.coordinator.display;
 

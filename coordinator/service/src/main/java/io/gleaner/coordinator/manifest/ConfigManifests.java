@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Checks ConfigMaps and Secrets, and brings them into their stored form. No message has a value.
+ * Validates ConfigMaps and Secrets and converts them to their stored form. Error messages never
+ * include a data value.
  */
 final class ConfigManifests {
   /** The fields whose entries are the object's data. */
@@ -73,7 +74,8 @@ final class ConfigManifests {
       document.set("immutable", object.get("immutable").json());
     }
     if (kind == Kind.SECRET) {
-      document.put("type", object.get("type").saysNothing() ? "Opaque" : object.get("type").text());
+      document.put(
+          "type", object.get("type").isEmptyOrFalse() ? "Opaque" : object.get("type").text());
     }
   }
 }

@@ -45,10 +45,10 @@ final class EnvironmentValidation {
     }
     requireNoNul(variable.get("value"));
     ManifestField from = variable.get("valueFrom");
-    if (from.saysNothing()) {
+    if (from.isEmptyOrFalse()) {
       return;
     }
-    if (!variable.get("value").saysNothing()) {
+    if (!variable.get("value").isEmptyOrFalse()) {
       from.problem("may not be given together with value.");
     }
     if (from.json().size() > 1) {
@@ -75,7 +75,7 @@ final class EnvironmentValidation {
           "must be limits.NAME or requests.NAME, where NAME is cpu, memory or ephemeral-storage.");
     }
     ManifestField owner = selector.get("containerName");
-    if (!owner.saysNothing() && !owner.text().equals(container.get("name").text())) {
+    if (!owner.isEmptyOrFalse() && !owner.text().equals(container.get("name").text())) {
       owner.wrongValue("must name this container, %s.".formatted(container.get("name").text()));
     }
   }
@@ -92,7 +92,7 @@ final class EnvironmentValidation {
   }
 
   private static void requireName(ManifestField reference) {
-    if (reference.isSet() && reference.get("name").saysNothing()) {
+    if (reference.isSet() && reference.get("name").isEmptyOrFalse()) {
       reference.missing("name", "");
     }
   }

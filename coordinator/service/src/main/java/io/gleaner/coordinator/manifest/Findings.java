@@ -5,11 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What is found in one file while it is read. */
+/** Collects the errors and warnings that are found while one manifest file is read. */
 public final class Findings {
-  private static final int MOST_SHOWN = 20;
+  private static final int MAX_ERRORS_SHOWN = 20;
 
-  /** A place in a file; lines and columns count from 1, in characters. */
+  /** A position in a file. Lines and columns count from 1, and columns count characters. */
   public record Position(int line, int column) {
     static final Position START = new Position(1, 1);
 
@@ -19,7 +19,7 @@ public final class Findings {
     }
   }
 
-  /** A mistake; the text begins with the path of the field, if it is about one. */
+  /** One error. Its text begins with the path of the field, if the error concerns a field. */
   private record Problem(Position at, String text) {}
 
   private final String source;
@@ -27,17 +27,17 @@ public final class Findings {
   private final List<String> ignored = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
 
-  /** Nothing yet. */
+  /** Creates an empty collection. Every message will begin with {@code source}, the file's name. */
   public Findings(String source) {
     this.source = source;
   }
 
-  /** Something that is wrong; the field is its path, or empty if it is about none. */
+  /** Records an error. {@code field} is the path of the faulty field, or empty if there is none. */
   public void problem(Position at, String field, String message) {
     problems.add(new Problem(at, (field.isEmpty() ? "" : field + ": ") + message));
   }
 
-  /** How many problems there are. */
+  /** Returns the number of errors recorded so far. */
   public int count() {
     return problems.size();
   }
@@ -46,12 +46,15 @@ public final class Findings {
     ignored.add("%s (line %s)".formatted(field, at.line()));
   }
 
-  /** Something that works otherwise than in a cluster. */
+  /** Records a warning that something behaves differently here than in a Kubernetes cluster. */
   public void warning(Position at, String sentence) {
     warnings.add("%s:%s: %s".formatted(source, at, sentence));
   }
 
-  /** The problems in the order of the file: {@code pi.yaml:12:7: spec.parallelism: must be …}. */
+  /**
+   * Returns the errors in file order, formatted like {@code pi.yaml:12:7: spec.parallelism: must be
+   * …}. Errors after the first 20 are only counted, in a last line.
+   */
   public List<String> problems() {
     List<String> all =
         problems.stream()
@@ -61,17 +64,18 @@ public final class Findings {
             .map(problem -> "%s:%s: %s".formatted(source, problem.at(), problem.text()))
             .distinct()
             .toList();
-    int more = all.size() - MOST_SHOWN;
+    int more = all.size() - MAX_ERRORS_SHOWN;
     Stream<String> rest = Stream.of("%s: and %s more.".formatted(source, more));
-    return Stream.concat(all.stream().limit(MOST_SHOWN), more > 0 ? rest : Stream.empty()).toList();
+    return Stream.concat(all.stream().limit(MAX_ERRORS_SHOWN), more > 0 ? rest : Stream.empty())
+        .toList();
   }
 
-  /** The warnings; all ignored fields are one. */
+  /** Returns the warnings. All ignored fields are listed together in one warning. */
   public List<String> warnings() {
     List<String> all = new ArrayList<>(warnings);
     if (!ignored.isEmpty()) {
-      String none = "%s: these fields mean nothing on one machine and are ignored: %s.";
-      all.add(none.formatted(source, String.join(", ", ignored)));
+      String template = "%s: these fields mean nothing on one machine and are ignored: %s.";
+      all.add(template.formatted(source, String.join(", ", ignored)));
     }
     return all;
   }

@@ -7,16 +7,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Looks at a pod template as one machine sees it: what is ignored, and what cannot be had. */
+/**
+ * Checks whether a pod template can run as a local process. It warns of ignored fields and rejects
+ * unsupported ones.
+ */
 final class LocalPodValidation {
-  /** The fields that are {@code kept} here, or refused with a sentence; all others are ignored. */
+  /**
+   * Maps an object type and a field name to {@code kept} if the field is supported, or else to the
+   * error message that rejects it. Fields that are not listed are ignored.
+   */
   static final Map<String, Map<String, String>> MEANINGS =
       ManifestSchema.table("meaning-here.json", new TypeReference<>() {});
 
-  /** Folders that are there without a mount, for what is not to be kept. */
-  private static final Set<String> SCRATCH = Set.of("/tmp", "/var/tmp", "/dev/shm");
+  /** Temporary directories that exist on every machine, so an emptyDir there needs no mount. */
+  private static final Set<String> TEMP_DIRECTORIES = Set.of("/tmp", "/var/tmp", "/dev/shm");
 
-  /** Looks at a template, and whether its container has a command where it needs one. */
+  /**
+   * Validates a pod template. If {@code needsCommand} is true, its container must have a command or
+   * args.
+   */
   static void ofTemplate(ManifestField template, boolean needsCommand) {
     ofMetadata(template.get("metadata"));
     ManifestField pod = template.get("spec");
@@ -43,7 +52,7 @@ final class LocalPodValidation {
   }
 
   private static void field(String object, ManifestField field) {
-    String meaning = field.saysNothing() ? "kept" : meaning(object, field.name());
+    String meaning = field.isEmptyOrFalse() ? "kept" : meaning(object, field.name());
     if (meaning.equals("ignored")) {
       field.ignored();
     } else if (!meaning.equals("kept")) {
@@ -67,10 +76,10 @@ final class LocalPodValidation {
     }
     EnvironmentValidation.check(container);
     ManifestField args = container.get("args");
-    if (!needsCommand || !container.get("command").saysNothing()) {
+    if (!needsCommand || !container.get("command").isEmptyOrFalse()) {
       return;
     }
-    if (args.saysNothing()) {
+    if (args.isEmptyOrFalse()) {
       container.missing("command", "there is no image here whose entrypoint could run.");
     } else if (args.json().path(0).asText().startsWith("-")) {
       container.missing(
@@ -84,25 +93,28 @@ final class LocalPodValidation {
     }
   }
 
-  /** Only mounts that are there without mounting are taken: a command would miss its files. */
+  /**
+   * Accepts a volume mount only if its path works without mounting anything. With any other mount,
+   * the command would not find its files.
+   */
   private static void mount(ManifestField pod, ManifestField mount) {
     File path = new File(mount.get("mountPath").text());
-    boolean isPart = mount.get("subPath").isSet() || mount.get("subPathExpr").isSet();
-    boolean isThere =
-        !isPart
+    boolean hasSubPath = mount.get("subPath").isSet() || mount.get("subPathExpr").isSet();
+    boolean exists =
+        !hasSubPath
             && pod.get("volumes").parts().stream()
                 .filter(volume -> volume.get("name").text().equals(mount.get("name").text()))
-                .anyMatch(volume -> isThereAnyway(volume, path));
-    if (isThere) {
+                .anyMatch(volume -> existsWithoutMount(volume, path));
+    if (exists) {
       mount.ignored();
     } else {
       mount.problem(meaning("Container", "volumeMounts"));
     }
   }
 
-  private static boolean isThereAnyway(ManifestField volume, File path) {
-    // An emptyDir is written as {}, which says nothing else but that it is one.
-    boolean scratch = volume.get("emptyDir").isSet() && SCRATCH.contains(path.getPath());
+  private static boolean existsWithoutMount(ManifestField volume, File path) {
+    // An emptyDir is usually written as {}, so test for its presence and not for its contents.
+    boolean scratch = volume.get("emptyDir").isSet() && TEMP_DIRECTORIES.contains(path.getPath());
     ManifestField host = volume.get("hostPath");
     return scratch || (host.isSet() && new File(host.get("path").text()).equals(path));
   }

@@ -6,11 +6,13 @@ import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 
 /**
- * One object of a file, checked. The document is what its author wrote, without defaults, in order
- * of the fields' names: so equal ones are equal texts. Not to be changed.
+ * One validated object from a manifest file.
+ *
+ * @param document what the author wrote, without defaults. Its fields are sorted by name, so equal
+ *     documents serialize to equal text. Callers must not modify it.
  */
 public record Manifest(ObjectKey key, ObjectNode document) {
-  /** A copy of the spec. */
+  /** Returns a copy of the spec, which the caller may modify. */
   public ObjectNode spec() {
     return document.path("spec").deepCopy();
   }
@@ -21,7 +23,7 @@ public record Manifest(ObjectKey key, ObjectNode document) {
     return document.at(job + "/spec/template/spec/containers/0");
   }
 
-  /** The same with another spec. */
+  /** Returns a copy of this manifest with the given spec. */
   public Manifest withSpec(ObjectNode other) {
     ObjectNode changed = document.deepCopy();
     changed.set("spec", other);

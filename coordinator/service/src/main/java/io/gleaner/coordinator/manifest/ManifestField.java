@@ -7,14 +7,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A field of an object in a file, as the checks go through it, whether or not it is there.
+ * One field of a manifest with its position in the file, used for validation. An instance can also
+ * represent a field that is absent.
  *
- * @param path {@code spec.template.spec.containers[0].image}; empty for the object itself
- * @param name the last part of the path; an item's number
- * @param at where its name stands; of an item, where it begins
- * @param valueAt where its value begins
- * @param json what it says; of an object the fields that are set. Not to be changed
- * @param values fields by name in the file's order, those that are null too, or items by number
+ * @param path the full path, such as {@code spec.template.spec.containers[0].image}; empty for the
+ *     top-level object
+ * @param name the last part of the path, or the index of a list element
+ * @param at the position of the field's name, or of the start of a list element
+ * @param valueAt the position at which the value begins
+ * @param json the value, without null fields; callers must not modify it
+ * @param values an object's fields by name in file order, including null ones, or a list's elements
+ *     by index
  */
 public record ManifestField(
     Findings findings,
@@ -24,38 +27,41 @@ public record ManifestField(
     Position valueAt,
     JsonNode json,
     Map<String, ManifestField> values) {
-  /** A field of this object, or an item of this list. */
+  /**
+   * Returns a child by field name or list index. If there is none, the result is not {@link #isSet
+   * set}.
+   */
   public ManifestField get(String part) {
-    String there = path.isEmpty() ? part : path + "." + part;
-    JsonNode none = MissingNode.getInstance();
-    // What is wrong with one that is missing is told of what it is missing in.
+    String child = path.isEmpty() ? part : path + "." + part;
+    JsonNode missingNode = MissingNode.getInstance();
+    // An absent field takes its parent's position, so that errors about it point at the parent.
     return values.getOrDefault(
-        part, new ManifestField(findings, there, part, at, valueAt, none, Map.of()));
+        part, new ManifestField(findings, child, part, at, valueAt, missingNode, Map.of()));
   }
 
-  /** The fields of this object in the file's order, those that are null too, or a list's items. */
+  /** Returns this object's fields in file order, including null ones, or this list's elements. */
   public List<ManifestField> parts() {
     return List.copyOf(values.values());
   }
 
-  /** Whether it is there, and not null. */
+  /** Returns true if the field is present and not null. */
   public boolean isSet() {
     return !json.isMissingNode() && !json.isNull();
   }
 
-  /** Whether it says no more than if it were not there: an empty list, object or text, or false. */
-  public boolean saysNothing() {
+  /** Returns true if the field is absent, null, false, or an empty list, object or string. */
+  public boolean isEmptyOrFalse() {
     return !isSet()
         || (json.isEmpty() && json.asText().isEmpty())
         || (json.isBoolean() && !json.booleanValue());
   }
 
-  /** Its text; empty if it is not set, or no single value. */
+  /** Returns the value as text, or an empty string if it is unset, a list or an object. */
   public String text() {
     return isSet() ? json.asText() : "";
   }
 
-  /** What its value is, for a person: {@code a list}. */
+  /** Describes the value for an error message, such as {@code a list} or {@code the number 3}. */
   public String description() {
     if (isData(path) && json.isValueNode() && !json.isNull()) {
       return json.isTextual() ? "a string" : json.isNumber() ? "a number" : "a boolean";
@@ -73,43 +79,52 @@ public record ManifestField(
     };
   }
 
-  /** Returns whether a path leads into the data of a ConfigMap or Secret, which is never quoted. */
+  /**
+   * Returns whether a path leads into the data of a ConfigMap or Secret. Messages never show such
+   * values.
+   */
   static boolean isData(String path) {
     return ConfigManifests.DATA_FIELDS.stream()
         .anyMatch(field -> path.equals(field) || path.startsWith(field + "."));
   }
 
-  /** Something that is wrong with the field, told where its name stands. */
+  /** Records an error at the position of this field's name. */
   public void problem(String message) {
     findings.problem(at, path, message);
   }
 
-  /** Something that is wrong with its value, told there. */
+  /** Records an error at the position of this field's value. */
   public void wrongValue(String message) {
     findings.problem(valueAt, path, message);
   }
 
-  /** Something wrong with a field of this object, told of the last on its path that is there. */
+  /**
+   * Records an error about the nested field with the given path. If that field is absent, the error
+   * points at its nearest ancestor that is present.
+   */
   public void problem(String field, String message) {
-    ManifestField there = this;
+    ManifestField child = this;
     for (String step : field.split("[.\\[\\]]+", -1)) {
-      there = there.get(step);
+      child = child.get(step);
     }
-    findings.problem(there.at, field, message);
+    findings.problem(child.at, field, message);
   }
 
-  /** A field of this object must be there, and is not; more about it may be empty. */
+  /**
+   * Records that a required field of this object is missing. The explanation {@code why} may be
+   * empty.
+   */
   public void missing(String field, String why) {
     String sentence = "Required value" + (why.isEmpty() ? "" : ": " + why);
     findings.problem(valueAt, get(field).path(), sentence);
   }
 
-  /** It works otherwise than in a cluster. */
+  /** Records a warning that this field behaves differently here than in a Kubernetes cluster. */
   public void warning(String sentence) {
     findings.warning(at, sentence);
   }
 
-  /** It has no meaning on one machine. */
+  /** Records that this field is ignored because it has no meaning outside a cluster. */
   public void ignored() {
     findings.ignored(at, path);
   }

@@ -16,12 +16,18 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads files of manifests: all that is wrong in one is found before anything is done with it. */
+/**
+ * Parses and validates manifest files. It collects all the errors of a file before any of its
+ * objects is used.
+ */
 public final class ManifestReader {
   /** Kubernetes shortens {@code generateName} to this length before it adds five characters. */
   private static final int MAX_NAME_PREFIX = 58;
 
-  /** Kinds that accompany a Job only to give it a place and permissions in a cluster. */
+  /**
+   * Kinds that only give a Job a namespace and permissions in a cluster. They are skipped with a
+   * warning.
+   */
   private static final Set<String> CLUSTER_ONLY_KINDS =
       Set.of(
           "Namespace",
@@ -48,13 +54,16 @@ public final class ManifestReader {
     return new ManifestReader(true);
   }
 
-  /** Reads a file of YAML or JSON, of one object or several; messages call it by its source. */
+  /**
+   * Reads a YAML or JSON file with one or more objects. Messages refer to the file as {@code
+   * source}.
+   */
   public ManifestFile read(String source, byte[] file) {
     Findings findings = new Findings(source);
     List<Manifest> manifests = new ArrayList<>();
     Map<ObjectKey, ManifestField> seen = new HashMap<>();
     List<ManifestField> objects = objects(YamlDocuments.read(file, findings));
-    // A file with nothing else was meant for kubectl, and is refused.
+    // A file with only cluster-only kinds was meant for kubectl, so it is rejected, not skipped.
     boolean hasOwnObjects =
         objects.stream()
             .anyMatch(object -> !CLUSTER_ONLY_KINDS.contains(object.get("kind").text()));
@@ -107,7 +116,10 @@ public final class ManifestReader {
     return objects;
   }
 
-  /** One object: its kind first, then its fields' types, then its rules; null if any is wrong. */
+  /**
+   * Validates one object: first its kind, then the types of its fields, then the rules of its kind.
+   * Returns null if there is an error.
+   */
   private @Nullable Manifest manifest(ManifestField object) {
     Findings findings = object.findings();
     int before = findings.count();
@@ -119,14 +131,14 @@ public final class ManifestReader {
       return null;
     }
     String name = name(object.get("metadata"));
-    rules(kind, object, name);
-    return findings.count() > before ? null : checked(kind, object, name);
+    checkRules(kind, object, name);
+    return findings.count() > before ? null : toManifest(kind, object, name);
   }
 
   private String name(ManifestField metadata) {
     String name = metadata.get("name").text();
     ManifestField generateName = metadata.get("generateName");
-    if (!name.isEmpty() || generateName.saysNothing()) {
+    if (!name.isEmpty() || generateName.isEmptyOrFalse()) {
       return name;
     }
     if (!generatesNames) {
@@ -137,17 +149,17 @@ public final class ManifestReader {
     return prefix.substring(0, Math.min(prefix.length(), MAX_NAME_PREFIX)) + NameSuffix.random();
   }
 
-  private static Manifest checked(Kind kind, ManifestField object, String name) {
+  private static Manifest toManifest(Kind kind, ManifestField object, String name) {
     ObjectNode sent = (ObjectNode) object.json().path("metadata");
     ObjectNode document = JsonNodeFactory.instance.objectNode();
     document.put("apiVersion", kind.apiVersions().get(0)).put("kind", kind.text());
     ObjectNode metadata = document.putObject("metadata");
-    // Annotations are always there, as kubectl has it; what else may stand there means nothing.
+    // Like kubectl, always store annotations. Other metadata than labels and the name is dropped.
     metadata.putObject("annotations");
     metadata.setAll(sent.deepCopy().retain("annotations", "labels"));
     metadata.put("name", name);
     JsonNode spec = object.json().path("spec");
-    // There are no namespaces here, so the name of one is stored only for a variable that reads it.
+    // Gleaner has no namespaces, so store the namespace only if an environment variable reads it.
     if (sent.has("namespace")
         && spec.findValuesAsText("fieldPath").contains("metadata.namespace")) {
       metadata.set("namespace", sent.get("namespace"));
@@ -160,7 +172,10 @@ public final class ManifestReader {
     return new Manifest(new ObjectKey(kind, name), document.deepCopy());
   }
 
-  /** The kind that an object says it is of; null if that is wrong. */
+  /**
+   * Returns the kind that an object declares, or null if it is missing or unsupported. An invalid
+   * kind or apiVersion is recorded as an error.
+   */
   private @Nullable Kind kind(ManifestField object) {
     if (!object.json().isObject()) {
       object.problem("must be an object with apiVersion and kind, not " + object.description());
@@ -170,7 +185,7 @@ public final class ManifestReader {
     ManifestField word = object.get("kind");
     ManifestField version = object.get("apiVersion");
     for (ManifestField field : List.of(word, version)) {
-      if (field.saysNothing()) {
+      if (field.isEmptyOrFalse()) {
         object.missing(field.name(), "");
       } else {
         schema.check("string", field);
@@ -192,7 +207,7 @@ public final class ManifestReader {
     return kind;
   }
 
-  private static void rules(Kind kind, ManifestField object, String name) {
+  private static void checkRules(Kind kind, ManifestField object, String name) {
     ManifestField metadata = object.get("metadata");
     switch (kind) {
       case JOB -> job(object, name, object.get("spec"));
@@ -209,7 +224,7 @@ public final class ManifestReader {
 
   private static void job(ManifestField object, String name, ManifestField spec) {
     jobErrors(object, name, spec.path(), (ObjectNode) spec.json());
-    if (!spec.get("selector").saysNothing()) {
+    if (!spec.get("selector").isEmptyOrFalse()) {
       // Workers belong to the Job that started them, whatever their labels.
       spec.get("selector").ignored();
     }
@@ -220,7 +235,8 @@ public final class ManifestReader {
     ManifestField spec = object.get("spec");
     CronJobValidation.ofNew(name, spec.json()).forEach(e -> object.problem(e.field(), e.message()));
     LocalPodValidation.ofMetadata(spec.get("jobTemplate").get("metadata"));
-    // Its Jobs are not named yet; their names are checked with its own.
+    // The CronJob's Jobs have no names yet, so use a placeholder. The check of the CronJob's name
+    // covers their names.
     job(object, "job", spec.get("jobTemplate").get("spec"));
     ManifestField version = object.get("apiVersion");
     if (version.text().equals("batch/v1beta1")) {
@@ -238,10 +254,10 @@ public final class ManifestReader {
   }
 
   /**
-   * What a file says.
+   * The result of reading one manifest file.
    *
-   * @param manifests its objects in order; not to be used if there are problems
-   * @param warnings what works otherwise than in a cluster, or not at all
+   * @param manifests the objects in file order; they must not be used if there are problems
+   * @param warnings messages about fields that are ignored or behave differently than in a cluster
    */
   public record ManifestFile(
       List<Manifest> manifests, List<String> problems, List<String> warnings) {}

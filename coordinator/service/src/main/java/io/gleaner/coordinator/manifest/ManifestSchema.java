@@ -16,17 +16,23 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The fields of all objects, Kubernetes 1.36's and Gleaner's own. Tells what is unknown, of a wrong
- * type, or missing.
+ * Checks a manifest against the schemas of Kubernetes 1.36 and of Gleaner's own kinds. It reports
+ * fields that are unknown, missing or of the wrong type.
  */
 final class ManifestSchema {
-  /** Kubernetes' resource.Quantity: 1.5, 100m, 2Gi, 1e3. */
+  /** Matches a Kubernetes {@code resource.Quantity}, such as 1.5, 100m, 2Gi or 1e3. */
   private static final Pattern QUANTITY =
       Pattern.compile("[+-]?(?=.*[0-9])[0-9]*\\.?[0-9]*([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?");
 
   private static final String AN_OBJECT = "an object with fields";
 
-  /** What a value is to be; read throws if the text of one that fits means nothing. */
+  /**
+   * The type that a value must have.
+   *
+   * @param description names the type in error messages
+   * @param fits tests whether a value has the right JSON type
+   * @param read parses the value's text, and throws a {@code GleanerException} if it is invalid
+   */
   private record ValueType(
       String description, Predicate<JsonNode> fits, Function<String, Object> read) {
     ValueType(String description, Predicate<JsonNode> fits) {
@@ -35,14 +41,17 @@ final class ManifestSchema {
   }
 
   private static final Predicate<JsonNode> TEXT = JsonNode::isTextual;
-  private static final Predicate<JsonNode> WHOLE = JsonNode::isIntegralNumber;
+  private static final Predicate<JsonNode> INTEGER = JsonNode::isIntegralNumber;
 
-  /** Types of fields by the names of objects and fields, in the words of the tables. */
+  /** Maps the name of each object type to the names and types of its fields. */
   private final Map<String, Map<String, FieldType>> objects = new HashMap<>();
 
   /**
-   * What may stand in a field: in the tables {@code string}, {@code PodSpec}, {@code []Container},
-   * {@code {}string}; with {@code !} at its end it must be there. The shape is empty for one value.
+   * A field's type as the schema files write it: {@code string}, {@code PodSpec}, {@code
+   * []Container} for a list or {@code {}string} for a map. A trailing {@code !} marks a required
+   * field.
+   *
+   * @param shape {@code []} for a list, {@code {}} for a map, or empty for a single value
    */
   private record FieldType(String shape, String name, boolean required) {
     @JsonCreator
@@ -55,13 +64,16 @@ final class ManifestSchema {
     }
   }
 
-  /** Reads the tables, which are in the program. */
+  /** Loads the schema files from the class path. */
   ManifestSchema() {
     objects.putAll(table("kubernetes-1.36.json", new TypeReference<>() {}));
     objects.putAll(table("gleaner.json", new TypeReference<>() {}));
   }
 
-  /** A table that is in the program, by the names of objects and fields. */
+  /**
+   * Loads a JSON file from the class path whose entries are keyed by object type and then by field
+   * name.
+   */
   static <T> Map<String, Map<String, T>> table(
       String name, TypeReference<Map<String, Map<String, T>>> type) {
     try {
@@ -109,7 +121,9 @@ final class ManifestSchema {
     } else if (type.shape().equals("{}") && !field.json().isObject()) {
       mustBe(AN_OBJECT, field, "");
     } else {
-      // In a list a null would be an empty string, which nobody means. In data, "KEY:" is common.
+      // A null element is an error, because it would silently become an empty string. In the data
+      // of a ConfigMap or Secret it is allowed, because "KEY:" is a common way to write an empty
+      // value.
       field.parts().stream()
           .filter(element -> element.isSet() || !ManifestField.isData(element.path()))
           .forEach(element -> check(type.name(), element));
@@ -127,8 +141,8 @@ final class ManifestSchema {
       case "boolean" -> new ValueType("true or false", JsonNode::isBoolean);
       case "int32" -> new ValueType("a whole number of 32 bits", JsonNode::isInt);
       case "int64" ->
-          new ValueType("a whole number of 64 bits", WHOLE.and(JsonNode::canConvertToLong));
-      case "intOrString" -> new ValueType("a whole number or a string", TEXT.or(WHOLE));
+          new ValueType("a whole number of 64 bits", INTEGER.and(JsonNode::canConvertToLong));
+      case "intOrString" -> new ValueType("a whole number or a string", TEXT.or(INTEGER));
       case "quantity" ->
           new ValueType(
               "a quantity, as in 500m or 2Gi",
@@ -140,7 +154,7 @@ final class ManifestSchema {
               Quantities::duration);
       case "bytes" ->
           new ValueType(
-              "a number of bytes, as in 65536 or 1MiB", TEXT.or(WHOLE), Quantities::bytes);
+              "a number of bytes, as in 65536 or 1MiB", TEXT.or(INTEGER), Quantities::bytes);
       case "rate" ->
           new ValueType("a rate, as in 5/s, 100/m or 1000/h", TEXT, Quantities::stepMicros);
       default -> new ValueType(AN_OBJECT, JsonNode::isObject);

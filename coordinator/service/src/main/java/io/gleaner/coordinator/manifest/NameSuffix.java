@@ -4,7 +4,7 @@ import java.util.Random;
 
 /** Makes the random endings of generated names, as in {@code pi-x7k2p}. */
 public final class NameSuffix {
-  /** Kubernetes' alphabet has no vowels, so that no words come of it. */
+  /** The alphabet that Kubernetes uses. It has no vowels, so that a suffix never spells a word. */
   private static final String LETTERS = "bcdfghjklmnpqrstvwxz2456789";
 
   private NameSuffix() {}

@@ -9,7 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
-/** What a value without quotes is to kubectl (YAML 1.1 and more): {@code yes} is true. */
+/**
+ * Determines the type of an unquoted YAML value as kubectl does, which mostly follows YAML 1.1. For
+ * example, {@code yes} is the boolean true.
+ */
 final class PlainScalar {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
   private static final Set<String> TRUE =
@@ -23,11 +26,14 @@ final class PlainScalar {
   private static final Pattern FLOAT =
       Pattern.compile("[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)([eE][-+]?[0-9]{1,3})?");
 
-  /** A number that is longer is none that anybody means, and takes long to read. */
-  private static final int LONGEST_NUMBER = 400;
+  /**
+   * Longer values are treated as strings, because no real number is that long and parsing it would
+   * be slow.
+   */
+  private static final int MAX_NUMBER_LENGTH = 400;
 
   static JsonNode of(String text) {
-    if (text.length() > LONGEST_NUMBER) {
+    if (text.length() > MAX_NUMBER_LENGTH) {
       return JSON.textNode(text);
     }
     if (NULL.contains(text)) {
@@ -37,30 +43,33 @@ final class PlainScalar {
       return JSON.booleanNode(TRUE.contains(text));
     }
     if (DECIMAL.matcher(text).matches()) {
-      return whole(new BigInteger(text.replace("_", "")));
+      return integerNode(new BigInteger(text.replace("_", "")));
     }
     Matcher other = OTHER_BASE.matcher(text);
     if (other.matches()) {
       int base = other.group(2) != null ? 16 : other.group(3) != null ? 2 : 8;
       String digits = other.group(base == 16 ? 2 : base == 2 ? 3 : 4).replace("_", "");
       if (!digits.isEmpty()) {
-        return whole(new BigInteger(other.group(1) + digits, base));
+        return integerNode(new BigInteger(other.group(1) + digits, base));
       }
     }
     if (!FLOAT.matcher(text).matches()) {
       return JSON.textNode(text);
     }
-    // 4.0 is a whole number to JSON, and so to kubectl.
+    // kubectl converts YAML to JSON, where 4.0 becomes the integer 4.
     BigDecimal value = new BigDecimal(text.endsWith(".") ? text + "0" : text);
     boolean isWhole =
         value.signum() == 0
-            || (Math.abs(value.scale()) <= LONGEST_NUMBER
+            || (Math.abs(value.scale()) <= MAX_NUMBER_LENGTH
                 && value.stripTrailingZeros().scale() <= 0);
-    return isWhole ? whole(value.toBigInteger()) : JSON.numberNode(value);
+    return isWhole ? integerNode(value.toBigInteger()) : JSON.numberNode(value);
   }
 
-  /** As short as it can be, as a reader of JSON has it: else equal numbers would differ. */
-  private static JsonNode whole(BigInteger value) {
+  /**
+   * Returns the smallest integer node that holds the value, as Jackson's parser does. Jackson
+   * treats equal numbers in different node types as unequal.
+   */
+  private static JsonNode integerNode(BigInteger value) {
     int bits = value.bitLength();
     if (bits < Integer.SIZE) {
       return JSON.numberNode(value.intValue());
@@ -68,7 +77,7 @@ final class PlainScalar {
     return bits < Long.SIZE ? JSON.numberNode(value.longValue()) : JSON.numberNode(value);
   }
 
-  /** The type of a value by its name in YAML. */
+  /** Returns the YAML tag for the type of a value. */
   static Tag tag(JsonNode value) {
     return switch (value.getNodeType()) {
       case NULL -> Tag.NULL;

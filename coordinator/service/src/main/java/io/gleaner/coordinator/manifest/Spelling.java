@@ -9,14 +9,17 @@ import java.util.function.ToIntFunction;
 public final class Spelling {
   private Spelling() {}
 
-  /** Asks whether the nearest known name was meant; empty if none is near. */
+  /**
+   * Returns " Did you mean X?" for the most similar known name, or an empty string if none is
+   * similar enough.
+   */
   public static String nearest(String name, Collection<String> known) {
     if (name.length() > 64) {
       return "";
     }
     String wanted = name.toLowerCase(Locale.ROOT);
     ToIntFunction<String> distance = it -> distance(wanted, it.toLowerCase(Locale.ROOT));
-    // A third of its letters may be wrong.
+    // Up to a third of the known name's letters may differ.
     return known.stream()
         .filter(it -> distance.applyAsInt(it) <= Math.max(1, it.length() / 3))
         .min(Comparator.comparingInt(distance).thenComparing(Comparator.naturalOrder()))
@@ -24,7 +27,10 @@ public final class Spelling {
         .orElse("");
   }
 
-  /** How many letters must be changed, added, left out or exchanged with the next. */
+  /**
+   * Returns the edit distance: the number of letters to replace, insert, delete or swap with a
+   * neighbor.
+   */
   private static int distance(String a, String b) {
     int[][] d = new int[a.length() + 1][b.length() + 1];
     for (int i = 0; i <= a.length(); i++) {

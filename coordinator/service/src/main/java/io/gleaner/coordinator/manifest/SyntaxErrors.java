@@ -20,7 +20,10 @@ final class SyntaxErrors {
   private static final Pattern MISPLACED_NO_BREAK_SPACE =
       Pattern.compile("^[- ]*+(?:[\\w./-]++:)?\u00a0", Pattern.MULTILINE);
 
-  /** A part of the parser's message, and its explanation. LINE is where the construct begins. */
+  /**
+   * Maps a fragment of the parser's message to an explanation. In the explanation, LINE is replaced
+   * with the line on which the faulty construct begins.
+   */
   private record Rule(String symptom, String explanation) {}
 
   private static final List<Rule> RULES =
@@ -69,7 +72,10 @@ final class SyntaxErrors {
 
   private SyntaxErrors() {}
 
-  /** Explains an error found at a position, inside a construct that began at another. */
+  /**
+   * Explains an error that the parser found at {@code at}, inside a construct that starts at {@code
+   * begun}.
+   */
   static String explain(MarkedYamlEngineException error, String text, Position at, Position begun) {
     String symptom = error.getContext() + " " + error.getProblem();
     String explanation =
@@ -86,7 +92,9 @@ final class SyntaxErrors {
         + explanation;
   }
 
-  /** Explains an error that has no position of its own, and arose near the given one. */
+  /**
+   * Explains an error that has no position of its own. {@code near} is the parser's last position.
+   */
   static String explain(YamlEngineException error, String text, Position near) {
     if (isTemplate(text, near)) {
       return TEMPLATE;
@@ -97,8 +105,8 @@ final class SyntaxErrors {
   }
 
   /**
-   * Points out the first no-break space that stands where YAML needs a space. Text copied from a
-   * web page has them, and the errors that they cause name other places.
+   * Reports the first no-break space in a place where YAML needs an ordinary space. Text copied
+   * from a web page often has them, and the errors that they cause point at other places.
    */
   static void reportNoBreakSpace(String text, Findings findings) {
     Matcher found = MISPLACED_NO_BREAK_SPACE.matcher(text);

@@ -11,7 +11,8 @@ public final class TextEncoding {
   private TextEncoding() {}
 
   /**
-   * Decodes UTF-8, or UTF-16 with a byte order mark, and drops the mark. Empty if it is neither.
+   * Decodes UTF-8, or UTF-16 with a byte order mark, and drops the mark. Returns empty if the file
+   * is in neither encoding.
    */
   public static Optional<String> decode(byte[] file) {
     int mark = file.length < 2 ? 0 : (file[0] & 0xff) << 8 | (file[1] & 0xff);

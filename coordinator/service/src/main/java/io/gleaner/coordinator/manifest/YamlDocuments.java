@@ -35,24 +35,27 @@ import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
-/** Reads the documents of a file. */
+/** Parses a YAML or JSON file into documents whose fields know their line and column. */
 public final class YamlDocuments {
-  /** The most bytes of a file: what an API server takes of a request. */
+  /** The maximum file size, which equals the Kubernetes API server's limit for one request. */
   public static final int MOST_BYTES = 3 << 20;
 
-  /** The deepest nesting. No real manifest comes near. */
-  private static final int DEEPEST = 100;
+  /** The maximum nesting depth. Real manifests stay far below it. */
+  private static final int MAX_DEPTH = 100;
 
-  /** How many values aliases may repeat, all together: a few lines must not become billions. */
-  private static final int MOST_REPEATED = 10_000;
+  /**
+   * Limits how many values the aliases of one document may repeat in total, so that a few lines
+   * cannot expand into billions of values.
+   */
+  private static final int MAX_ALIASED_VALUES = 10_000;
 
-  /** Of a value without quotes: {@link PlainScalar} says what it is. */
+  /** Marks an unquoted value, whose type {@link PlainScalar} determines later. */
   private static final Tag PLAIN = new Tag("plain");
 
   private static final LoadSettings SETTINGS =
       LoadSettings.builder()
           .setCodePointLimit(MOST_BYTES)
-          .setMaxAliasesForCollections(MOST_REPEATED)
+          .setMaxAliasesForCollections(MAX_ALIASED_VALUES)
           .setAllowDuplicateKeys(true)
           .setSchema(
               new FailsafeSchema() {
@@ -67,10 +70,10 @@ public final class YamlDocuments {
   private final List<ManifestField> documents = new ArrayList<>();
   private final Set<Node> seen = new HashSet<>();
 
-  /** Where in the file the text begins that is read now. */
-  private Position begin = Position.START;
+  /** The position in the file at which the text now being parsed begins. */
+  private Position textStart = Position.START;
 
-  /** Where the parser last was, for the errors that have no position of their own. */
+  /** The parser's latest position, used for errors that have no position of their own. */
   private Position lastRead = Position.START;
 
   private int repeated;
@@ -80,9 +83,9 @@ public final class YamlDocuments {
   }
 
   /**
-   * Reads a file of YAML or JSON: its documents in order, without empty ones and what comes after
-   * an unreadable place, which is told. Of a larger file, a byte more than {@link #MOST_BYTES} is
-   * enough.
+   * Parses a YAML or JSON file and returns its non-empty documents in order. A syntax error is
+   * recorded in {@code findings} and ends the parsing. To have an oversized file rejected, the
+   * caller needs to pass only its first {@link #MOST_BYTES} + 1 bytes.
    */
   public static List<ManifestField> read(byte[] file, Findings findings) {
     if (file.length > MOST_BYTES) {
@@ -120,9 +123,12 @@ public final class YamlDocuments {
     return reader.documents;
   }
 
-  /** Reads documents, and returns the rest: objects of JSON may follow each other as they are. */
+  /**
+   * Parses documents and returns the text that remains to be parsed. Text remains when one JSON
+   * object follows another without a {@code ---} separator, which YAML does not allow.
+   */
   private String read(String text) {
-    Composer composer = new Composer(SETTINGS, shallowParser(text));
+    Composer composer = new Composer(SETTINGS, depthLimitedParser(text));
     try {
       while (composer.hasNext()) {
         Node document = composer.next();
@@ -139,19 +145,22 @@ public final class YamlDocuments {
       if (!rest.startsWith("{") || !e.getProblem().startsWith("expected '<document start>'")) {
         throw e;
       }
-      begin = position(e.getProblemMark());
+      textStart = position(e.getProblemMark());
       return rest;
     }
   }
 
   private Position position(Optional<Mark> mark) {
     int line = mark.map(Mark::getLine).orElse(0);
-    int column = mark.map(Mark::getColumn).orElse(0) + (line == 0 ? begin.column() : 1);
-    return new Position(begin.line() + line, column);
+    int column = mark.map(Mark::getColumn).orElse(0) + (line == 0 ? textStart.column() : 1);
+    return new Position(textStart.line() + line, column);
   }
 
-  /** The library's parser with a limit on depth: its tree grows by recursion. */
-  private ParserImpl shallowParser(String text) {
+  /**
+   * Returns a parser that limits the nesting depth, because the library builds its tree recursively
+   * and could overflow the stack.
+   */
+  private ParserImpl depthLimitedParser(String text) {
     return new ParserImpl(SETTINGS, new StreamReader(SETTINGS, text)) {
       private int depth;
 
@@ -161,8 +170,8 @@ public final class YamlDocuments {
         lastRead = position(event.getStartMark());
         depth += event instanceof CollectionStartEvent ? 1 : 0;
         depth -= event instanceof CollectionEndEvent ? 1 : 0;
-        if (depth > DEEPEST) {
-          String why = "this is nested deeper than %s levels.".formatted(DEEPEST);
+        if (depth > MAX_DEPTH) {
+          String why = "this is nested deeper than %s levels.".formatted(MAX_DEPTH);
           throw unreadable(event.getStartMark(), why);
         }
         return event;
@@ -170,7 +179,7 @@ public final class YamlDocuments {
     };
   }
 
-  /** The rest of the file cannot be known. */
+  /** Creates the exception for an error that stops the parsing of the whole file. */
   private static ConstructorException unreadable(Optional<Mark> at, String why) {
     return new ConstructorException("", Optional.empty(), why, at);
   }
@@ -181,9 +190,9 @@ public final class YamlDocuments {
       String anchor = String.valueOf(node.getAnchor().orElseThrow());
       throw unreadable(start, "*%s stands within itself.".formatted(anchor));
     }
-    if (!seen.add(node) && ++repeated > MOST_REPEATED) {
+    if (!seen.add(node) && ++repeated > MAX_ALIASED_VALUES) {
       String many = "%s: up to here aliases repeat more than %s values; write them out.";
-      throw unreadable(start, many.formatted(path, MOST_REPEATED));
+      throw unreadable(start, many.formatted(path, MAX_ALIASED_VALUES));
     }
     Map<String, ManifestField> parts = new LinkedHashMap<>();
     JsonNode json;
@@ -191,7 +200,7 @@ public final class YamlDocuments {
       if (ManifestField.isData(path)
           && !scalar.getTag().equals(PLAIN)
           && !scalar.getTag().getValue().startsWith(Tag.PREFIX)) {
-        // A password that begins with ! is read as a tag, which must not be quoted in a message.
+        // A password that begins with ! is parsed as a tag, so this message must not show the tag.
         throw unreadable(start, path + ": a value that begins with ! needs quotation marks.");
       }
       json = scalar(scalar);
@@ -199,7 +208,7 @@ public final class YamlDocuments {
       requireTag(node, Tag.SEQ);
       for (Node item : list.getValue()) {
         String number = String.valueOf(parts.size());
-        // Objects of a List stand for themselves, and so do their paths.
+        // Each item of a List is an object of its own, so the paths of its fields start afresh.
         String itemPath = path.equals("items") ? "" : path + "[" + number + "]";
         parts.put(number, field(item, itemPath, number, position(item.getStartMark())));
       }
@@ -212,7 +221,7 @@ public final class YamlDocuments {
       for (NodeTuple tuple : ((MappingNode) node).getValue()) {
         add(tuple, path.isEmpty() ? "" : path + ".", parts);
       }
-      // In order of the names, and without nulls: so equal objects are equal texts.
+      // Sort the fields and drop nulls, so that equal objects serialize to equal text.
       ObjectNode object = JsonNodeFactory.instance.objectNode();
       new TreeMap<>(parts)
           .values().stream()
@@ -223,12 +232,14 @@ public final class YamlDocuments {
     return new ManifestField(findings, path, name, at, position(start), json, parts);
   }
 
-  /** Adds a field to those of its object; one that comes twice is a mistake. */
-  private void add(NodeTuple tuple, String before, Map<String, ManifestField> parts) {
+  /**
+   * Adds one field to the fields of its object, and records an error if the name is a duplicate.
+   */
+  private void add(NodeTuple tuple, String pathPrefix, Map<String, ManifestField> parts) {
     String name = tuple.getKeyNode() instanceof ScalarNode key ? key.getValue() : "";
     Position at = position(tuple.getKeyNode().getStartMark());
     ManifestField first =
-        parts.putIfAbsent(name, field(tuple.getValueNode(), before + name, name, at));
+        parts.putIfAbsent(name, field(tuple.getValueNode(), pathPrefix + name, name, at));
     if (first != null) {
       String twice = "the field %s is there twice: here and in line %s. Which of them is meant?";
       findings.problem(at, "", twice.formatted(name, first.at().line()));

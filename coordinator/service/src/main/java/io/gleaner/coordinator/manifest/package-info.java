@@ -1,4 +1,4 @@
-/** Files of Jobs, CronJobs and WorkQueueJobs: what they say, and what is wrong in them. */
+/** Parses and validates manifest files of Jobs, CronJobs, WorkQueueJobs, ConfigMaps and Secrets. */
 @NullMarked
 package io.gleaner.coordinator.manifest;
 

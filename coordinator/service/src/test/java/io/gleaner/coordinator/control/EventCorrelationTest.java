@@ -34,7 +34,7 @@ class EventCorrelationTest {
       tell("SuccessfulCreate", "Created pod: pi-" + i);
     }
 
-    assertThat(kept).hasSize(Event.MOST_SIMILAR);
+    assertThat(kept).hasSize(Event.MAX_SIMILAR);
     assertThat(kept).extracting(Event::message).contains("Created pod: pi-9");
     Event combined = kept.get(kept.size() - 1);
     assertThat(combined.message()).isEqualTo("(combined from similar events): Created pod: pi-30");
@@ -49,7 +49,7 @@ class EventCorrelationTest {
     for (int i = 1; i <= 12; i++) {
       tell("SuccessfulCreate", "Created pod: a-" + i);
     }
-    now = now.plus(Event.SERIES).plusSeconds(1);
+    now = now.plus(Event.SERIES_GAP).plusSeconds(1);
     tell("SuccessfulCreate", "Created pod: b-1");
 
     assertThat(kept).extracting(Event::message).endsWith("Created pod: b-1");
@@ -62,18 +62,18 @@ class EventCorrelationTest {
       tell("SuccessfulCreate", "Created job " + i);
     }
 
-    assertThat(kept).hasSize(Event.MOST_SIMILAR);
+    assertThat(kept).hasSize(Event.MAX_SIMILAR);
   }
 
   @Test
   void noMoreIsKeptThanTheLimitAndTheOldestGoFirst() {
-    for (int i = 0; i < 3 * Event.MOST; i++) {
+    for (int i = 0; i < 3 * Event.MAX_PER_OBJECT; i++) {
       now = now.plusSeconds(1);
       tell("Reason" + i, "sentence");
     }
 
-    assertThat(kept).hasSize(Event.MOST);
-    assertThat(kept.get(0).reason()).isEqualTo("Reason" + 2 * Event.MOST);
+    assertThat(kept).hasSize(Event.MAX_PER_OBJECT);
+    assertThat(kept.get(0).reason()).isEqualTo("Reason" + 2 * Event.MAX_PER_OBJECT);
   }
 
   private void tell(String reason, String sentence) {

@@ -33,9 +33,12 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes objects what files say. All is checked against what is there before the first is kept. */
+/**
+ * Creates and updates stored objects from manifests. It checks every manifest against the store
+ * before it writes the first one.
+ */
 public record Applier(ObjectStore store, KeptItems items) {
-  /** Where kubectl keeps what was applied. */
+  /** The annotation in which kubectl records the manifest that was last applied. */
   public static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
   private static final String CREATED = "created";
@@ -69,7 +72,10 @@ public record Applier(ObjectStore store, KeptItems items) {
     return outcomes;
   }
 
-  /** Chooses a new object's uid, and copies a WorkQueueJob's items under it. */
+  /**
+   * Chooses a new object's uid and returns it. A WorkQueueJob's item file is copied into the folder
+   * for that uid.
+   */
   private static String keepItems(Manifest manifest, KeptItems items) {
     String uid = UUID.randomUUID().toString();
     if (manifest.key().kind() == Kind.WORK_QUEUE_JOB) {
@@ -81,16 +87,18 @@ public record Applier(ObjectStore store, KeptItems items) {
 
   private List<Outcome> submit(
       List<Manifest> manifests, boolean mayUpdate, boolean dryRun, Instant now) {
-    // Of those that are to be created, until that is tried.
+    // The uids of new objects whose creation has not been attempted yet. On failure, their copied
+    // items are deleted.
     Map<ObjectKey, String> uids = new HashMap<>();
     try {
       for (Manifest manifest : manifests) {
-        Optional<StoredObject> there = store.get(manifest.key());
-        if (there.isEmpty()) {
-          // Before the first is kept: a mistake in the items is one in the file.
+        Optional<StoredObject> existing = store.get(manifest.key());
+        if (existing.isEmpty()) {
+          // Copy the items before any object is stored, so that a bad item rejects the whole
+          // manifest file.
           uids.put(manifest.key(), keepItems(manifest, items));
         } else if (mayUpdate) {
-          check(there.get(), merged(there.get(), manifest));
+          check(existing.get(), merged(existing.get(), manifest));
         } else {
           throw alreadyExists(manifest.key());
         }
@@ -100,9 +108,10 @@ public record Applier(ObjectStore store, KeptItems items) {
       List<Manifest> ordered = new ArrayList<>(manifests);
       ordered.sort(Comparator.comparing(manifest -> !manifest.key().kind().holdsData()));
       for (Manifest manifest : ordered) {
-        // After an error nobody knows whether it was created: its items stay.
+        // Remove the uid first: after an error the object may exist, so its items must not be
+        // deleted.
         String uid = uids.remove(manifest.key());
-        Outcome outcome = one(manifest, uid, mayUpdate, dryRun, now);
+        Outcome outcome = submitOne(manifest, uid, mayUpdate, dryRun, now);
         if (uid != null && (dryRun || !outcome.action().equals(CREATED))) {
           items.drop(uid);
         }
@@ -114,11 +123,11 @@ public record Applier(ObjectStore store, KeptItems items) {
     }
   }
 
-  private Outcome one(
+  private Outcome submitOne(
       Manifest manifest, @Nullable String uid, boolean mayUpdate, boolean dryRun, Instant now) {
     while (true) {
-      Optional<StoredObject> there = store.get(manifest.key());
-      if (there.isEmpty()) {
+      Optional<StoredObject> existing = store.get(manifest.key());
+      if (existing.isEmpty()) {
         if (uid == null) {
           throw GleanerException.permanent(manifest.key() + " was just deleted: apply it again.");
         }
@@ -132,9 +141,9 @@ public record Applier(ObjectStore store, KeptItems items) {
       if (!mayUpdate) {
         throw alreadyExists(manifest.key());
       }
-      StoredObject before = there.get();
+      StoredObject before = existing.get();
       ObjectNode wanted = merged(before, manifest);
-      if (withoutLast(wanted).equals(withoutLast(before.manifest()))) {
+      if (withoutLastApplied(wanted).equals(withoutLastApplied(before.manifest()))) {
         return new Outcome(before, "unchanged");
       }
       check(before, wanted);
@@ -147,7 +156,7 @@ public record Applier(ObjectStore store, KeptItems items) {
   }
 
   private static StoredObject newObject(Manifest manifest, String uid, Instant now) {
-    ObjectNode json = withLast(manifest.document().deepCopy(), manifest);
+    ObjectNode json = withLastApplied(manifest.document().deepCopy(), manifest);
     if (manifest.key().kind() == Kind.JOB) {
       JobSpecJson.fillCounts(json.withObjectProperty("spec"));
     }
@@ -160,7 +169,10 @@ public record Applier(ObjectStore store, KeptItems items) {
             .formatted(key.kind().inGroup(key.kind().plural()), key.name()));
   }
 
-  /** As {@code kubectl create job --from} does. A name that is unknown, or taken, is refused. */
+  /**
+   * Creates a Job from a CronJob, as {@code kubectl create job --from} does. Throws if the CronJob
+   * does not exist, or if the Job's name is invalid or taken.
+   */
   public Outcome createFrom(String cronJob, String name, boolean dryRun, Instant now) {
     StoredObject from = ObjectNames.object(store, new ObjectKey(Kind.CRON_JOB, cronJob));
     refuse(Kind.JOB, name, JobValidation.ofNew(name, from.jobSpec()));
@@ -174,7 +186,9 @@ public record Applier(ObjectStore store, KeptItems items) {
     return new Outcome(created.get(), CREATED);
   }
 
-  /** A Job of a CronJob's template, to be created, with these annotations beside its own. */
+  /**
+   * Builds a Job from a CronJob's template and adds the given annotations. The Job is not stored.
+   */
   public static StoredObject instance(
       StoredObject cronJob, String name, Map<String, String> annotations, Instant now) {
     ObjectNode job = cronJob.manifest().objectNode();
@@ -187,16 +201,16 @@ public record Applier(ObjectStore store, KeptItems items) {
     if (cronJob.manifest().path("metadata").has("namespace")) {
       metadata.set("namespace", cronJob.manifest().at("/metadata/namespace"));
     }
-    ObjectNode notes = metadata.withObjectProperty("annotations");
-    annotations.forEach(notes::put);
+    ObjectNode jobAnnotations = metadata.withObjectProperty("annotations");
+    annotations.forEach(jobAnnotations::put);
     job.set("spec", cronJob.jobSpec().deepCopy());
     JobSpecJson.fillCounts(job.withObjectProperty("spec"));
     return StoredObject.created(
         new ObjectKey(Kind.JOB, name), UUID.randomUUID().toString(), now, job, cronJob.asOwner());
   }
 
-  private static ObjectNode merged(StoredObject there, Manifest manifest) {
-    ObjectNode result = there.manifest().deepCopy();
+  private static ObjectNode merged(StoredObject existing, Manifest manifest) {
+    ObjectNode result = existing.manifest().deepCopy();
     String last = result.path("metadata").path("annotations").path(LAST_APPLIED).asText("{}");
     try {
       merge(result, OBJECTS.readTree(last), manifest.document());
@@ -204,36 +218,40 @@ public record Applier(ObjectStore store, KeptItems items) {
       merge(result, result.objectNode(), manifest.document());
     }
     // Release c732534 gave a WorkQueueJob no default workingDir, and its template cannot change.
-    if (there.key().kind() == Kind.WORK_QUEUE_JOB
-        && !there.container().has("workingDir")
+    if (existing.key().kind() == Kind.WORK_QUEUE_JOB
+        && !existing.container().has("workingDir")
         && result.at("/spec/template/spec/containers/0") instanceof ObjectNode container) {
       container.remove("workingDir");
     }
-    return withLast(result, manifest);
+    return withLastApplied(result, manifest);
   }
 
-  private static ObjectNode withLast(ObjectNode json, Manifest applied) {
+  private static ObjectNode withLastApplied(ObjectNode json, Manifest applied) {
     ObjectNode last = applied.document().deepCopy();
     if (applied.key().kind() == Kind.SECRET && last.get("data") instanceof ObjectNode data) {
-      // The next merge needs only the keys, and an annotation is no place for the values.
+      // Blank the Secret's values, which must not appear in an annotation. The next merge needs
+      // only the keys.
       data.properties().forEach(entry -> entry.setValue(TextNode.valueOf("")));
     }
     json.withObject("/metadata/annotations").put(LAST_APPLIED, last.toString());
     return json;
   }
 
-  private static ObjectNode withoutLast(ObjectNode json) {
+  private static ObjectNode withoutLastApplied(ObjectNode json) {
     ObjectNode copy = json.deepCopy();
     copy.withObject("/metadata/annotations").remove(LAST_APPLIED);
     return copy;
   }
 
-  /** kubectl's three-way merge: what the file no longer says goes, what others have set stays. */
+  /**
+   * Performs kubectl's three-way merge on {@code live}. Fields that were removed from the file
+   * since it was last applied are deleted, and fields that others have set are kept.
+   */
   private static void merge(ObjectNode live, JsonNode last, ObjectNode wanted) {
     live.properties().removeIf(field -> last.has(field.getKey()) && !wanted.has(field.getKey()));
     for (Map.Entry<String, JsonNode> field : wanted.properties()) {
-      JsonNode there = live.get(field.getKey());
-      if (field.getValue() instanceof ObjectNode inner && there instanceof ObjectNode old) {
+      JsonNode existing = live.get(field.getKey());
+      if (field.getValue() instanceof ObjectNode inner && existing instanceof ObjectNode old) {
         merge(old, last.path(field.getKey()), inner);
       } else {
         live.set(field.getKey(), field.getValue().deepCopy());
@@ -241,28 +259,31 @@ public record Applier(ObjectStore store, KeptItems items) {
     }
   }
 
-  /** Throws, in the API server's words, if the object must not become that. */
-  private static void check(StoredObject there, ObjectNode wanted) {
-    String name = there.key().name();
-    if (there.deletion() != null) {
+  /**
+   * Throws if the stored object may not be changed to {@code wanted}. Validation errors use the
+   * wording of the Kubernetes API server.
+   */
+  private static void check(StoredObject existing, ObjectNode wanted) {
+    String name = existing.key().name();
+    if (existing.deletion() != null) {
       throw GleanerException.permanent(
-          there.key() + " is being deleted: wait until it is gone, then apply again.");
+          existing.key() + " is being deleted: wait until it is gone, then apply again.");
     }
-    if (there.key().kind().holdsData()) {
-      refuse(there.key().kind(), name, configChanges(there.manifest(), wanted));
+    if (existing.key().kind().holdsData()) {
+      refuse(existing.key().kind(), name, configChanges(existing.manifest(), wanted));
       return;
     }
     ObjectNode after = (ObjectNode) wanted.path("spec");
-    JsonNode before = before(there, after);
+    JsonNode before = before(existing, after);
     List<ValidationError> errors =
-        switch (there.key().kind()) {
+        switch (existing.key().kind()) {
           case JOB -> JobValidation.ofChanged(name, before, after);
           case CRON_JOB -> CronJobValidation.ofChanged(CronJobSpec.read(before), after);
           case WORK_QUEUE_JOB -> workQueue(name, (ObjectNode) before, after);
           case WORKER, CONFIG_MAP, SECRET ->
-              throw new IllegalArgumentException(there.key() + " has no spec");
+              throw new IllegalArgumentException(existing.key() + " has no spec");
         };
-    refuse(there.key().kind(), name, errors);
+    refuse(existing.key().kind(), name, errors);
   }
 
   private static List<ValidationError> configChanges(ObjectNode before, ObjectNode after) {
@@ -275,7 +296,10 @@ public record Applier(ObjectStore store, KeptItems items) {
         .toList();
   }
 
-  /** What it has beside a Job's fields never changes. */
+  /**
+   * Validates a change to a WorkQueueJob. The fields that it shares with a Job follow the Job's
+   * rules, and all others are immutable.
+   */
   private static List<ValidationError> workQueue(String name, ObjectNode before, ObjectNode after) {
     List<ValidationError> errors =
         new ArrayList<>(
@@ -290,13 +314,17 @@ public record Applier(ObjectStore store, KeptItems items) {
     return errors;
   }
 
-  /** The spec as it is, but for what may change while the Job is suspended. */
-  private static JsonNode before(StoredObject there, ObjectNode after) {
-    JsonNode spec = there.spec();
+  /**
+   * Returns the stored spec that an update is compared with. If the Job is suspended and its
+   * template may change, the changeable fields are taken from {@code after}, so they pass the
+   * comparison.
+   */
+  private static JsonNode before(StoredObject existing, ObjectNode after) {
+    JsonNode spec = existing.spec();
     boolean open =
-        there.key().kind() != Kind.CRON_JOB
+        existing.key().kind() != Kind.CRON_JOB
             && spec.path("suspend").asBoolean()
-            && JobSpecJson.isTemplateOpen(JobStatusJson.read(there.status()));
+            && JobSpecJson.isTemplateOpen(JobStatusJson.read(existing.status()));
     return open ? JobSpecJson.carried(spec, after) : spec;
   }
 

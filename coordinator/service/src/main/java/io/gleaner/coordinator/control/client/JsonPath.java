@@ -41,7 +41,7 @@ final class JsonPath {
     this.text = text;
   }
 
-  /** Parses an expression. A mistake is a configuration error. */
+  /** Parses an expression. Throws a configuration error if it is invalid. */
   static JsonPath parse(String text) {
     JsonPath path = new JsonPath(text);
     path.position = text.startsWith("$") || text.startsWith("@") ? 1 : 0;

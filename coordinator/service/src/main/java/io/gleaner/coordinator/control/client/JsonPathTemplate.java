@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The template of {@code -o jsonpath}: text, expressions and quoted strings in braces, and ranges.
+ * A template of {@code -o jsonpath}. It consists of literal text and, in braces, expressions,
+ * quoted strings and {@code range} loops.
  */
 public final class JsonPathTemplate {
   private static final Pattern TOKEN =
@@ -29,7 +30,7 @@ public final class JsonPathTemplate {
     this.parts = parts;
   }
 
-  /** Parses a template. A mistake is a configuration error. */
+  /** Parses a template. Throws a configuration error if it is invalid. */
   public static JsonPathTemplate parse(String template) {
     GleanerException.refuseIf(
         template.isEmpty(),

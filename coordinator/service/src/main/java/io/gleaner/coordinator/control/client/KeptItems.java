@@ -20,26 +20,35 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The items of applied WorkQueueJobs: those of a file are copied, so that it may change or go.
+ * Stores the items of applied WorkQueueJobs. An item file is copied when the Job is applied, so the
+ * user may change or delete the original.
  *
- * @param folder of the coordinator of this machine; each Job has one in it, by its uid
- * @param notices receives what cleaning has altered in a file, and warnings about its items
+ * @param folder the local coordinator's folder, which has one subfolder for each Job, named by its
+ *     uid
+ * @param notices receives warnings about the items, and reports of what cleaning changed in the
+ *     file
  */
 public record KeptItems(Path folder, Consumer<String> notices) {
-  /** The file with the keys that the command names and some item has, separated by NUL. */
+  /**
+   * The name of the file that lists, separated by NUL, the JSON keys that the command refers to and
+   * at least one item has.
+   */
   private static final String KEYS = "keys";
 
-  /** Keeps items without notices. */
+  /** Creates an instance that discards notices. */
   public KeptItems(Path folder) {
     this(folder, notice -> {});
   }
 
-  /** The own folder of a Job with that uid; need not be there. */
+  /** Returns the folder of the Job with this uid. The folder may not exist. */
   public StateFolder folderOf(JobName job, String uid) {
     return new StateFolder(job, folder.resolve(uid));
   }
 
-  /** Copies the items that a new Job names in a file. If one is wrong, nothing is kept. */
+  /**
+   * Copies a new Job's item file, if it has one. If an item is invalid, deletes the copy and
+   * throws.
+   */
   public void keep(JobName job, String uid, WorkQueueSpec spec) {
     String file = spec.items().file();
     if (file == null) {
@@ -52,7 +61,7 @@ public record KeptItems(Path folder, Consumer<String> notices) {
       spool.record(spec.items().cut().read(in, file, first -> {}));
       ItemCursor items = spool.items();
       while (items.next() != null) {
-        // Reading copies.
+        // The spool copies each item as it is read.
       }
       WorkQueueSpec known = spec.withKeysOf(spool);
       known.check(spool).forEach(notices);
@@ -80,12 +89,15 @@ public record KeptItems(Path folder, Consumer<String> notices) {
     }
   }
 
-  /** Removes what is kept of a Job, if anything is. */
+  /** Deletes the folder of the Job with this uid, if it exists. */
   public void drop(String uid) {
     folderOf(new JobName("dropped"), uid).remove();
   }
 
-  /** A Job's items, for the caller to fill from and close; refused if they are not here. */
+  /**
+   * Opens a Job's items; the caller must close them. Throws a configuration error if the copy is
+   * missing on this machine or is damaged.
+   */
   public ItemSource open(JobName job, String uid, WorkQueueSpec spec) {
     if (spec.items().file() == null) {
       return ItemSource.of(spec.items().list());

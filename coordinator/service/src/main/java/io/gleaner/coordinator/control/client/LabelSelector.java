@@ -27,7 +27,10 @@ public final class LabelSelector {
     this.requirements = requirements;
   }
 
-  /** Parses a selector such as {@code app=report,tier in (a,b),!canary}. A blank one is empty. */
+  /**
+   * Parses a selector such as {@code app=report,tier in (a,b),!canary}. A blank selector matches
+   * everything.
+   */
   public static LabelSelector parse(String text) {
     return text.isBlank()
         ? EVERYTHING

@@ -15,14 +15,19 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Changes of objects that are there. Whoever changes them meanwhile is not overwritten. */
+/**
+ * Changes stored objects. If an object is changed concurrently, the edit is repeated on the new
+ * version, so no change is lost.
+ */
 public record ObjectEditor(ObjectStore store) {
-  /** Suspends an object, or resumes it; a Job that has ended is refused. */
+  /** Suspends or resumes an object. Throws if it is a Job that has already finished. */
   public void suspend(ObjectKey key, boolean suspend) {
     editSpec(key, suspend ? "suspend" : "resume", spec -> spec.put("suspend", suspend));
   }
 
-  /** Sets how many workers a Job may have; a CronJob, or a Job that has ended, is refused. */
+  /**
+   * Sets a Job's maximum number of workers. Throws for a CronJob and for a Job that has finished.
+   */
   public void scale(ObjectKey key, int parallelism) {
     GleanerException.refuseIf(
         key.kind() == Kind.CRON_JOB,
@@ -48,21 +53,24 @@ public record ObjectEditor(ObjectStore store) {
   /** Like {@link #delete}, but returns false if there is no such object. */
   public boolean deleteIfPresent(ObjectKey key, Deletion.Policy policy, Instant now) {
     while (true) {
-      StoredObject there = store.get(key).orElse(null);
-      if (there == null) {
+      StoredObject existing = store.get(key).orElse(null);
+      if (existing == null) {
         return false;
       }
       if (key.kind().holdsData()) {
-        store.remove(key, there.uid());
+        store.remove(key, existing.uid());
         return true;
       }
-      if (store.replace(there.deleting(policy, now)).isPresent()) {
+      if (store.replace(existing.deleting(policy, now)).isPresent()) {
         return true;
       }
     }
   }
 
-  /** Asks for items that failed for good to be put back, all if none is named; returns an id. */
+  /**
+   * Asks the coordinator to retry the given dead letters, or all of them if the list is empty.
+   * Returns the request's id.
+   */
   public String retry(ObjectKey key, List<Long> indexes) {
     String id = UUID.randomUUID().toString();
     String request = new RetryRequest(id, indexes).text();
@@ -70,11 +78,15 @@ public record ObjectEditor(ObjectStore store) {
         key,
         it ->
             it.edited(
-                "/metadata/annotations", notes -> notes.put(RetryRequest.ANNOTATION, request)));
+                "/metadata/annotations",
+                annotations -> annotations.put(RetryRequest.ANNOTATION, request)));
     return id;
   }
 
-  /** No controller would ever do what is then wanted of a Job that has ended. */
+  /**
+   * Edits an object's spec. A finished Job is rejected, because no controller would act on the
+   * change.
+   */
   private void editSpec(ObjectKey key, String verb, Consumer<ObjectNode> edit) {
     GleanerException.refuseIf(
         key.kind().holdsData(), "%s runs nothing, so there is nothing to %s.".formatted(key, verb));
@@ -92,9 +104,9 @@ public record ObjectEditor(ObjectStore store) {
 
   private void change(ObjectKey key, UnaryOperator<StoredObject> edit) {
     while (true) {
-      StoredObject there = ObjectNames.object(store, key);
-      StoredObject wanted = edit.apply(there);
-      if (wanted.equals(there) || store.replace(wanted).isPresent()) {
+      StoredObject existing = ObjectNames.object(store, key);
+      StoredObject wanted = edit.apply(existing);
+      if (wanted.equals(existing) || store.replace(wanted).isPresent()) {
         return;
       }
     }

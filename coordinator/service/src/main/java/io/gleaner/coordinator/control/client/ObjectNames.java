@@ -8,11 +8,14 @@ import io.gleaner.failure.GleanerException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What somebody names on a command line, as kubectl reads it; a wrong name is refused. */
+/**
+ * Parses the kinds and names of objects on a command line as kubectl does. Invalid ones cause a
+ * configuration error.
+ */
 public final class ObjectNames {
   private ObjectNames() {}
 
-  /** The kinds that a word names: one, several with commas between them, or {@code all}. */
+  /** Parses one kind, a comma-separated list of kinds, or {@code all}. */
   public static List<Kind> kinds(String words) {
     if (words.equals("all")) {
       return List.of(Kind.CRON_JOB, Kind.JOB, Kind.WORK_QUEUE_JOB, Kind.WORKER);
@@ -26,7 +29,10 @@ public final class ObjectNames {
     return Kind.named(word).orElseThrow(() -> GleanerException.configuration(none.formatted(word)));
   }
 
-  /** Reads arguments: {@code job/pi cronjob/hello}, or {@code job pi e}. */
+  /**
+   * Parses arguments of the form {@code job/pi cronjob/hello}, or one kind followed by names, as in
+   * {@code job first second}.
+   */
   public static List<ObjectKey> keys(List<String> words) {
     GleanerException.refuseIf(words.isEmpty(), "Name what is meant, as in job/pi.");
     String first = words.get(0);
@@ -50,7 +56,9 @@ public final class ObjectNames {
     return new ObjectKey(kind(parts[0]), parts[1]);
   }
 
-  /** The same of objects that can be changed, which workers cannot. */
+  /**
+   * Parses arguments as {@link #keys} does, but rejects workers, because users cannot change them.
+   */
   public static List<ObjectKey> applied(List<String> words) {
     List<ObjectKey> keys = keys(words);
     for (ObjectKey key : keys) {
@@ -61,12 +69,12 @@ public final class ObjectNames {
     return keys;
   }
 
-  /** The object that has a name, or a permanent error if there is none. */
+  /** Returns the object with this key, or throws a permanent error if it does not exist. */
   public static StoredObject object(ObjectStore store, ObjectKey key) {
     return store.get(key).orElseThrow(() -> notFound(key));
   }
 
-  /** That there is no such thing, in kubectl's words. */
+  /** Returns kubectl's NotFound error for this key. */
   public static GleanerException notFound(ObjectKey key) {
     return GleanerException.permanent(
         "Error from server (NotFound): %s \"%s\" not found"

@@ -8,7 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code wait --for} waits for. It is tested on an object as {@code get -o json} shows it. */
+/**
+ * The condition of {@code wait --for}. It is evaluated on the JSON that {@code get -o json} prints
+ * for an object.
+ */
 public sealed interface WaitCondition {
   /** Parses {@code create}, {@code delete}, {@code condition=NAME[=VALUE]} or a JSONPath test. */
   static WaitCondition parse(String text) {
@@ -47,7 +50,7 @@ public sealed interface WaitCondition {
       return find(object).isPresent();
     }
 
-    /** Returns the entry, if the object has it. */
+    /** Returns the matching entry of {@code status.conditions}, if the object has one. */
     public Optional<JsonNode> find(JsonNode object) {
       return object
           .at("/status/conditions")
@@ -58,7 +61,10 @@ public sealed interface WaitCondition {
     }
   }
 
-  /** Waits until a field has this value, or any value if that is null. */
+  /**
+   * Waits until a field has the given value. If {@code value} is null, any non-empty value is
+   * enough.
+   */
   record FieldValue(JsonPathTemplate path, @Nullable String value) implements WaitCondition {
     @Override
     public boolean isMet(JsonNode object) {
@@ -66,7 +72,8 @@ public sealed interface WaitCondition {
       try {
         found = path.render(object);
       } catch (GleanerException indexOutOfBounds) {
-        // The list may still grow, as status.conditions does.
+        // An index is out of bounds. Keep waiting, because a list such as status.conditions may
+        // still grow.
         return false;
       }
       return value == null ? !found.isEmpty() : found.equals(value);

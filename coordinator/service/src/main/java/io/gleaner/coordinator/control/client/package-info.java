@@ -1,4 +1,7 @@
-/** What a person asks of the control plane: changes of objects, over the port to their store. */
+/**
+ * The logic behind the kubectl-style commands: creating, changing, selecting and waiting for stored
+ * objects.
+ */
 @NullMarked
 package io.gleaner.coordinator.control.client;
 

@@ -4,7 +4,10 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import org.jspecify.annotations.Nullable;
 
-/** A worker cannot start until a ConfigMap or Secret changes. The message never holds a value. */
+/**
+ * Thrown when a worker cannot start until a ConfigMap or Secret changes. The message never includes
+ * a data value.
+ */
 public final class ContainerConfigException extends GleanerException {
   private static final long serialVersionUID = 1L;
 

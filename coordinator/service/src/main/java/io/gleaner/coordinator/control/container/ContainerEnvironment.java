@@ -16,9 +16,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Builds the variables of one start of a worker, in the kubelet's order: envFrom, then env. */
+/**
+ * Builds the environment variables for one run of a worker, in the kubelet's order: envFrom, then
+ * env.
+ */
 public final class ContainerEnvironment {
-  /** Linux refuses to start a program that has a longer {@code NAME=value} (MAX_ARG_STRLEN). */
+  /**
+   * The maximum length of one {@code NAME=value} entry. Linux refuses to start a program with a
+   * longer one (MAX_ARG_STRLEN).
+   */
   private static final int MAX_VARIABLE_BYTES = 128 * 1024 - 1;
 
   private final StoredObject job;

@@ -1,4 +1,4 @@
-/** Works out a container's environment from ConfigMaps, Secrets and the fields of its pod. */
+/** Computes a container's environment from ConfigMaps, Secrets and the fields of its pod. */
 @NullMarked
 package io.gleaner.coordinator.control.container;
 

@@ -32,25 +32,26 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Runs programs under a small shell (watch.sh) in a session of its own, which writes down how they
- * end. The shell claims each start by a link that can be made once, so that two coordinators, or
- * one that was killed and came back, never run a program twice.
+ * Runs each program under a small shell script (watch.sh), which has its own session and writes the
+ * program's exit code to a file. The script claims each run by creating a hard link, which can
+ * succeed only once. So neither two coordinators nor a restarted one can run a program twice.
  */
 public final class ProcessRunner implements ProgramRunner {
   /**
-   * Names a process's program. Not GLEANER_WORKER: by that a worker's guard finds what it kills,
-   * and it must spare the shell that watches over the worker.
+   * The environment variable that marks all the processes of one worker's program. It is not
+   * GLEANER_WORKER, because a worker's guard kills the processes that have that variable, and must
+   * spare the supervising shell.
    */
-  private static final String MARK = "GLEANER_PROGRAM";
+  private static final String MARKER_VARIABLE = "GLEANER_PROGRAM";
 
-  /** 128 + SIGTERM. */
+  /** The exit code of a process that SIGTERM ended (128 + 15). */
   private static final int TERMINATED = 143;
 
-  /** The start token of a machine without /proc: there a pid must do. */
+  /** The start token on a machine without /proc, where the pid alone must identify a process. */
   private static final String NO_TOKEN = "-";
 
-  /** The claim of a shell that is not there. */
-  private static final String NOBODY = "0 0";
+  /** A claim (pid and start token) that matches no real process. */
+  private static final String NO_PROCESS = "0 0";
 
   private static final String SCRIPT = PackagedFile.text(ProcessRunner.class, "watch.sh");
 
@@ -59,7 +60,10 @@ public final class ProcessRunner implements ProgramRunner {
   private final Clock clock;
   private final Map<String, Process> tied = new ConcurrentHashMap<>();
 
-  /** A runner that has started nothing yet; all coordinators here have the same folder. */
+  /**
+   * Creates a runner that keeps its workers' files in {@code folder}. All coordinators on this
+   * machine must use the same folder.
+   */
   public ProcessRunner(Path folder, Map<String, String> env, Clock clock) {
     this.folder = folder;
     this.env = Map.copyOf(env);
@@ -82,14 +86,14 @@ public final class ProcessRunner implements ProgramRunner {
             .directory(workingDir == null ? null : new File(workingDir))
             .redirectInput(program.tied() ? Redirect.PIPE : Redirect.from(new File("/dev/null")))
             .redirectOutput(Redirect.appendTo(new File(logFile(worker.uid()))))
-            // What the shell says of a killed program is no output of that program.
+            // Keep the shell's own messages, such as "Killed", out of the program's log.
             .redirectError(Redirect.DISCARD);
     environment(builder.environment(), worker, program);
     try {
       Files.createDirectories(folder(worker));
       Process process = builder.start();
       if (program.tied()) {
-        // Its standard input ends with this process, and not before.
+        // Hold on to the process, so that its standard input stays open until this JVM exits.
         tied.put(worker.uid(), process);
       }
     } catch (IOException e) {
@@ -102,37 +106,40 @@ public final class ProcessRunner implements ProgramRunner {
     child.clear();
     child.putAll(env);
     CallerEnvironment.restore(child);
-    // They hold passwords, which are none of a container's business.
+    // These variables contain the servers' passwords, which a container must not see.
     child.keySet().removeAll(Endpoints.VARIABLES);
     String home = env.get(WorkerProgram.HOME_VARIABLE);
     if (home != null) {
-      // As an image has gleaner, also where it was called by its path.
+      // Put gleaner on the PATH, as it is in an image, even if the user started it by its full
+      // path.
       child.merge("PATH", home + "/bin", (path, own) -> path + ":" + own);
     }
     Integer index = worker.place().index();
     if (index != null) {
       child.put("JOB_COMPLETION_INDEX", String.valueOf(index));
     }
-    // As a pod's host name is its own name.
+    // In Kubernetes, a pod's host name is the pod's name.
     child.put("HOSTNAME", worker.name());
     child.putAll(program.env());
-    child.put(MARK, worker.uid());
+    child.put(MARKER_VARIABLE, worker.uid());
   }
 
   @Override
   public Optional<ProgramRun> look(WorkerRecord worker) {
-    Note claim = read(worker, "claim").orElse(null);
+    RunFile claim = read(worker, "claim").orElse(null);
     if (claim == null) {
       return Optional.empty();
     }
-    String[] words = (claim.text().isEmpty() ? NOBODY : claim.text()).split(" ", 2);
+    String[] words = (claim.text().isEmpty() ? NO_PROCESS : claim.text()).split(" ", 2);
     ProgramRun run = new ProgramRun(Long.parseLong(words[0]), words[1], claim.at(), null, null);
-    // Looked at before the exit code: else it might be written between the two looks.
-    boolean lives = lives(run);
-    Note exit = read(worker, "exit").filter(Note::isWhole).orElse(null);
-    // What ends with a container ends here too: nothing that it has left may go on. Until that is
-    // gone the program counts as running; nobody waits here for what cannot be killed.
-    if ((exit == null && lives) || LeftoverProcesses.killOnce(MARK, worker.uid()) > 0) {
+    // Check the shell before reading the exit file. In the other order, the shell could write the
+    // file and exit between the two checks, and the run would seem lost.
+    boolean shellAlive = shellAlive(run);
+    RunFile exit = read(worker, "exit").filter(RunFile::hasContent).orElse(null);
+    // As in a container, processes that the program left behind are killed. The program counts as
+    // running until they are gone, so this method never blocks on one that cannot be killed.
+    if ((exit == null && shellAlive)
+        || LeftoverProcesses.killOnce(MARKER_VARIABLE, worker.uid()) > 0) {
       return Optional.of(run);
     }
     tied.remove(worker.uid());
@@ -146,28 +153,29 @@ public final class ProcessRunner implements ProgramRunner {
   public boolean stop(WorkerRecord worker) {
     Optional<ProgramRun> run = look(worker);
     if (run.isEmpty()) {
-      return claimInstead(worker);
+      return preventStart(worker);
     }
     return run.get().finishedAt() != null
         || read(worker, "started")
-            .filter(Note::isWhole)
-            .flatMap(note -> ProcessHandle.of(Long.parseLong(note.text())))
+            .filter(RunFile::hasContent)
+            .flatMap(runFile -> ProcessHandle.of(Long.parseLong(runFile.text())))
             .map(ProcessHandle::destroy)
             .orElse(false);
   }
 
   @Override
   public void kill(WorkerRecord worker) {
-    // A program may have cleared its environment.
+    // Kill by process tree first, because a program may have removed the marker from its
+    // environment.
     look(worker)
-        .filter(run -> run.finishedAt() == null && lives(run))
+        .filter(run -> run.finishedAt() == null && shellAlive(run))
         .flatMap(run -> ProcessHandle.of(run.pid()))
         .ifPresent(
             shell ->
                 Stream.concat(Stream.of(shell), shell.descendants())
                     .forEach(ProcessHandle::destroyForcibly));
-    // The shell goes too: it could not be told from the program by its environment.
-    var unused = LeftoverProcesses.killOnce(MARK, worker.uid());
+    // This also kills the supervising shell, which has the same marker as the program.
+    var unused = LeftoverProcesses.killOnce(MARKER_VARIABLE, worker.uid());
   }
 
   @Override
@@ -180,8 +188,11 @@ public final class ProcessRunner implements ProgramRunner {
     return folder.resolve(workerUid).resolve("log").toString();
   }
 
-  /** Whether this process is there and has not ended, and not a later one that has its pid. */
-  private static boolean lives(ProgramRun run) {
+  /**
+   * Returns true if the run's shell is still alive. A later process that reuses its pid does not
+   * count.
+   */
+  private static boolean shellAlive(ProgramRun run) {
     if (run.startToken().equals(NO_TOKEN)) {
       return ProcessHandle.of(run.pid()).map(ProcessHandle::isAlive).orElse(false);
     }
@@ -190,7 +201,7 @@ public final class ProcessRunner implements ProgramRunner {
         .isPresent();
   }
 
-  /** A worker's folder: what watch.sh writes of each start of its program, and its log. */
+  /** Returns the folder with a worker's log and the files that watch.sh writes for each run. */
   private Path folder(WorkerRecord worker) {
     return folder.resolve(worker.uid());
   }
@@ -199,12 +210,15 @@ public final class ProcessRunner implements ProgramRunner {
     return folder(worker).resolve(worker.restarts() + "." + what);
   }
 
-  /** Claims a start that shall not be made, as if it had been terminated; false if it was made. */
-  private boolean claimInstead(WorkerRecord worker) {
+  /**
+   * Prevents a run from starting, by claiming it and recording it as ended by SIGTERM. Returns
+   * false if the run was already claimed.
+   */
+  private boolean preventStart(WorkerRecord worker) {
     Path exit = file(worker, "exit.new");
     try {
       Files.createDirectories(folder(worker));
-      Path draft = Files.writeString(file(worker, "claim.instead"), NOBODY + "\n");
+      Path draft = Files.writeString(file(worker, "claim.instead"), NO_PROCESS + "\n");
       Files.createLink(file(worker, "claim"), draft);
       Files.writeString(exit, TERMINATED + "\n");
       Files.move(exit, file(worker, "exit"), StandardCopyOption.ATOMIC_MOVE);
@@ -216,23 +230,24 @@ public final class ProcessRunner implements ProgramRunner {
     }
   }
 
-  /** A line, and when it was written. */
-  private record Note(String text, Instant at) {
-    /** A power cut or a full disk may have left it empty. */
-    boolean isWhole() {
+  /** The one-line content of a file that watch.sh wrote, and its modification time. */
+  private record RunFile(String text, Instant at) {
+    /** Returns false if the file is empty, which a power failure or a full disk can cause. */
+    boolean hasContent() {
       return !text.isEmpty();
     }
   }
 
   /**
-   * What was written of the current start: {@code claim} (pid and start token of the watching
-   * shell), {@code started} (the program's own pid) or {@code exit} (what it exited with).
+   * Reads one file of the current run, or returns empty if it does not exist. {@code what} is
+   * {@code claim} (the supervising shell's pid and start token), {@code started} (the program's
+   * pid) or {@code exit} (its exit code).
    */
-  private Optional<Note> read(WorkerRecord worker, String what) {
+  private Optional<RunFile> read(WorkerRecord worker, String what) {
     Path file = file(worker, what);
     try {
       Instant at = Files.getLastModifiedTime(file).toInstant().truncatedTo(ChronoUnit.MILLIS);
-      return Optional.of(new Note(Files.readString(file).strip(), at));
+      return Optional.of(new RunFile(Files.readString(file).strip(), at));
     } catch (NoSuchFileException e) {
       return Optional.empty();
     } catch (IOException e) {
@@ -240,7 +255,10 @@ public final class ProcessRunner implements ProgramRunner {
     }
   }
 
-  /** Not transient: that would be taken for the store's, and hold up all other Jobs. */
+  /**
+   * Creates the error for an inaccessible worker folder. It is permanent, because a transient error
+   * would be mistaken for an outage of the store and would hold up all other Jobs.
+   */
   private GleanerException failed(WorkerRecord worker, String what, IOException e) {
     return GleanerException.permanent(
         "A worker's folder cannot be %s (%s): %s".formatted(what, folder(worker), e), e);

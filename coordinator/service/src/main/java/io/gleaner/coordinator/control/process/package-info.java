@@ -1,4 +1,7 @@
-/** Programs of workers as processes that outlive the coordinator, and are found again. */
+/**
+ * Runs workers as local processes that outlive the coordinator, so that the next coordinator can
+ * adopt them.
+ */
 @NullMarked
 package io.gleaner.coordinator.control.process;
 

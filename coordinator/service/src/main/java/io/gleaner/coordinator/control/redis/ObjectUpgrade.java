@@ -13,10 +13,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Rewrites the objects that release c732534 stored. {@link StoredJson} can read them at any time,
- * but that release's coordinator cannot read what this version writes. So they are rewritten only
- * while holding the coordinators' lead, and before anything else is written. Whoever renews the
- * lead while an object is still in the old format must therefore be an old coordinator.
+ * Converts the objects that release c732534 stored to the current format.
+ *
+ * <p>{@link StoredJson} reads both formats, but that release's coordinator cannot read the current
+ * one. So objects are converted only while this process is the leader, and before anything else is
+ * written. It follows that a leader that renews its leadership while old objects remain must be an
+ * old coordinator.
  */
 final class ObjectUpgrade {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -29,7 +31,7 @@ final class ObjectUpgrade {
   /**
    * Prepares the upgrade of a store.
    *
-   * @param storedTexts reads all objects as they are stored
+   * @param storedTexts supplies the raw stored text of every object
    * @param rewrite replaces an object, unless it has changed since it was read
    */
   ObjectUpgrade(
@@ -39,7 +41,7 @@ final class ObjectUpgrade {
     this.rewrite = rewrite;
   }
 
-  /** Rewrites the old objects. The caller holds the lead. */
+  /** Converts the objects that are in the old format. The caller must be the leader. */
   void whileLeading() {
     if (!done) {
       oldObjects().forEach(rewrite);
@@ -48,9 +50,9 @@ final class ObjectUpgrade {
   }
 
   /**
-   * Takes the lead for a moment to rewrite the old objects, if there are any.
+   * Briefly becomes the leader to convert the objects that are in the old format, if there are any.
    *
-   * @throws GleanerException configuration, if an old coordinator has the lead
+   * @throws GleanerException a configuration error, if an old coordinator is the leader
    */
   void beforeWriting() {
     String holder = "an upgrade (" + UUID.randomUUID() + ")";
@@ -61,7 +63,9 @@ final class ObjectUpgrade {
         whileLeading();
         store.stepDown(leading.token());
       } else if (reply instanceof LeadReply.LedBy other) {
-        // A killed coordinator's lead runs out, and a new one rewrites before it renews its lead.
+        // A killed coordinator never renews its leadership, and a new one converts the objects
+        // before it renews. So a renewal while old objects remain reveals a running old
+        // coordinator.
         if (other.waitMillis() > leadLeft && !oldObjects().isEmpty()) {
           throw GleanerException.configuration(
               ("The applied objects are still in use by an older version of Gleaner: its coordinator is"

@@ -22,9 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** Objects, their events and workers' records in Redis, under {@code gleaner:{control:NAME}:}. */
+/**
+ * Stores objects, their events and worker records in Redis, under the key prefix {@code
+ * gleaner:{control:NAME}:}.
+ */
 public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints, AutoCloseable {
-  /** The one store of a Redis that is used by people. */
+  /** The name of the store that Gleaner's commands use. */
   public static final String DEFAULT = "default";
 
   private static final String OBJECTS = "objects";
@@ -47,7 +50,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
 
   private final RedisKeyspace space;
 
-  /** Goes on by one phase with every hint that something has changed. */
+  /** Advances by one phase each time Redis announces a change, which wakes {@link #awaitChange}. */
   private final Phaser hints = new Phaser(1);
 
   private final ObjectUpgrade upgrade =
@@ -57,7 +60,10 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
     this.space = space;
   }
 
-  /** Connects; the error is transient if there is no answer, configuration if it is refused. */
+  /**
+   * Connects to the store with this name. Throws a transient error if Redis does not answer, and a
+   * configuration error if it refuses access.
+   */
   public static RedisStore connect(URI ledger, String name, String clientName) {
     RedisStore store = new RedisStore(RedisKeyspace.connect(ledger, "control:" + name, clientName));
     store.space.subscribe(store);
@@ -69,7 +75,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
     hints.arrive();
   }
 
-  /** A loss may have cost a hint, so it counts as one. */
+  /** Treats a lost connection as a change, because a notification may have been missed. */
   @Override
   public void disconnected(String why) {
     changed();
@@ -143,7 +149,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
     if (reply.get(0).equals("led")) {
       return new LeadReply.LedBy(reply.get(1), Long.parseLong(reply.get(2)));
     }
-    // A token that a crash of Redis takes back could be given to two leaders.
+    // Wait until the token is durable. Otherwise a Redis crash could give it to two leaders.
     space.barrier();
     upgrade.whileLeading();
     return new LeadReply.Leading(Long.parseLong(reply.get(1)));
@@ -195,7 +201,10 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
     return kind.holdsData() ? CONFIGS : OBJECTS;
   }
 
-  /** Not of {@link StoredJson}, whose mapper takes long to come up: most lookups find nothing. */
+  /**
+   * Returns an object's field name in its hash. It avoids {@link StoredJson}, whose mapper is slow
+   * to initialize and is not needed by the many lookups that find nothing.
+   */
   private static String field(ObjectKey key) {
     return key.kind() + "/" + key.name();
   }

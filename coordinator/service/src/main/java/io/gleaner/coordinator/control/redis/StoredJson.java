@@ -22,34 +22,46 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Objects, workers' records and events as JSON texts: their components by name, but for nulls. */
+/**
+ * Converts objects, worker records and events to and from their stored JSON. Each record component
+ * becomes a field of the same name, and null components are omitted.
+ */
 final class StoredJson {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
-          .addMixIn(Instant.class, Text.class)
-          .addMixIn(StoredObject.class, Flat.class)
-          .addMixIn(Owner.class, Flat.class)
-          .addMixIn(WorkerRecord.class, Flat.class)
+          .addMixIn(Instant.class, InstantMixIn.class)
+          .addMixIn(StoredObject.class, FlattenMixIn.class)
+          .addMixIn(Owner.class, FlattenMixIn.class)
+          .addMixIn(WorkerRecord.class, FlattenMixIn.class)
           .addHandler(new ConstantNames())
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .defaultPropertyInclusion(JsonInclude.Value.ALL_NON_NULL)
           .build();
 
-  /** These components' own components stand beside the others. */
+  /**
+   * A Jackson mix-in that writes the fields of {@code key} and {@code place} directly into the
+   * enclosing JSON object.
+   */
   @SuppressWarnings("UnusedMethod") // Jackson reads the annotations.
-  private interface Flat {
+  private interface FlattenMixIn {
     @JsonUnwrapped
     ObjectKey key();
 
     @JsonUnwrapped
     CompletionSlot place();
 
-    /** The version stands before the JSON: the scripts give it. */
+    /**
+     * The version is left out of the JSON, because the Lua script assigns it and stores it as a
+     * prefix.
+     */
     @JsonIgnore
     long resourceVersion();
   }
 
-  /** Release c732534 stored {@code CRON_JOB} where later ones store {@code CronJob}, and so on. */
+  /**
+   * Accepts the Java names of enum constants, because release c732534 stored {@code CRON_JOB} where
+   * later releases store {@code CronJob}.
+   */
   private static final class ConstantNames extends DeserializationProblemHandler {
     @Override
     public Object handleWeirdStringValue(
@@ -62,8 +74,8 @@ final class StoredJson {
     }
   }
 
-  /** A time is its text. */
-  private interface Text {
+  /** A Jackson mix-in that stores an {@link Instant} as ISO 8601 text. */
+  private interface InstantMixIn {
     @JsonCreator
     static Instant parse(CharSequence text) {
       return Instant.parse(text);
@@ -92,7 +104,10 @@ final class StoredJson {
     }
   }
 
-  /** An object as it is kept: {@code VERSION UID JSON}, of which the scripts read the first two. */
+  /**
+   * Parses a stored object, whose format is {@code VERSION UID JSON}. The Lua scripts read only the
+   * first two parts.
+   */
   static StoredObject object(String text) {
     String[] parts = text.split(" ", 3);
     String json = parts[2];
@@ -107,7 +122,8 @@ final class StoredJson {
   }
 
   /**
-   * Returns true for an object of release c732534, which has its manifest and status as strings.
+   * Returns true if the object is in the format of release c732534, which stored the manifest and
+   * status as strings.
    */
   static boolean isOldObject(String text) {
     return text.contains("\"manifest\":\"")

@@ -1,4 +1,6 @@
-/** Objects and workers' records in Redis: one Lua script an operation. */
+/**
+ * Stores applied objects and worker records in Redis. Each read or change is one atomic Lua script.
+ */
 @NullMarked
 package io.gleaner.coordinator.control.redis;
 

@@ -25,17 +25,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Rounds over all that was applied, of one leader. For one thread. */
+/**
+ * Reconciles all applied objects, round after round, during one term of leadership. Not
+ * thread-safe.
+ */
 final class ControlLoop {
-  /** How soon a worker's end is noticed. */
-  private static final Duration POLL = Duration.ofMillis(200);
+  /**
+   * The interval between rounds while workers run, which bounds how late a worker's exit is
+   * noticed.
+   */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-  private static final Duration LONGEST = Duration.ofSeconds(5);
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
   private final Leader leader;
   private final WorkerSupervisor supervisor;
   private final WorkQueueScheduler queueJobs;
   private final CronJobController cronJobs;
-  private final Set<String> complained = new HashSet<>();
+  private final Set<String> reportedErrors = new HashSet<>();
 
   ControlLoop(Leader leader, WorkQueueScheduler queueJobs, ZoneId zone) {
     this.leader = leader;
@@ -44,17 +50,22 @@ final class ControlLoop {
     this.cronJobs = new CronJobController(leader, zone);
   }
 
-  /** Goes over everything once; returns how long to wait if nothing changes. */
+  /**
+   * Reconciles every object once. Returns how long to wait before the next round if nothing
+   * changes.
+   */
   Duration round(Instant now) {
     List<StoredObject> all = leader.objects().list();
     List<StoredObject> jobs = all.stream().filter(it -> it.key().kind() == Kind.JOB).toList();
-    // Read after the Jobs, and changed by nobody but this thread, or a WorkQueueJob's own: what a
-    // Job's status speaks of is there.
+    // Read the workers after the Jobs, so that the list has every worker that a Job's status
+    // mentions. Only this thread and the threads of WorkQueueJobs change worker records.
     List<WorkerRecord> workers = leader.workers().workers();
-    Duration wait = workers.stream().allMatch(ControlLoop::isNotWatched) ? LONGEST : POLL;
+    Duration wait =
+        workers.stream().allMatch(ControlLoop::needsNoPolling) ? IDLE_INTERVAL : POLL_INTERVAL;
     for (StoredObject object : all) {
       String id = object.uid() + "/" + object.generation();
-      Optional<Duration> next = guarded(id, object.key(), () -> one(object, jobs, workers, now));
+      Optional<Duration> next =
+          isolateFailure(id, object.key(), () -> reconcile(object, jobs, workers, now));
       wait = Collections.min(List.of(wait, next.orElse(wait)));
     }
     List<String> uids = all.stream().map(StoredObject::uid).toList();
@@ -66,18 +77,23 @@ final class ControlLoop {
     }
     for (WorkerRecord worker : workers) {
       if (!uids.contains(worker.owner().uid())) {
-        guarded(worker.uid(), worker.name(), () -> collect(worker, now));
+        isolateFailure(worker.uid(), worker.name(), () -> handleOwnerless(worker, now));
       }
     }
     return wait.isNegative() ? Duration.ZERO : wait;
   }
 
-  private static boolean isNotWatched(WorkerRecord worker) {
+  private static boolean needsNoPolling(WorkerRecord worker) {
     return worker.phase().isEnd() || worker.owner().key().kind() == Kind.WORK_QUEUE_JOB;
   }
 
-  /** What cannot be worked with must not hold up the others; the next round tries it again. */
-  private Optional<Duration> guarded(String id, Object name, Supplier<Optional<Duration>> pass) {
+  /**
+   * Runs one object's reconciliation so that its failure does not hold up other objects. The error
+   * is logged once per {@code id}, and the next round tries again. Transient errors and loss of
+   * leadership are rethrown.
+   */
+  private Optional<Duration> isolateFailure(
+      String id, Object name, Supplier<Optional<Duration>> pass) {
     try {
       return pass.get();
     } catch (RuntimeException e) {
@@ -85,14 +101,14 @@ final class ControlLoop {
       if (kind == ErrorKind.TRANSIENT || e instanceof StoppedException) {
         throw e;
       }
-      if (complained.add(id)) {
+      if (reportedErrors.add(id)) {
         leader.say(name + ": " + (kind == null ? "internal error: " + e : e.getMessage()));
       }
       return Optional.empty();
     }
   }
 
-  private Optional<Duration> one(
+  private Optional<Duration> reconcile(
       StoredObject object, List<StoredObject> jobs, List<WorkerRecord> workers, Instant now) {
     List<WorkerRecord> own =
         workers.stream().filter(worker -> worker.owner().uid().equals(object.uid())).toList();
@@ -108,21 +124,24 @@ final class ControlLoop {
       } else {
         release(deletion.policy() == Deletion.Policy.ORPHAN, owned, own, now);
       }
-      return Optional.of(POLL);
+      return Optional.of(POLL_INTERVAL);
     }
     return object.key().kind() == Kind.CRON_JOB
         ? cronJobs.reconcile(object, jobs, now)
         : job(object, own, now);
   }
 
-  /** Ends what goes before its owner, or lets it go, as Kubernetes' garbage collector does. */
+  /**
+   * Deletes or orphans the Jobs and workers of an owner that is being deleted, as Kubernetes'
+   * garbage collector does.
+   */
   private void release(
       boolean orphan, List<StoredObject> jobs, List<WorkerRecord> workers, Instant now) {
     for (StoredObject job : jobs) {
       if (orphan || job.deletion() == null) {
-        StoredObject going = job.deleting(Deletion.Policy.FOREGROUND, now);
-        // Tried again if somebody changed it meanwhile: it is still in the list then.
-        var unused = leader.objects().replace(orphan ? job.orphaned() : going);
+        StoredObject deleting = job.deleting(Deletion.Policy.FOREGROUND, now);
+        // After a concurrent change the Job still has this owner, so the next round tries again.
+        var unused = leader.objects().replace(orphan ? job.orphaned() : deleting);
       }
     }
     for (WorkerRecord worker : workers) {
@@ -130,14 +149,20 @@ final class ControlLoop {
     }
   }
 
-  /** Ends a worker whose Job is gone; one that was left on purpose runs to its end. */
-  private Optional<Duration> collect(WorkerRecord worker, Instant now) {
+  /**
+   * Stops a worker whose Job is gone. A worker that was orphaned on purpose is only polled, and
+   * runs until it exits.
+   */
+  private Optional<Duration> handleOwnerless(WorkerRecord worker, Instant now) {
     var unused =
         worker.isOrphan() ? supervisor.look(worker, null, false, now) : supervisor.end(worker, now);
     return Optional.empty();
   }
 
-  /** Look, decide, keep the status, act: cut off anywhere, it is made again. */
+  /**
+   * Reconciles a Job: polls its workers, decides, stores the status and then acts. If this is
+   * interrupted at any point, the next round can safely repeat it.
+   */
   private Optional<Duration> job(StoredObject job, List<WorkerRecord> own, Instant now) {
     JobSpec spec = JobSpecJson.read(job.spec());
     WorkerPrograms programs = WorkerPrograms.ofJob(job);
@@ -148,7 +173,7 @@ final class ControlLoop {
     JobDecision decision = JobReconciler.reconcile(spec, before, workers.observed(container), now);
     Optional<StoredObject> kept = leader.keep(job, JobStatusJson.write(decision.status()));
     if (kept.isEmpty()) {
-      // Somebody has changed the Job since: decided anew, by what it is now.
+      // The Job was changed concurrently, so decide again at once from its new state.
       return Optional.of(Duration.ZERO);
     }
     workers.carryOut(kept.get(), before, decision, programs, now);

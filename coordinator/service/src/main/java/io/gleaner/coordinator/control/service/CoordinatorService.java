@@ -19,31 +19,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what runs as it was applied, while it leads. It holds nothing that cannot be read back: it
- * may be killed at any point, and another one adopts its workers. For one thread.
+ * Keeps the applied objects running while this coordinator is the leader. All its state can be read
+ * back from the store, so it may be killed at any point, and the next coordinator adopts its
+ * workers. Not thread-safe, except for {@link #seen}.
  */
 public final class CoordinatorService {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorService.class);
 
-  private static final Duration RENEW_EVERY = Duration.ofSeconds(3);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration RENEW_INTERVAL = Duration.ofSeconds(3);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
   private final Leader leader;
   private final String holder;
   private final WorkQueueScheduler queueJobs;
   private final Clock clock;
 
-  /** Null while it does not lead, as far as it knows. */
+  /** The control loop, or null while this coordinator does not consider itself the leader. */
   private @Nullable ControlLoop loop;
 
   private long token;
   private long renewedAt;
   private long version;
-  private boolean told;
+  private boolean standbyReported;
   private boolean failing;
   private @Nullable Outage outage;
 
-  /** A service that does nothing yet. The clock counts whole milliseconds. */
+  /**
+   * Creates a service that is idle until {@link #tick} is called. The clock must have millisecond
+   * precision.
+   */
   public CoordinatorService(
       ObjectStore objects,
       WorkerStore workers,
@@ -53,26 +57,30 @@ public final class CoordinatorService {
       Consumer<String> notices) {
     this.leader = new Leader(objects, workers, runner, queues.node(), notices, 0);
     this.holder = queues.holder();
-    this.queueJobs = new WorkQueueScheduler(queues, clock, WorkQueueScheduler.MOST);
+    this.queueJobs = new WorkQueueScheduler(queues, clock, WorkQueueScheduler.MAX_RUNNING);
     this.clock = clock;
   }
 
-  /** Makes one round, if it leads; returns how long to wait for a change before the next one. */
+  /**
+   * Tries to acquire or renew leadership and, as the leader, runs one round. Returns the maximum
+   * time to wait for a change before the next call.
+   */
   public Duration tick() {
     try {
       ControlLoop leading = lead();
       if (leading == null) {
         endOutage();
-        return LONGEST_PAUSE;
+        return MAX_WAIT;
       }
-      // Known before the round: what changes during it is not waited for.
+      // Read the version before the round, so that a change during the round ends the next wait at
+      // once.
       version = leader.objects().awaitChange(0, Duration.ZERO);
       Duration wait = leading.round(clock.instant());
       endOutage();
-      return wait.compareTo(LONGEST_PAUSE) < 0 ? wait : LONGEST_PAUSE;
+      return wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT;
     } catch (StoppedException e) {
       close();
-      return LONGEST_PAUSE;
+      return MAX_WAIT;
     } catch (GleanerException e) {
       if (e.kind() != ErrorKind.TRANSIENT) {
         throw e;
@@ -81,11 +89,11 @@ public final class CoordinatorService {
       if (outage == null) {
         outage = Outage.join(e, leader::say);
       }
-      return LONGEST_PAUSE;
+      return MAX_WAIT;
     }
   }
 
-  /** Waits for a change of the store, but no longer than that. */
+  /** Waits until the store changes, for at most the given time. */
   public void await(Duration wait) {
     try {
       if (loop == null || failing) {
@@ -94,17 +102,17 @@ public final class CoordinatorService {
         var unused = leader.objects().awaitChange(version, wait);
       }
     } catch (GleanerException e) {
-      // The next round says so.
+      // The next round runs into the same error and reports it.
       failing = failing || e.kind() != ErrorKind.TRANSIENT;
     }
   }
 
-  /** The WorkQueueJobs that run, as they were seen last. From any thread. */
+  /** Returns the latest summary of each running WorkQueueJob. Any thread may call this. */
   public List<JobSummary> seen() {
     return queueJobs.seen();
   }
 
-  /** Gives the lead back. The workers run on. */
+  /** Gives up leadership. The workers keep running. */
   public void stepDown() {
     if (outage != null) {
       outage.leave();
@@ -115,7 +123,7 @@ public final class CoordinatorService {
       try {
         leader.workers().stepDown(token);
       } catch (GleanerException e) {
-        // The lead ends with its time.
+        // The leadership will expire by itself.
         LOG.debug("The lead was not given back", e);
       }
     }
@@ -130,20 +138,20 @@ public final class CoordinatorService {
   }
 
   private void close() {
-    // Without waiting; the workers run on.
+    // This does not wait for the Jobs' threads, and the workers keep running.
     queueJobs.close();
     loop = null;
   }
 
   private @Nullable ControlLoop lead() {
     long now = System.nanoTime();
-    if (loop != null && now - renewedAt < RENEW_EVERY.toNanos()) {
+    if (loop != null && now - renewedAt < RENEW_INTERVAL.toNanos()) {
       return loop;
     }
     LeadReply reply = leader.workers().lead(holder, WorkerStore.LEAD_TIME);
     if (reply instanceof LeadReply.Leading leading) {
       renewedAt = now;
-      told = false;
+      standbyReported = false;
       if (loop == null || token != leading.token()) {
         close();
         token = leading.token();
@@ -152,8 +160,8 @@ public final class CoordinatorService {
       return loop;
     }
     close();
-    if (!told && reply instanceof LeadReply.LedBy other) {
-      told = true;
+    if (!standbyReported && reply instanceof LeadReply.LedBy other) {
+      standbyReported = true;
       leader.say(
           "Another coordinator leads (%s): waiting until that ends.".formatted(other.holder()));
     }

@@ -23,21 +23,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reconciliations of CronJobs: look, decide, act, and keep the status last. */
+/** Reconciles CronJobs. Each pass observes the Jobs, decides, acts, and stores the status last. */
 final class CronJobController {
-  /** What was seen of a CronJob last, and when it is to be looked at again without a change. */
-  private record Look(String schedule, String seen, Instant due) {}
+  /**
+   * What the last reconciliation of a CronJob saw, and when the next one is due if nothing changes.
+   */
+  private record Observation(String schedule, String seen, Instant due) {}
 
   private final Leader leader;
   private final ZoneId localZone;
-  private final Map<String, Look> looks = new HashMap<>();
+  private final Map<String, Observation> observations = new HashMap<>();
 
   CronJobController(Leader leader, ZoneId localZone) {
     this.leader = leader;
     this.localZone = localZone;
   }
 
-  /** Reconciles, if something has changed or it is time to; returns when it is time again. */
+  /**
+   * Reconciles a CronJob if it or its Jobs have changed, or if it is due. Returns the time until it
+   * is next due, or empty if only a change can make it due.
+   */
   Optional<Duration> reconcile(StoredObject object, List<StoredObject> jobs, Instant now) {
     CronJobSpec spec = CronJobSpec.read(object.spec());
     CronJobStatus status = CronJobStatus.read(object.status());
@@ -45,18 +50,18 @@ final class CronJobController {
         new CronJob(object.name(), object.createdAt(), object.deletion() != null, localZone, spec);
     List<ObservedJob> observed =
         jobs.stream()
-            // Jobs of others are of interest only where a start would want their name.
+            // A Job with another owner matters only if it has a name that this CronJob might need.
             .filter(job -> job.belongsTo(object) || job.name().startsWith(object.name() + "-"))
             .map(job -> observed(object, job))
             .toList();
     String schedule = spec.schedule() + "\n" + spec.timeZone();
     String seen = object.generation() + "\n" + object.status() + "\n" + observed;
-    Look last = looks.get(object.uid());
+    Observation last = observations.get(object.uid());
     if (last != null && !last.schedule().equals(schedule)) {
-      // As Kubernetes does: times that the new schedule had in the past are passed over.
+      // As in Kubernetes, start times of the new schedule that are already past are skipped.
       Optional<Duration> wait = CronJobReconciler.afterScheduleChange(cronJob, status, now);
-      last = new Look(schedule, seen, wait.map(now::plus).orElse(Instant.MAX));
-      looks.put(object.uid(), last);
+      last = new Observation(schedule, seen, wait.map(now::plus).orElse(Instant.MAX));
+      observations.put(object.uid(), last);
     }
     if (last != null && last.seen().equals(seen) && now.isBefore(last.due())) {
       return Optional.of(last.due())
@@ -66,18 +71,18 @@ final class CronJobController {
     CronJobDecision decision = CronJobReconciler.reconcile(cronJob, status, observed, now);
     decision.actions().forEach(action -> act(object, jobs, action, now));
     decision.events().forEach(event -> leader.say(object.key() + ": " + event.message()));
-    leader.tell(object, decision.events().stream().map(event -> told(event, now)).toList());
+    leader.tell(object, decision.events().stream().map(event -> toEvent(event, now)).toList());
     Optional<StoredObject> kept = leader.keep(object, decision.status().json());
     if (kept.isEmpty()) {
       return Optional.of(Duration.ZERO);
     }
     seen = object.generation() + "\n" + kept.get().status() + "\n" + observed;
     Instant due = decision.requeueAfter().map(now::plus).orElse(Instant.MAX);
-    looks.put(object.uid(), new Look(schedule, seen, due));
+    observations.put(object.uid(), new Observation(schedule, seen, due));
     return decision.requeueAfter();
   }
 
-  private static Event told(CronJobEvent event, Instant now) {
+  private static Event toEvent(CronJobEvent event, Instant now) {
     Event.Type type = event.reason().isWarning() ? Event.Type.WARNING : Event.Type.NORMAL;
     return Event.of(type, "cronjob-controller", event.reason().text(), event.message(), now);
   }
@@ -97,10 +102,11 @@ final class CronJobController {
       StoredObject cronJob, List<StoredObject> jobs, CronJobAction action, Instant now) {
     if (action instanceof CronJobAction.Create create) {
       StoredObject job = Applier.instance(cronJob, create.name(), create.annotations(), now);
-      // A name that is taken is the lock that keeps one start from being made twice.
+      // The name is derived from the scheduled time, so a second attempt finds it taken and does
+      // nothing.
       var unused = leader.objects().create(job);
     } else {
-      // In the background: their workers are collected afterwards.
+      // Delete in the background: the control loop later stops the workers whose Job is gone.
       jobs.stream()
           .filter(job -> job.name().equals(action.name()))
           .forEach(job -> leader.objects().remove(job.key(), job.uid()));

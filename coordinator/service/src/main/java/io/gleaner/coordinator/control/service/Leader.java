@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What the leader works with, on this node; the token is 0 before there is a lead. */
+/**
+ * The stores and the program runner that the leading coordinator works with, and the token that
+ * authorizes its writes. The token is 0 until leadership is acquired.
+ */
 record Leader(
     ObjectStore objects,
     WorkerStore workers,
@@ -29,45 +32,60 @@ record Leader(
     return new Leader(objects, workers, runner, node, notices, lead);
   }
 
-  /** The object that was meant; empty if it is gone, whoever has its name by now. */
+  /**
+   * Returns the object with this key and uid. Returns empty if it is gone, even if a new object has
+   * its name.
+   */
   Optional<StoredObject> find(ObjectKey key, String uid) {
     return objects.get(key).filter(object -> object.uid().equals(uid));
   }
 
-  /** Keeps a record; no word of it may be followed by an act before it is kept. */
+  /** Stores a worker's record and returns it. Callers must store a record before they act on it. */
   WorkerRecord put(WorkerRecord worker) {
     requireLead(workers.put(token, worker));
     return worker;
   }
 
-  /** The object with this status, kept if it is new; empty if somebody has changed it since. */
+  /**
+   * Stores an object's status if it has changed, and returns the object. Returns empty if the
+   * object was changed concurrently.
+   */
   Optional<StoredObject> keep(StoredObject object, ObjectNode status) {
     StoredObject changed = object.withStatus(status);
-    return isKept(object, status) ? Optional.of(object) : objects.replace(changed);
+    return hasStatus(object, status) ? Optional.of(object) : objects.replace(changed);
   }
 
-  /** By their texts: Jackson tells equal numbers apart by the types that hold them. */
-  static boolean isKept(StoredObject object, ObjectNode status) {
+  /**
+   * Returns true if the object already has this status. It compares the JSON texts, because Jackson
+   * treats equal numbers of different node types as unequal.
+   */
+  static boolean hasStatus(StoredObject object, ObjectNode status) {
     return status.toString().equals(object.status().toString());
   }
 
-  /** Forgets a worker that has ended, its log first: a record without one is found again. */
+  /**
+   * Deletes an ended worker's files and then its record. In that order, a crash in between leaves a
+   * record from which the deletion is repeated.
+   */
   void forget(WorkerRecord worker) {
     runner.forget(worker);
     requireLead(workers.remove(token, worker.uid()));
   }
 
-  /** Where another coordinator leads, this one stops what it is about to do. */
+  /**
+   * Throws a {@link StoppedException} if a write was refused because another coordinator is now the
+   * leader.
+   */
   private static void requireLead(boolean leads) {
     if (!leads) {
       throw new StoppedException();
     }
   }
 
-  void tell(StoredObject object, List<Event> told) {
-    if (!told.isEmpty()) {
+  void tell(StoredObject object, List<Event> events) {
+    if (!events.isEmpty()) {
       List<Event> kept = workers.events(object.uid());
-      for (Event event : told) {
+      for (Event event : events) {
         kept = Event.add(kept, event);
       }
       workers.keep(token, object.key(), object.uid(), kept);

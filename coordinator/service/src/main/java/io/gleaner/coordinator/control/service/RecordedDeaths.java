@@ -22,13 +22,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The failed workers of a WorkQueueJob: revokes their leases, reports their deaths, and excuses
- * those that an item may have killed.
+ * Handles the failed workers of a WorkQueueJob. It revokes their leases and reports their deaths. A
+ * death that an item may have caused is excused, which means that it does not count towards the
+ * Job's backoffLimit.
  */
 final class RecordedDeaths {
   private static final String SOURCE = "job-controller";
 
-  /** 128 + SIGKILL, for a worker whose exit code nobody saw. */
+  /** The exit code to assume when a worker's real one is unknown (128 + SIGKILL). */
   private static final int KILLED = 137;
 
   private final Leader leader;
@@ -38,7 +39,10 @@ final class RecordedDeaths {
   private final Set<String> excused = new HashSet<>();
   private final List<Event> events = new ArrayList<>();
 
-  /** Excused deaths that count after all, and are not in the stored status yet. */
+  /**
+   * The number of deaths that were first excused but must count after all, and are not yet in the
+   * stored status.
+   */
   private int uncounted;
 
   RecordedDeaths(Leader leader, AppliedLedger ledger) {
@@ -46,17 +50,18 @@ final class RecordedDeaths {
     this.ledger = ledger;
   }
 
-  /** Deals with the workers that have failed since the last call. */
+  /** Handles the workers that have failed since the last call. */
   void notice(
       List<ObservedWorker> workers, JobSpec spec, JobStatus status, JobSummary job, Instant now) {
     for (ObservedWorker worker : workers) {
       if (worker.phase() instanceof WorkerPhase.Failed failed && !revoked.contains(worker.id())) {
-        // It has ended, with all that it had started.
+        // Revoking is safe, because the worker and all its child processes have ended.
         LedgerReply held = ledger.ask(token -> new LedgerRequest.Revoke(token, worker.id()));
         revoked.add(worker.id());
         if (!status.settled().contains(worker.id()) && !job.ended()) {
           int exitCode = failed.exits().isEmpty() ? KILLED : failed.exits().get(0).code();
-          judge(worker, WorkerDeath.of(worker.id(), exitCode, held, job.spec().chunk()), spec, now);
+          classify(
+              worker, WorkerDeath.of(worker.id(), exitCode, held, job.spec().chunk()), spec, now);
         }
       }
     }
@@ -66,7 +71,7 @@ final class RecordedDeaths {
     }
   }
 
-  private void judge(ObservedWorker worker, WorkerDeath death, JobSpec spec, Instant now) {
+  private void classify(ObservedWorker worker, WorkerDeath death, JobSpec spec, Instant now) {
     if (!death.isOrderly()) {
       warn("WorkerDied", death.sentence(), now);
     }
@@ -82,17 +87,23 @@ final class RecordedDeaths {
     }
   }
 
-  /** Returns the workers that are to be replaced at once, without being counted. */
+  /**
+   * Returns the ids of the failed workers that are replaced at once and do not count towards the
+   * backoffLimit.
+   */
   Set<String> excused() {
     return excused;
   }
 
-  /** Returns the status with the excused deaths that count after all. */
+  /** Returns the status with its failure count raised by the deaths that are no longer excused. */
   JobStatus counted(JobStatus status) {
     return status.isFinished() ? status : WorkQueueFailures.count(status, uncounted);
   }
 
-  /** Reports what has happened, once the status that came of {@link #counted} is stored. */
+  /**
+   * Logs and records the pending events. Call it after the status that was derived from {@link
+   * #counted} has been stored.
+   */
   void stored(StoredObject object, JobSpec spec, JobStatus before, JobStatus after, Instant now) {
     uncounted = 0;
     WorkQueueFailures.newWait(spec, before, after, now).ifPresent(it -> warn("BackOff", it, now));

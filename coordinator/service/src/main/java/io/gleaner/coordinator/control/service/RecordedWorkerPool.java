@@ -33,20 +33,27 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The workers of an applied WorkQueueJob, and its status. Both are recorded before anything is done
- * about them, and so outlive this coordinator. A look that was cut off is made again.
+ * Manages the workers and the status of an applied WorkQueueJob. Every decision is stored before it
+ * is carried out, so the next coordinator can continue from it. An interrupted reconciliation is
+ * simply repeated.
  */
 final class RecordedWorkerPool implements WorkerPool {
-  /** So often the figures of a Job are kept of which nothing else has changed. */
-  private static final Duration FIGURES_EVERY = Duration.ofSeconds(1);
+  /** The minimum interval between writes of a status in which only the item counts have changed. */
+  private static final Duration COUNTS_WRITE_INTERVAL = Duration.ofSeconds(1);
 
-  /** What its status has beside a Job's: the last known figures, and what came of a request. */
+  /**
+   * The status field with the latest item counts. A plain Job's status has neither this field nor
+   * {@code retried}, which holds the reply to a retry request.
+   */
   private static final String ITEMS = "items";
 
   private static final String RETRIED = "retried";
 
-  /** Of a Job that is not there any more, or is to be deleted: somebody else ends its workers. */
-  private static final Status LET_GO = new Status(0, true, Optional.empty());
+  /**
+   * The pool's status once it no longer manages the workers, for example because the Job is gone or
+   * is being deleted. Other code then stops or adopts them.
+   */
+  private static final Status RELEASED = new Status(0, true, Optional.empty());
 
   private final Leader leader;
   private final ObjectKey key;
@@ -62,15 +69,20 @@ final class RecordedWorkerPool implements WorkerPool {
   private @Nullable WorkQueueJob job;
   private @Nullable ObjectNode manifest;
 
-  /** What an applied Job has done in its ledger. */
+  /** The operations that the pool needs from the Job's ledger. */
   interface AppliedLedger {
-    /** Asks the ledger for something under the token of the lead. */
+    /**
+     * Sends a request to the ledger. The function builds the request from the current leader token.
+     */
     LedgerReply ask(LongFunction<LedgerRequest> request);
 
-    /** Returns a reader of what has become of the items. */
+    /** Returns a reader of the items' outcomes. */
     ExcusedDeaths.Outcomes outcomes();
 
-    /** Puts dead letters back, all if none is named; returns what came of it, as a sentence. */
+    /**
+     * Queues the given dead letters again, or all of them if the list is empty. Returns a message
+     * with the result.
+     */
     String putBack(List<Long> indexes);
   }
 
@@ -96,12 +108,18 @@ final class RecordedWorkerPool implements WorkerPool {
     look(job, ready, true, null);
   }
 
-  /** Looks after the workers while the ledger is not known; none is started. */
+  /**
+   * Supervises the existing workers without the ledger, and starts no new ones. A non-null {@code
+   * problem} is shown in the Job's status.
+   */
   void hold(@Nullable String problem) {
     look(null, false, true, problem);
   }
 
-  /** Whether the status says that the Job has ended, with all its results; else ask again. */
+  /**
+   * Tries to record the Job's final status, once all its results are collected. Returns false if
+   * the caller must try again.
+   */
   boolean settle(JobSummary end) {
     look(end, false, false, null);
     return status.finished();
@@ -112,10 +130,10 @@ final class RecordedWorkerPool implements WorkerPool {
     return status;
   }
 
-  /** Lets go of the workers, which run on: the next coordinator finds them. */
+  /** Stops managing the workers. They keep running, and the next coordinator adopts them. */
   @Override
   public void dismiss(Instant now) {
-    status = LET_GO;
+    status = RELEASED;
   }
 
   private void look(@Nullable JobSummary seen, boolean ready, boolean open, @Nullable String why) {
@@ -125,9 +143,9 @@ final class RecordedWorkerPool implements WorkerPool {
               .find(key, uid)
               .filter(object -> object.deletion() == null)
               .map(object -> reconcile(object, seen, ready, open, why))
-              .orElse(LET_GO);
+              .orElse(RELEASED);
     } catch (GleanerException e) {
-      workers.readAgain();
+      workers.invalidate();
       if (e.kind() != ErrorKind.TRANSIENT) {
         throw e;
       }
@@ -153,15 +171,16 @@ final class RecordedWorkerPool implements WorkerPool {
       deaths.notice(workers.observed(job.container().container()), spec, before, seen, now);
     }
     if (killed || !known.containsAll(ends) || (seen == null && !ends.isEmpty())) {
-      // What a worker's end means is for the ledger to say: it is judged by what that shows later.
+      // Whether an ended worker succeeded depends on the ledger, so wait for a summary that was
+      // read after its end.
       return new Status(workers.atWork(), false, status.failure());
     }
     boolean active = seen != null && !seen.ended();
     if (active) {
       answer(job, object.status());
     }
-    boolean asWished = seen != null && seen.view().suspended() == spec.suspend();
-    if (active && !asWished) {
+    boolean suspensionInSync = seen != null && seen.view().suspended() == spec.suspend();
+    if (active && !suspensionInSync) {
       ledger.ask(token -> new LedgerRequest.Suspend(token, spec.suspend()));
     }
     JobDecision decision =
@@ -170,32 +189,35 @@ final class RecordedWorkerPool implements WorkerPool {
             deaths.counted(before),
             workers.observed(job.container().container()),
             seen,
-            silent(seen != null && seen.view().phase() == Phase.COMPLETE),
-            ready && asWished,
+            uncountable(seen != null && seen.view().phase() == Phase.COMPLETE),
+            ready && suspensionInSync,
             open,
             now);
     ObjectNode after = JobStatusJson.write(decision.status());
     JsonNode items = seen == null ? object.status().get(ITEMS) : items(seen, job);
     JsonNode retried = answer == null ? object.status().get(RETRIED) : answer;
-    Optional.ofNullable(items).ifPresent(there -> after.set(ITEMS, there));
-    Optional.ofNullable(retried).ifPresent(there -> after.set(RETRIED, there));
-    Optional.ofNullable(problem).ifPresent(there -> after.put("trouble", there));
+    Optional.ofNullable(items).ifPresent(value -> after.set(ITEMS, value));
+    Optional.ofNullable(retried).ifPresent(value -> after.set(RETRIED, value));
+    Optional.ofNullable(problem).ifPresent(value -> after.put("trouble", value));
     Optional<StoredObject> kept = keep(object, after, now);
     if (kept.isEmpty()) {
-      // Somebody has changed the Job since: decided anew, by what it is now.
+      // The Job was changed concurrently. The next reconciliation decides again from its new state.
       return new Status(workers.atWork(), false, status.failure());
     }
     deaths.stored(kept.get(), spec, before, decision.status(), now);
     workers.carryOut(kept.get(), before, decision, programs, now);
-    boolean atRest = spec.suspend() && asWished && Leader.isKept(kept.get(), after);
+    boolean idle = spec.suspend() && suspensionInSync && Leader.hasStatus(kept.get(), after);
     boolean over = seen != null && seen.view().isOver();
     return new Status(
         workers.atWork(),
-        open ? over || atRest : decision.status().isFinished(),
+        open ? over || idle : decision.status().isFinished(),
         decision.status().condition(ConditionType.FAILURE_TARGET).map(JobCondition::reason));
   }
 
-  /** Kills those whose servers are gone, if any: they must have ended before others begin. */
+  /**
+   * Stops the workers whose embedded servers ended with an earlier coordinator, and returns true if
+   * there are any. They must end before new workers start.
+   */
   private boolean killCutOff() {
     List<WorkerRecord> cutOff =
         workers.all().stream()
@@ -203,7 +225,7 @@ final class RecordedWorkerPool implements WorkerPool {
             .toList();
     for (WorkerRecord worker : cutOff) {
       if (worker.phase() == WorkerRecord.PodPhase.PENDING) {
-        // Its start may be under way: it is asked not to be made, or to end.
+        // The worker may be starting right now. stop() either prevents the start or terminates it.
         var unused = leader.runner().stop(worker);
       } else {
         leader.runner().kill(worker);
@@ -212,16 +234,22 @@ final class RecordedWorkerPool implements WorkerPool {
     return !cutOff.isEmpty();
   }
 
-  /** Puts dead letters back if that was asked for and not answered yet; twice does no harm. */
+  /**
+   * Carries out the Job's retry request, if it has one that is unanswered. Carrying it out twice is
+   * harmless.
+   */
   void answer(WorkQueueJob job, JsonNode status) {
     RetryRequest request = job.retry();
-    boolean told = request != null && answer != null && request.isAnswered(answer);
-    if (request != null && !told && job.owesAnswer(status)) {
+    boolean answered = request != null && answer != null && request.isAnswered(answer);
+    if (request != null && !answered && job.hasPendingRetry(status)) {
       answer = request.answer(ledger.putBack(request.indexes()));
     }
   }
 
-  /** Read only when it has changed: it may have a long list of items. */
+  /**
+   * Returns the parsed Job. It is parsed again only when the manifest changes, because it may have
+   * a long list of items.
+   */
   private WorkQueueJob job(StoredObject object) {
     WorkQueueJob known = job;
     if (known == null || !object.manifest().equals(manifest)) {
@@ -232,8 +260,11 @@ final class RecordedWorkerPool implements WorkerPool {
     return known;
   }
 
-  /** Workers whose ends say nothing: excused, without servers, or done where the ledger is not. */
-  private Set<String> silent(boolean complete) {
+  /**
+   * Returns the uids of the ended workers that count neither as successes nor as failures: those
+   * that were excused, lost their servers, or exited with 0 although the ledger is not complete.
+   */
+  private Set<String> uncountable(boolean complete) {
     return workers.all().stream()
         .filter(
             worker ->
@@ -246,29 +277,33 @@ final class RecordedWorkerPool implements WorkerPool {
         .collect(Collectors.toSet());
   }
 
-  /** Keeps a status that has changed; figures alone only now and then. Empty on a conflict. */
+  /**
+   * Stores the status if it has changed, and returns the object, or empty after a concurrent
+   * change. If only the item counts differ, it writes at most once per {@link
+   * #COUNTS_WRITE_INTERVAL}.
+   */
   private Optional<StoredObject> keep(StoredObject object, ObjectNode status, Instant now) {
     ObjectNode known = object.status().deepCopy();
     known.replace(ITEMS, status.get(ITEMS));
-    boolean figuresOnly = known.toString().equals(status.toString());
-    if (Leader.isKept(object, status)
-        || (figuresOnly && now.isBefore(written.plus(FIGURES_EVERY)))) {
+    boolean countsOnly = known.toString().equals(status.toString());
+    if (Leader.hasStatus(object, status)
+        || (countsOnly && now.isBefore(written.plus(COUNTS_WRITE_INTERVAL)))) {
       return Optional.of(object);
     }
     written = now;
     return leader.keep(object, status);
   }
 
-  /** A Job's items in figures, as the ledger has them, and the file of their results. */
-  private ObjectNode items(JobSummary figures, WorkQueueJob job) {
+  /** Builds {@code status.items}: the ledger's item counts and the path of the results file. */
+  private ObjectNode items(JobSummary summary, WorkQueueJob job) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("done", figures.done()).put("failed", figures.failed());
-    json.put("filled", figures.filled()).put("results", context.files(job).results().toString());
-    if (figures.view().suspended()) {
+    json.put("done", summary.done()).put("failed", summary.failed());
+    json.put("filled", summary.filled()).put("results", context.files(job).results().toString());
+    if (summary.view().suspended()) {
       json.put("suspended", true);
     }
-    if (figures.total() >= 0) {
-      json.put("total", figures.total());
+    if (summary.total() >= 0) {
+      json.put("total", summary.total());
     }
     return json;
   }

@@ -25,12 +25,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One Job's recorded workers, read once: nobody else changes them while this is used. */
+/**
+ * The worker records of one Job. They are read once and cached, because nothing else changes them
+ * while this instance is in use.
+ */
 final class RecordedWorkers {
   private static final String CONTROLLER = "job-controller";
-  private static final int LONGEST_NAME = 63;
+  private static final int MAX_NAME_LENGTH = 63;
 
-  /** 128 + SIGKILL. */
+  /** The exit code to assume when a worker's real one is unknown (128 + SIGKILL). */
   private static final int KILLED = 137;
 
   private final Leader leader;
@@ -39,7 +42,10 @@ final class RecordedWorkers {
   private final Random random = new Random();
   private @Nullable List<WorkerRecord> known;
 
-  /** Those of a Job, read when they are needed first unless they are known. */
+  /**
+   * Creates the records of the Job with this uid. If {@code known} is null, they are read from the
+   * store on first use.
+   */
   RecordedWorkers(
       Leader leader, WorkerSupervisor supervisor, String uid, @Nullable List<WorkerRecord> known) {
     this.leader = leader;
@@ -58,12 +64,15 @@ final class RecordedWorkers {
     return all;
   }
 
-  /** What was recorded last is not known: it is read again. */
-  void readAgain() {
+  /** Discards the cached records. Call it after an error that leaves it unclear what was stored. */
+  void invalidate() {
     known = null;
   }
 
-  /** Looks at each, and does what is due; a failed program may be started again in place. */
+  /**
+   * Polls each worker, and starts or stops its program if that is due. If {@code restarts} is true,
+   * a failed program is restarted within the same worker.
+   */
   void look(WorkerPrograms programs, boolean restarts, Instant now) {
     all().replaceAll(worker -> supervisor.look(worker, programs, restarts, now));
   }
@@ -77,7 +86,8 @@ final class RecordedWorkers {
     Instant start = run == null ? it.createdAt() : run.startedAt();
     Instant end = run == null || run.finishedAt() == null ? it.createdAt() : run.finishedAt();
     Integer code = run == null ? null : run.exitCode();
-    // Lost with its machine, or killed with its watcher: not the program's own fault.
+    // Without an exit code, the machine went down or the supervising shell was killed. That is a
+    // disruption and not the program's fault.
     boolean lost = code == null && it.stopAskedAt() == null;
     ContainerExit exit = new ContainerExit(container, code == null ? KILLED : code);
     WorkerPhase phase =
@@ -95,7 +105,9 @@ final class RecordedWorkers {
         it.uid(), it.place(), it.createdAt(), it.restarts(), it.stopAskedAt(), phase);
   }
 
-  /** Carries out what was decided and is kept in the Job's status, and tells of it. */
+  /**
+   * Carries out a decision and records its events. The decision's status must already be stored.
+   */
   void carryOut(
       StoredObject job,
       JobStatus before,
@@ -107,21 +119,22 @@ final class RecordedWorkers {
       if (action instanceof JobAction.Start start) {
         WorkerRecord worker = leader.put(record(job, start.place(), programs, now));
         all().add(worker);
-        events.add(told("SuccessfulCreate", "Created pod: " + worker.name(), now));
+        events.add(eventFor("SuccessfulCreate", "Created pod: " + worker.name(), now));
         all().set(all().size() - 1, supervisor.start(worker, programs, now));
       } else if (action instanceof JobAction.Stop stop) {
         int index = all().stream().map(WorkerRecord::uid).toList().indexOf(stop.workerId());
         WorkerRecord asked = leader.put(all().get(index).stopping(now));
-        events.add(told("SuccessfulDelete", "Deleted pod: " + asked.name(), now));
+        events.add(eventFor("SuccessfulDelete", "Deleted pod: " + asked.name(), now));
         all().set(index, supervisor.look(asked, null, false, now));
       } else {
-        // As Kubernetes' TTL controller does it.
+        // The Job's time to live has expired. Delete it in the foreground, as Kubernetes' TTL
+        // controller does.
         var unused = leader.objects().replace(job.deleting(Deletion.Policy.FOREGROUND, now));
       }
     }
     decision.status().conditions().stream()
         .filter(condition -> !before.conditions().contains(condition))
-        .flatMap(condition -> told(condition, now))
+        .flatMap(condition -> eventFor(condition, now))
         .forEach(events::add);
     leader.tell(job, events);
     // Kubernetes deletes the pods that a failing Job stops. Here they stay, because their logs are
@@ -131,7 +144,10 @@ final class RecordedWorkers {
     }
   }
 
-  /** Removes the workers that were stopped and have been counted. Others stay to be read. */
+  /**
+   * Removes the workers that were stopped and are counted in the status. Workers that ended by
+   * themselves are kept, so that users can read their logs.
+   */
   private void forgetStopped(Set<String> settled) {
     List<WorkerRecord> gone =
         all().stream()
@@ -142,18 +158,24 @@ final class RecordedWorkers {
     all().removeAll(gone);
   }
 
-  /** What has become of the Job, as Kubernetes' controller says it. */
-  private static Stream<Event> told(JobCondition is, Instant now) {
-    return switch (is.type()) {
-      case SUSPENDED -> Stream.of(told(is.status() ? "Suspended" : "Resumed", is.message(), now));
-      case COMPLETE -> Stream.of(told("Completed", "Job completed", now));
+  /**
+   * Returns the event that Kubernetes' Job controller emits for a new condition, if there is one.
+   */
+  private static Stream<Event> eventFor(JobCondition condition, Instant now) {
+    return switch (condition.type()) {
+      case SUSPENDED ->
+          Stream.of(
+              eventFor(condition.status() ? "Suspended" : "Resumed", condition.message(), now));
+      case COMPLETE -> Stream.of(eventFor("Completed", "Job completed", now));
       case FAILED ->
-          Stream.of(Event.of(Event.Type.WARNING, CONTROLLER, is.reason(), is.message(), now));
+          Stream.of(
+              Event.of(
+                  Event.Type.WARNING, CONTROLLER, condition.reason(), condition.message(), now));
       case SUCCESS_CRITERIA_MET, FAILURE_TARGET -> Stream.empty();
     };
   }
 
-  private static Event told(String reason, String message, Instant now) {
+  private static Event eventFor(String reason, String message, Instant now) {
     return Event.of(Event.Type.NORMAL, CONTROLLER, reason, message, now);
   }
 
@@ -178,17 +200,22 @@ final class RecordedWorkers {
         null);
   }
 
-  /** As Kubernetes names the pods of a Job: {@code pi-x7k2p}; {@code pi-3-x7k2p} for an index. */
+  /**
+   * Generates a name as Kubernetes does for a Job's pods: {@code pi-x7k2p}, or {@code pi-3-x7k2p}
+   * with a completion index.
+   */
   private String podName(String job, @Nullable Integer index) {
     String end = (index == null ? "-" : "-" + index + "-") + NameSuffix.random();
-    return job.substring(0, Math.min(job.length(), LONGEST_NAME - end.length())) + end;
+    return job.substring(0, Math.min(job.length(), MAX_NAME_LENGTH - end.length())) + end;
   }
 
   long atWork() {
     return all().stream().filter(worker -> !worker.phase().isEnd()).count();
   }
 
-  /** Those that have ended and are not counted in a status yet. */
+  /**
+   * Returns the uids of the workers that have ended but are not yet counted in the given status.
+   */
   Set<String> uncounted(JobStatus status) {
     return all().stream()
         .filter(worker -> worker.phase().isEnd() && !status.settled().contains(worker.uid()))
@@ -196,7 +223,7 @@ final class RecordedWorkers {
         .collect(Collectors.toSet());
   }
 
-  /** Stops all, and forgets those that have ended; false as long as there are others. */
+  /** Stops all workers and removes those that have ended. Returns true when none is left. */
   boolean end(Instant now) {
     all().replaceAll(worker -> supervisor.end(worker, now));
     all().removeIf(worker -> worker.phase().isEnd());

@@ -27,30 +27,37 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the coordinator of this machine works on WorkQueueJobs.
+ * The servers, files and identity that the local coordinator uses to run WorkQueueJobs.
  *
- * @param ownSince since when these run, if they end with this coordinator; null if they do not
- * @param holder who this is, for other coordinators to read; unique to this process
+ * @param embeddedSince when the embedded servers started, which stop with this coordinator; null if
+ *     the servers are external
+ * @param holder a name for this process that is unique and is shown to other coordinators
  */
 public record WorkQueueContext(
     QueueServers servers,
     Endpoints endpoints,
-    @Nullable Instant ownSince,
+    @Nullable Instant embeddedSince,
     KeptItems items,
     List<String> program,
     String holder,
     String node) {
-  /** What is kept of a Job; its folder need not be there. */
+  /** Returns the paths of a Job's files. Their folder may not exist. */
   JobFiles files(WorkQueueJob job) {
     return new JobFiles(items.folderOf(job.name(), job.uid()), job.uid());
   }
 
-  /** Whether such a worker lost its servers, and so ends without a fault of its own. */
+  /**
+   * Returns true if a worker created at this time used the embedded servers of an earlier
+   * coordinator. Those servers are gone, so its exit is not its own fault.
+   */
   boolean isCutOff(Instant workerCreatedAt) {
-    return ownSince != null && workerCreatedAt.isBefore(ownSince);
+    return embeddedSince != null && workerCreatedAt.isBefore(embeddedSince);
   }
 
-  /** Returns what the Job's workers run. They end with servers that are this coordinator's own. */
+  /**
+   * Returns the programs of the Job's workers. With embedded servers, the workers exit when this
+   * coordinator does.
+   */
   WorkerPrograms programs(WorkQueueJob job) {
     return new WorkerPrograms(
         job.object(),
@@ -92,22 +99,25 @@ public record WorkQueueContext(
     CallerEnvironment.prepareForWorker(env, job.spec().handler().classpath() != null);
     return new Program(
         container.container(),
-        order.command(program, workerId, ownSince != null),
+        order.command(program, workerId, embeddedSince != null),
         env,
         container.workingDir(),
         graceSeconds(job),
-        ownSince != null);
+        embeddedSince != null);
   }
 
-  /** The ways to the ledgers and queues of WorkQueueJobs. */
+  /** Opens connections to the ledgers and queues of WorkQueueJobs. */
   public interface QueueServers {
-    /** To a Job's queue; connects when first used. */
+    /** Returns access to a Job's queue. The connection is made on first use. */
     QueueAccess queue(JobName job, Consumer<String> notices);
 
-    /** To a Job's ledger. */
+    /** Connects to a Job's ledger. */
     LedgerCalls ledger(JobName job, StopToken stopToken, Consumer<String> notices);
 
-    /** The coordinator's; alone if it has just started them, so that nobody else can reach them. */
+    /**
+     * Returns the servers at these endpoints. {@code alone} is true if this coordinator has just
+     * started them, so that no other process can reach them.
+     */
     static QueueServers at(Endpoints endpoints, boolean alone) {
       return new QueueServers() {
         @Override

@@ -13,7 +13,10 @@ import java.io.File;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
-/** A WorkQueueJob. Its container has the command for each item, or none for a Java handler. */
+/**
+ * A stored WorkQueueJob in parsed form. Its {@code container} has the command to run for each item,
+ * or an empty command for a Java handler.
+ */
 record WorkQueueJob(
     StoredObject object,
     JobName name,
@@ -21,7 +24,7 @@ record WorkQueueJob(
     WorkQueueSpec spec,
     Program container,
     @Nullable RetryRequest retry) {
-  /** Reads what was validated when it was applied. */
+  /** Parses a stored object, which was validated when it was applied. */
   static WorkQueueJob of(StoredObject object) {
     if (!(object.spec() instanceof ObjectNode spec)) {
       throw GleanerException.configuration("It has no spec.");
@@ -36,12 +39,15 @@ record WorkQueueJob(
         retry.isTextual() ? RetryRequest.parse(retry.asText()) : null);
   }
 
-  /** Whether somebody has asked for dead letters to be put back, and the status has no answer. */
-  boolean owesAnswer(JsonNode status) {
+  /**
+   * Returns true if the Job has a request to retry dead letters that the status does not answer
+   * yet.
+   */
+  boolean hasPendingRetry(JsonNode status) {
     return retry != null && !retry.isAnswered(status.path("retried"));
   }
 
-  /** Who is told of its end; null for nobody. */
+  /** Returns the command or URL to notify when the Job ends, or null if there is none. */
   @Nullable EndListener endListener() {
     if (spec.onEndUrl() != null) {
       return EndListener.url(URI.create(spec.onEndUrl()));

@@ -18,20 +18,28 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What to do about a WorkQueueJob's workers: the ledger has the last word of its end. Pure. */
+/**
+ * Decides which workers of a WorkQueueJob to start and stop, and computes its status. The ledger's
+ * outcome takes precedence over the workers' exit codes. The class does no I/O.
+ */
 final class WorkQueueReconciler {
   /**
-   * Decides. Seen is null if the ledger could not be asked; the ends of silent workers say nothing;
-   * new workers start only if ready, and no end is final while results are open.
+   * Returns the Job's next status and the actions to take.
+   *
+   * @param seen the ledger's summary, or null if the ledger could not be read
+   * @param uncountable the ids of ended workers that count neither as successes nor as failures
+   * @param ready whether new workers may start
+   * @param collectingResults true while results are still being collected, which keeps the Job from
+   *     being marked finished
    */
   static JobDecision of(
       JobSpec wanted,
       JobStatus before,
       List<ObservedWorker> workers,
       @Nullable JobSummary seen,
-      Set<String> silent,
+      Set<String> uncountable,
       boolean ready,
-      boolean open,
+      boolean collectingResults,
       Instant now) {
     Phase phase = seen == null ? null : seen.view().phase();
     boolean reopened = before.isFinished() && phase == Phase.ACTIVE;
@@ -39,49 +47,56 @@ final class WorkQueueReconciler {
     int active = (int) workers.stream().filter(ObservedWorker::isActive).count();
     if (!status.isFinished()) {
       Set<String> settled = new HashSet<>(status.settled());
-      settled.addAll(silent);
+      settled.addAll(uncountable);
       List<JobCondition> conditions =
           seen == null || phase == Phase.ACTIVE
               ? status.conditions()
-              : announced(status.conditions(), seen, active > 0, now);
+              : withLedgerOutcome(status.conditions(), seen, active > 0, now);
       status = status.with(conditions, settled);
     }
     JobSpec spec = wanted;
     if (phase == Phase.COMPLETE) {
-      // Nothing can fail any more, and no worker is started.
+      // All items are finished, so no limit may fail the Job any more and no new worker is needed.
       spec = spec.withParallelism(active).withoutLimits();
     } else if (!ready && !spec.suspend()) {
       spec = spec.withParallelism(Math.min(spec.parallelism(), active));
     }
-    return JobReconciler.reconcile(spec, status, workers, open, now);
+    return JobReconciler.reconcile(spec, status, workers, collectingResults, now);
   }
 
-  /** The conditions with the end that the ledger has decided, in place of an announced failure. */
-  private static List<JobCondition> announced(
-      List<JobCondition> before, JobSummary figures, boolean active, Instant now) {
-    boolean failed = figures.view().phase() == Phase.FAILED;
+  /**
+   * Returns the conditions updated with the outcome that the ledger has decided. That outcome
+   * replaces an earlier FailureTarget condition.
+   */
+  private static List<JobCondition> withLedgerOutcome(
+      List<JobCondition> before, JobSummary summary, boolean active, Instant now) {
+    boolean failed = summary.view().phase() == Phase.FAILED;
     ConditionType type = failed ? ConditionType.FAILURE_TARGET : ConditionType.SUCCESS_CRITERIA_MET;
-    String reason = failed ? figures.view().reason() : JobCondition.COMPLETIONS_REACHED;
+    String reason = failed ? summary.view().reason() : JobCondition.COMPLETIONS_REACHED;
     boolean known = before.stream().anyMatch(it -> it.type() == type && it.reason().equals(reason));
     if (failed && known) {
       return before;
     }
     List<JobCondition> conditions = new ArrayList<>(before);
-    conditions.removeIf(there -> there.type() == ConditionType.FAILURE_TARGET);
-    // Workers that run find out by themselves that all is done, and their exit codes count.
+    conditions.removeIf(condition -> condition.type() == ConditionType.FAILURE_TARGET);
+    // Declare success only when no worker is active. Running workers notice by themselves that all
+    // items are done, and their exit codes are counted.
     if (failed || !(known || active)) {
       String tolerated = "%s items are done; %s failed, no more than is tolerated";
       String done =
-          figures.failed() == 0
-              ? "All items are done: " + figures.done()
-              : tolerated.formatted(figures.done(), figures.failed());
-      String message = failed ? failure(figures) : done;
+          summary.failed() == 0
+              ? "All items are done: " + summary.done()
+              : tolerated.formatted(summary.done(), summary.failed());
+      String message = failed ? failure(summary) : done;
       conditions.add(new JobCondition(type, true, reason, message, now));
     }
     return conditions;
   }
 
-  /** The status of a Job that had ended and is open again: it begins anew. */
+  /**
+   * Returns a fresh status for a finished Job that has become active again, as it does after a
+   * retry.
+   */
   private static JobStatus reopened(JobStatus status, Instant now) {
     List<JobCondition> left =
         status.conditions().stream().filter(it -> it.type() == ConditionType.SUSPENDED).toList();

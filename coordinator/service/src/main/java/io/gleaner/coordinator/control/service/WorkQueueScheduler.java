@@ -14,42 +14,51 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Gives each WorkQueueJob with something to do a thread, which then looks after it alone. */
+/**
+ * Starts one thread for each WorkQueueJob that has work to do. That thread alone then manages the
+ * Job.
+ */
 final class WorkQueueScheduler {
-  /** So many Jobs at once; more wait for their turn. Each has about ten threads. */
-  static final int MOST = 32;
+  /**
+   * The maximum number of Jobs that run at once; further Jobs wait. Each running Job uses about ten
+   * threads.
+   */
+  static final int MAX_RUNNING = 32;
 
   private final WorkQueueContext context;
   private final InstantSource clock;
-  private final int most;
+  private final int maxRunning;
   private final Map<String, WorkQueueRun> runs = new ConcurrentHashMap<>();
 
-  WorkQueueScheduler(WorkQueueContext context, InstantSource clock, int most) {
+  WorkQueueScheduler(WorkQueueContext context, InstantSource clock, int maxRunning) {
     this.context = context;
     this.clock = clock;
-    this.most = most;
+    this.maxRunning = maxRunning;
   }
 
-  /** Sees to it that a Job is looked after; live if it has workers that have not ended. */
+  /**
+   * Starts a thread for the Job if it needs one, and otherwise updates its status. {@code live} is
+   * true if the Job has workers that have not ended.
+   */
   void attend(Leader leader, StoredObject object, boolean live) {
     runs.values().removeIf(WorkQueueRun::isOver);
     if (runs.containsKey(object.uid())) {
       return;
     }
     if (object.deletion() != null) {
-      // Whatever its manifest says: one that cannot be read must be able to go.
+      // Do not parse the manifest: a Job must be deletable even if its manifest is unreadable.
       start(leader, object);
       return;
     }
     WorkQueueJob job = WorkQueueJob.of(object);
     JobStatus status = JobStatusJson.read(object.status());
     if (!hasWork(job, status, object.status(), live)) {
-      if (changesByItself(job.spec().job(), status)) {
+      if (needsIdleUpdate(job.spec().job(), status)) {
         new WorkQueueRun(leader, object, context, clock).rest(null);
       }
-    } else if (runs.size() >= most) {
+    } else if (runs.size() >= maxRunning) {
       new WorkQueueRun(leader, object, context, clock)
-          .rest("It waits: %s Jobs run already.".formatted(most));
+          .rest("It waits: %s Jobs run already.".formatted(maxRunning));
     } else {
       start(leader, object);
     }
@@ -61,26 +70,35 @@ final class WorkQueueScheduler {
     DaemonThreads.start("workqueuejob " + object.name(), run);
   }
 
-  /** Those that run, as they were seen last. From any thread. */
+  /** Returns the latest summary of each running Job. Any thread may call this. */
   List<JobSummary> seen() {
     return runs.values().stream().flatMap(run -> run.seen().stream()).toList();
   }
 
-  /** A Job that is suspended, with all its workers gone and its ledger knowing, takes no thread. */
+  /**
+   * Returns true if the Job needs a thread. A suspended Job needs none once its workers are gone
+   * and its ledger is suspended too.
+   */
   private static boolean hasWork(WorkQueueJob job, JobStatus status, JsonNode json, boolean live) {
     JobSpec spec = job.spec().job();
-    boolean atRest = !json.has("items") || json.at("/items/suspended").asBoolean();
-    boolean unfinished = !status.isFinished() && (live || !spec.suspend() || !atRest);
-    return spec.isManagedHere() && (unfinished || job.owesAnswer(json));
+    boolean ledgerIdle = !json.has("items") || json.at("/items/suspended").asBoolean();
+    boolean unfinished = !status.isFinished() && (live || !spec.suspend() || !ledgerIdle);
+    return spec.isManagedHere() && (unfinished || job.hasPendingRetry(json));
   }
 
-  /** Whether the status of a Job at rest is to change: to Suspended, or when it expires. */
-  private boolean changesByItself(JobSpec spec, JobStatus status) {
+  /**
+   * Returns true if an idle Job needs an update, because it must be marked Suspended or its time to
+   * live has expired.
+   */
+  private boolean needsIdleUpdate(JobSpec spec, JobStatus status) {
     JobDecision decision = JobReconciler.reconcile(spec, status, List.of(), clock.instant());
     return !decision.status().equals(status) || !decision.actions().isEmpty();
   }
 
-  /** Asks all to end, and does not wait: the workers run on, and the rest is read back. */
+  /**
+   * Asks the threads of all Jobs to stop, without waiting. The workers keep running, and the next
+   * leader reads the Jobs' state from the store.
+   */
   void close() {
     runs.values().forEach(WorkQueueRun::stop);
   }

@@ -8,8 +8,8 @@ import io.gleaner.coordinator.control.container.ContainerEnvironment;
 import java.util.function.BiFunction;
 
 /**
- * What the workers of one Job run. A program is built only when a worker starts, because it depends
- * on the worker and on the current contents of ConfigMaps and Secrets.
+ * Builds the programs that the workers of one Job run. A program is built only when a worker
+ * starts, because it depends on the worker and on the current contents of ConfigMaps and Secrets.
  *
  * @param graceSeconds how long a worker may take to stop
  * @param launcher turns a worker's container into the program that is started for it

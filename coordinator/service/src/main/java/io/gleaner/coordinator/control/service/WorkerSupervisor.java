@@ -20,19 +20,25 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Looks after recorded workers' programs. What it remembers may be forgotten. For one thread. */
+/**
+ * Starts, polls, restarts and stops the programs of recorded workers. Its in-memory state only
+ * avoids repeated work and messages, so losing it is harmless. Not thread-safe.
+ */
 final class WorkerSupervisor {
-  /** A start that has not shown is made again after this; that it was costs nothing. */
-  private static final Duration START_AGAIN = Duration.ofSeconds(5);
+  /**
+   * How long to wait for a started program to appear before starting it again. Repeating a start is
+   * harmless.
+   */
+  private static final Duration START_RETRY = Duration.ofSeconds(5);
 
   /** How soon a worker that waits for a ConfigMap or a Secret checks again. */
   private static final Duration CONFIG_RETRY = Duration.ofSeconds(1);
 
   private final Map<String, Instant> nextStart = new HashMap<>();
-  private final Set<String> toldToStop = new HashSet<>();
+  private final Set<String> stopSent = new HashSet<>();
   private final Set<String> killed = new HashSet<>();
-  private final Set<String> unseen = new HashSet<>();
-  private final Set<String> elsewhere = new HashSet<>();
+  private final Set<String> pollFailed = new HashSet<>();
+  private final Set<String> reportedForeign = new HashSet<>();
   private final Leader leader;
 
   WorkerSupervisor(Leader leader) {
@@ -40,17 +46,20 @@ final class WorkerSupervisor {
   }
 
   /**
-   * Looks at a worker, does what is due, and returns its record as it is kept now. Without a
-   * program it is only stopped; a failed one may be started again in place.
+   * Polls a worker, starts or stops its program if that is due, and returns the record that is now
+   * stored.
+   *
+   * @param programs builds the program to start, or null if nothing may be started
+   * @param restarts whether a failed program is restarted within the same worker
    */
   WorkerRecord look(
       WorkerRecord worker, @Nullable WorkerPrograms programs, boolean restarts, Instant now) {
-    if (worker.phase().isEnd() || !isHere(worker)) {
+    if (worker.phase().isEnd() || !isLocal(worker)) {
       return worker;
     }
-    boolean resting = worker.phase() == PodPhase.BACKING_OFF && worker.stopAskedAt() == null;
-    if (resting && now.isBefore(restartAt(worker))) {
-      // Nothing runs, so there is nothing to be seen; and each look goes through all processes.
+    boolean backingOff = worker.phase() == PodPhase.BACKING_OFF && worker.stopAskedAt() == null;
+    if (backingOff && now.isBefore(restartAt(worker))) {
+      // Nothing runs during the back-off, so skip the poll, which would scan all processes.
       return worker;
     }
     WorkerRecord seen = seen(worker, restarts, now);
@@ -58,7 +67,7 @@ final class WorkerSupervisor {
       return worker;
     }
     if (seen.phase() == PodPhase.BACKING_OFF && !now.isBefore(restartAt(seen))) {
-      // Kept before the start, as every start is.
+      // The new run is stored below before it is started, like every run.
       seen = seen.in(PodPhase.PENDING, seen.restarts() + 1, seen.run());
     }
     if (!seen.equals(worker)) {
@@ -67,7 +76,7 @@ final class WorkerSupervisor {
     if (seen.phase().isEnd()) {
       String start = seen.uid() + "/";
       nextStart.keySet().removeIf(key -> key.startsWith(start));
-      toldToStop.remove(seen.uid());
+      stopSent.remove(seen.uid());
       killed.remove(seen.uid());
     } else if (seen.stopAskedAt() != null) {
       return stop(seen, now);
@@ -77,7 +86,9 @@ final class WorkerSupervisor {
     return seen;
   }
 
-  /** Stops a worker whose Job is gone or is going, and forgets it once it has ended. */
+  /**
+   * Stops a worker whose Job is gone or is being deleted, and removes its record once it has ended.
+   */
   WorkerRecord end(WorkerRecord worker, Instant now) {
     boolean asked = worker.phase().isEnd() || worker.stopAskedAt() != null;
     WorkerRecord seen = look(asked ? worker : leader.put(worker.stopping(now)), null, false, now);
@@ -87,11 +98,14 @@ final class WorkerSupervisor {
     return seen;
   }
 
-  /** What this coordinator cannot see it must not start: it may run where the one before ran. */
-  private boolean isHere(WorkerRecord worker) {
+  /**
+   * Returns true if the worker belongs to this machine and state folder, and warns once if not. Any
+   * other worker must not be started here, because it may still be running elsewhere.
+   */
+  private boolean isLocal(WorkerRecord worker) {
     String log = leader.runner().logFile(worker.uid());
     boolean here = worker.node().equals(leader.node()) && worker.logFile().equals(log);
-    if (!here && elsewhere.add(worker.uid())) {
+    if (!here && reportedForeign.add(worker.uid())) {
       String other =
           "Worker %s belongs to a coordinator on %s with another state folder (%s): only that one"
               + " can go on with it.";
@@ -100,26 +114,32 @@ final class WorkerSupervisor {
     return here;
   }
 
-  /** The record after a look; null if it cannot be looked at now: no other worker waits for it. */
+  /**
+   * Polls a worker and returns its updated record. If polling fails, logs the error once and
+   * returns null, so that other workers are not held up.
+   */
   private @Nullable WorkerRecord seen(WorkerRecord worker, boolean restarts, Instant now) {
     try {
       Optional<ProgramRun> run = leader.runner().look(worker);
-      unseen.remove(worker.uid());
-      return after(worker, run, restarts, now);
+      pollFailed.remove(worker.uid());
+      return updated(worker, run, restarts, now);
     } catch (GleanerException e) {
-      if (unseen.add(worker.uid())) {
+      if (pollFailed.add(worker.uid())) {
         leader.say(String.valueOf(e.getMessage()));
       }
       return null;
     }
   }
 
-  /** The record after a look; nothing is seen of a start that was never made. */
-  private static WorkerRecord after(
+  /**
+   * Returns the worker's record updated with the result of a poll. {@code seen} is empty if the
+   * current run has not started.
+   */
+  private static WorkerRecord updated(
       WorkerRecord worker, Optional<ProgramRun> seen, boolean restarts, Instant now) {
     ProgramRun known = worker.run();
     if (seen.isEmpty()) {
-      // What was seen running: somebody has deleted its folder.
+      // If the worker was running before, its folder has been deleted, so it counts as failed.
       return worker.phase() == PodPhase.RUNNING && known != null
           ? worker.in(PodPhase.FAILED, worker.restarts(), known.ended(now, null))
           : worker;
@@ -129,13 +149,14 @@ final class WorkerSupervisor {
       return worker.in(PodPhase.RUNNING, worker.restarts(), run);
     }
     if (known != null && known.finishedAt() != null && known.startedAt().equals(run.startedAt())) {
-      // Seen before. Of a lost one, only the first look says when that was.
+      // Keep the end that was already recorded. For a lost run, each poll would report a later
+      // finish time.
       run = known;
     }
     PodPhase failed =
         restarts && worker.stopAskedAt() == null ? PodPhase.BACKING_OFF : PodPhase.FAILED;
-    boolean well = Objects.equals(run.exitCode(), 0);
-    return worker.in(well ? PodPhase.SUCCEEDED : failed, worker.restarts(), run);
+    boolean succeeded = Objects.equals(run.exitCode(), 0);
+    return worker.in(succeeded ? PodPhase.SUCCEEDED : failed, worker.restarts(), run);
   }
 
   private static Instant restartAt(WorkerRecord worker) {
@@ -151,20 +172,23 @@ final class WorkerSupervisor {
     if (now.isBefore(nextStart.getOrDefault(start, now))) {
       return worker;
     }
-    nextStart.put(start, now.plus(START_AGAIN));
+    nextStart.put(start, now.plus(START_RETRY));
     try {
       leader.runner().start(worker, programs.build(worker, leader.objects()));
     } catch (ContainerConfigException e) {
       nextStart.put(start, now.plus(CONFIG_RETRY));
       return reportConfigError(worker, programs.job(), String.valueOf(e.getMessage()), now);
     } catch (GleanerException e) {
-      // It stays pending, as a pod does whose container cannot be made, and is tried again.
+      // The worker stays pending and is tried again, like a pod whose container cannot be created.
       leader.say(String.valueOf(e.getMessage()));
     }
     return worker;
   }
 
-  /** Reports each new reason once: in the record, in the Job's events and in the log. */
+  /**
+   * Reports why a worker cannot start, in its record, the Job's events and the log. An unchanged
+   * reason is not reported again.
+   */
   private WorkerRecord reportConfigError(
       WorkerRecord worker, StoredObject job, String message, Instant now) {
     if (message.equals(worker.configError())) {
@@ -181,11 +205,11 @@ final class WorkerSupervisor {
   private WorkerRecord stop(WorkerRecord worker, Instant now) {
     Instant asked = Objects.requireNonNull(worker.stopAskedAt());
     long grace = Objects.requireNonNullElse(worker.graceSeconds(), Program.DEFAULT_GRACE_SECONDS);
-    boolean told = toldToStop.contains(worker.uid());
-    boolean late = Duration.between(asked, now).toSeconds() >= grace;
-    if (!told && leader.runner().stop(worker)) {
-      toldToStop.add(worker.uid());
-    } else if (late && killed.add(worker.uid())) {
+    boolean signalled = stopSent.contains(worker.uid());
+    boolean graceExpired = Duration.between(asked, now).toSeconds() >= grace;
+    if (!signalled && leader.runner().stop(worker)) {
+      stopSent.add(worker.uid());
+    } else if (graceExpired && killed.add(worker.uid())) {
       leader.runner().kill(worker);
     } else {
       return worker;

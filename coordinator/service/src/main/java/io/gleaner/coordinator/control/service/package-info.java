@@ -1,4 +1,7 @@
-/** Brings what runs together with what was applied, through the pure reconcilers. */
+/**
+ * The long-running coordinator. It asks the reconcilers what the applied objects need, and starts
+ * and stops workers and Jobs accordingly.
+ */
 @NullMarked
 package io.gleaner.coordinator.control.service;
 

@@ -65,11 +65,11 @@ final class Town {
   }
 
   /** Where WorkQueueJobs are worked on: a ledger and a queue in memory, for one Job. */
-  WorkQueueContext setting(@Nullable Instant ownSince) {
+  WorkQueueContext setting(@Nullable Instant embeddedSince) {
     return new WorkQueueContext(
         new MemoryServers(),
         Endpoints.of("amqp://u:secret@localhost:1", "redis://:secret@localhost:2"),
-        ownSince,
+        embeddedSince,
         new KeptItems(folder),
         List.of("gleaner"),
         "coordinator " + coordinators,
