@@ -27,7 +27,10 @@ final class ApiProxy implements AutoCloseable {
     this.bridge = bridge;
   }
 
-  /** Sets the proxy in the client's settings; {@code proxyUrl} may be empty. */
+  /**
+   * Configures the client's proxy. If {@code proxyUrl} is empty, the proxy of the environment
+   * applies.
+   */
   static ApiProxy configure(Config config, String proxyUrl) {
     // By default the JDK leaves a proxy's password out of a CONNECT request. It reads this
     // property once, when the first HTTP client is created.
@@ -64,7 +67,8 @@ final class ApiProxy implements AutoCloseable {
     if (LOOPBACK.matcher(server.getHost()).matches()) {
       use(config, null);
     } else if (config.getNoProxy() != null) {
-      // The client matches suffixes, and rejects the usual "*.example.com" and "*".
+      // The client matches by suffix and rejects the common forms "*.example.com" and "*", so drop
+      // the *.
       config.setNoProxy(
           Stream.of(config.getNoProxy())
               .map(String::strip)
@@ -80,11 +84,14 @@ final class ApiProxy implements AutoCloseable {
     config.setNoProxy(new String[0]);
   }
 
-  private static int port(URI uri, int usual) {
-    return uri.getPort() < 0 ? usual : uri.getPort();
+  private static int port(URI uri, int defaultPort) {
+    return uri.getPort() < 0 ? defaultPort : uri.getPort();
   }
 
-  /** The URL may hold a password, so the error neither quotes it nor has a cause that does. */
+  /**
+   * Parses a URL from the kubeconfig. The URL may contain a password, so neither the error nor its
+   * cause includes it.
+   */
   @SuppressWarnings("UnusedException")
   private static URI parse(@Nullable String url, String field) {
     String problem = "The kubeconfig's %s is not a URL such as http://host:port.".formatted(field);
@@ -98,7 +105,10 @@ final class ApiProxy implements AutoCloseable {
     }
   }
 
-  /** Returns the words that follow the server's address in a message, or nothing. */
+  /**
+   * Returns " through the proxy ...", to follow the server's address in a message. Returns an empty
+   * string if the kubeconfig names no proxy.
+   */
   String description() {
     return description;
   }

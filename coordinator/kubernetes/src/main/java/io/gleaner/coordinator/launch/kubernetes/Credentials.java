@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.launch.kubernetes;
 
-/** Credentials of a kubeconfig's user, which may expire while a run lasts. */
+/** The credentials of a kubeconfig's user, which may expire during a run. */
 interface Credentials {
   /** Credentials that never change, or that the Kubernetes client renews by itself. */
   Credentials FIXED =
@@ -14,9 +14,14 @@ interface Credentials {
         }
       };
 
-  /** Called before each request. Throws a {@code GleanerException} if there are none to be had. */
+  /**
+   * Renews the credentials if necessary; called before each request. Throws a {@code
+   * GleanerException} if none can be obtained.
+   */
   void renewIfDue();
 
-  /** Called when the server has rejected the credentials. Returns whether there are new ones. */
+  /**
+   * Renews the credentials after the server has rejected them. Returns true if they have changed.
+   */
   boolean renew();
 }

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.client.OAuthTokenProvider;
 import io.gleaner.failure.GleanerException;
 import java.time.Instant;
 
-/** The token of an exec plugin, kept until it expires or the server rejects it. */
+/** Caches the token of a credential plugin until it expires or the server rejects it. */
 final class ExecCredentials implements Credentials, OAuthTokenProvider {
   private final ExecPlugin plugin;
   private volatile ExecPlugin.Credential current;
@@ -32,7 +32,8 @@ final class ExecCredentials implements Credentials, OAuthTokenProvider {
     try {
       current = plugin.run();
     } catch (GleanerException e) {
-      // The plugin has worked before, so its identity provider may only be unreachable for now.
+      // The plugin has worked before, so treat the failure as a temporary outage of its identity
+      // provider.
       throw GleanerException.unreachable(String.valueOf(e.getMessage()), e);
     }
     return !current.token().equals(previous);

@@ -39,12 +39,15 @@ import java.util.function.Consumer;
  * passes their arguments through a shell and does not set {@code KUBERNETES_EXEC_INFO}.
  */
 final class ExecPlugin {
-  /** Leaves time for a login in a browser. */
+  /** How long a plugin may run. It is long enough for the user to log in through a browser. */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** What a plugin returned: a token, or a certificate with its key. Missing parts are empty. */
+  /**
+   * The result of a plugin: a token, or a client certificate with its key. Missing parts are empty
+   * strings.
+   */
   record Credential(String token, String certificate, String key, Instant expiry) {
     @Override
     public String toString() {
@@ -139,7 +142,10 @@ final class ExecPlugin {
     return request.toString();
   }
 
-  /** Shows lines as they come, because one may be the address at which to log in. */
+  /**
+   * Forwards each line of the plugin's standard error at once, because one may have the URL at
+   * which the user must log in.
+   */
   private boolean relay(InputStream errors) throws IOException {
     try (BufferedReader lines = new BufferedReader(new InputStreamReader(errors, UTF_8))) {
       lines
@@ -158,7 +164,10 @@ final class ExecPlugin {
     }
   }
 
-  /** The output holds secrets, so no error quotes it or has a parser's exception as its cause. */
+  /**
+   * Parses the plugin's output. It contains secrets, so errors neither quote it nor keep the
+   * parser's exception as their cause.
+   */
   @SuppressWarnings("UnusedException")
   private Credential parse(byte[] output) {
     try {

@@ -40,11 +40,14 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A work queue as Kubernetes takes it, in pods that the profile restricted allows. */
+/**
+ * Builds the Kubernetes Job and Secret for a run. By default, the pods satisfy the "restricted" Pod
+ * Security Standard.
+ */
 final class JobResources {
   /**
-   * What we add to a pod, or have it be where its template does not say. The servers' URIs are in a
-   * Secret: never in an argument, in the spec or in a variable.
+   * The additions and defaults that Gleaner applies to every pod, as YAML. The servers' URIs are
+   * mounted from a Secret, and never appear in an argument, the spec or an environment variable.
    */
   private static final String POD = PackagedFile.text(JobResources.class, "pod.yaml");
 
@@ -59,7 +62,7 @@ final class JobResources {
     PodSpec pod = pod(job, requireNonNullElseGet(template.getSpec(), PodSpec::new));
     String container = pod.getContainers().get(0).getName();
     Long ttl = seconds(job.after().ttl());
-    Job made =
+    Job result =
         new JobBuilder()
             .withNewMetadata()
             .withName(job.name().value())
@@ -82,20 +85,20 @@ final class JobResources {
             .endTemplate()
             .endSpec()
             .build();
-    made.getMetadata().getAnnotations().put(Labels.DIGEST, digest(made));
-    return made;
+    result.getMetadata().getAnnotations().put(Labels.DIGEST, digest(result));
+    return result;
   }
 
   private static PodSpec pod(ClusterJob job, PodSpec base) {
     WorkerPod pod = job.pod();
-    PodSpec ours =
+    PodSpec defaults =
         Serialization.unmarshal(POD.formatted(secretName(job.name()), job.name()), PodSpec.class);
     Container container =
         base.getContainers().isEmpty() ? new Container() : base.getContainers().get(0);
-    Container worker = ours.getContainers().get(0);
+    Container worker = defaults.getContainers().get(0);
     if (container.getVolumeMounts().stream()
         .anyMatch(it -> Objects.equals(it.getMountPath(), "/tmp"))) {
-      ours.getVolumes().removeIf(volume -> volume.getName().equals("scratch"));
+      defaults.getVolumes().removeIf(volume -> volume.getName().equals("scratch"));
       worker.getVolumeMounts().removeIf(mount -> mount.getName().equals("scratch"));
     }
     long grace = requireNonNullElse(base.getTerminationGracePeriodSeconds(), 0L);
@@ -105,12 +108,12 @@ final class JobResources {
             .withAutomountServiceAccountToken(false)
             .withEnableServiceLinks(false)
             .withTerminationGracePeriodSeconds(Math.max(pod.grace().toSeconds() + 1, grace))
-            .addAllToVolumes(ours.getVolumes())
+            .addAllToVolumes(defaults.getVolumes())
             .withSecurityContext(
-                requireNonNullElse(base.getSecurityContext(), ours.getSecurityContext()))
+                requireNonNullElse(base.getSecurityContext(), defaults.getSecurityContext()))
             .withContainers(container(job, container, worker));
     if (base.getTopologySpreadConstraints().isEmpty()) {
-      spec.withTopologySpreadConstraints(ours.getTopologySpreadConstraints());
+      spec.withTopologySpreadConstraints(defaults.getTopologySpreadConstraints());
     }
     if (pod.pullSecret() != null) {
       spec.addNewImagePullSecret(pod.pullSecret());
@@ -118,23 +121,24 @@ final class JobResources {
     return spec.build();
   }
 
-  private static Container container(ClusterJob job, Container base, Container ours) {
+  private static Container container(ClusterJob job, Container base, Container defaults) {
     WorkerPod pod = job.pod();
     ContainerBuilder container =
         new ContainerBuilder(base)
-            .withName(requireNonNullElse(base.getName(), ours.getName()))
+            .withName(requireNonNullElse(base.getName(), defaults.getName()))
             .withImage(pod.image())
             .withImagePullPolicy(requireNonNullElse(base.getImagePullPolicy(), pod.pullPolicy()))
-            // What the template calls the command is what each item is run with.
+            // Clear the template's command: it is the command for each item, and goes into the
+            // args.
             .withCommand(List.of())
             .withArgs(arguments(job))
-            .addAllToEnv(ours.getEnv())
+            .addAllToEnv(defaults.getEnv())
             .withTerminationMessagePath("/dev/termination-log")
-            // A worker that could not even begin has written its reason to its log.
+            // A worker that fails during startup writes the reason only to its log.
             .withTerminationMessagePolicy("FallbackToLogsOnError")
-            .addAllToVolumeMounts(ours.getVolumeMounts())
+            .addAllToVolumeMounts(defaults.getVolumeMounts())
             .withSecurityContext(
-                requireNonNullElse(base.getSecurityContext(), ours.getSecurityContext()));
+                requireNonNullElse(base.getSecurityContext(), defaults.getSecurityContext()));
     var resources = container.editOrNewResources();
     if (pod.cpu() != null) {
       resources.addToRequests("cpu", new Quantity(pod.cpu()));
@@ -156,13 +160,17 @@ final class JobResources {
           .command()
           .forEach(word -> arguments.add(applied ? expandable(word) : literal(word)));
     }
-    // A server that a node cannot reach for a moment is no failure of the pod, which counts.
+    // Let workers wait for the servers, so that a brief network problem does not fail a pod and
+    // count towards the backoffLimit.
     arguments.addAll(0, List.of("--id", "$(GLEANER_POD)", "--await-servers", "1m"));
     arguments.addAll(0, List.of("--job", job.name().value(), "--uid", job.uid()));
     return arguments;
   }
 
-  /** Escapes a word for the kubelet, which replaces $(NAME) in arguments and takes $$ for $. */
+  /**
+   * Escapes a word so that it reaches the program unchanged. The kubelet expands $(NAME) in
+   * arguments and turns $$ into $.
+   */
   private static String literal(String word) {
     return word.replace("$", "$$");
   }
@@ -184,7 +192,10 @@ final class JobResources {
     return duration == null ? null : duration.plusMillis(999).toSeconds();
   }
 
-  /** The order of labels says nothing, and is another one in each process. */
+  /**
+   * Returns a short hash of the Job's spec. Map entries are sorted first, because the order of
+   * labels differs between processes.
+   */
   private static String digest(Job job) {
     try {
       Map<?, ?> spec = Serialization.unmarshal(Serialization.asJson(job.getSpec()), Map.class);
@@ -195,12 +206,18 @@ final class JobResources {
     }
   }
 
-  /** Nobody else's: what has this name is overwritten, and goes with the Job. */
+  /**
+   * Returns the name of the Job's Secret. The suffix avoids users' own Secrets, because a Secret of
+   * this name is overwritten and later deleted with the Job.
+   */
   private static String secretName(JobName job) {
     return job.value() + "-gleaner-uris";
   }
 
-  /** The Secret with the servers' URIs. It belongs to the Job, and goes with it. */
+  /**
+   * Builds the Secret with the servers' URIs. The Job owns it, so Kubernetes deletes it with the
+   * Job.
+   */
   static Secret secret(ClusterJob job, Job owner) {
     return new SecretBuilder()
         .withNewMetadata()

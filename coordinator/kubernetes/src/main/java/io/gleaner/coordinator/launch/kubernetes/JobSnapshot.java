@@ -11,19 +11,25 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What was seen of a Job, if it was there, of its pods, and of why some were not created. */
+/**
+ * The state of a Kubernetes Job and its pods at one poll.
+ *
+ * @param job the Job, or null if it does not exist
+ * @param refusals the messages of the Job's FailedCreate events, which say why pods were not
+ *     created
+ */
 record JobSnapshot(@Nullable Job job, List<PodState> pods, List<String> refusals) {
-  /** Before anything was seen. */
+  /** The empty snapshot, used before the first poll. */
   static final JobSnapshot NONE = new JobSnapshot(null, List.of(), List.of());
 
   static JobSnapshot of(KubernetesClient client, @Nullable Job job, Map<String, String> pods) {
-    List<PodState> there =
+    List<PodState> podStates =
         client.resources(Pod.class).withLabels(pods).list().getItems().stream()
             .map(PodState::new)
             .toList();
     if (job == null
-        || there.size() >= Objects.requireNonNullElse(job.getSpec().getParallelism(), 1)) {
-      return new JobSnapshot(job, there, List.of());
+        || podStates.size() >= Objects.requireNonNullElse(job.getSpec().getParallelism(), 1)) {
+      return new JobSnapshot(job, podStates, List.of());
     }
     List<String> refusals =
         client
@@ -35,7 +41,7 @@ record JobSnapshot(@Nullable Job job, List<PodState> pods, List<String> refusals
             .stream()
             .map(event -> String.valueOf(event.getMessage()))
             .toList();
-    return new JobSnapshot(job, there, refusals);
+    return new JobSnapshot(job, podStates, refusals);
   }
 
   Optional<String> failure() {
@@ -44,7 +50,9 @@ record JobSnapshot(@Nullable Job job, List<PodState> pods, List<String> refusals
         .map(condition -> condition.getReason() == null ? "Failed" : condition.getReason());
   }
 
-  /** Whether its controller starts no more pods, for good. */
+  /**
+   * Returns true if the Job is Complete or Failed, so its controller will never start another pod.
+   */
   boolean finished() {
     return condition("Complete").isPresent() || condition("Failed").isPresent();
   }
@@ -53,7 +61,7 @@ record JobSnapshot(@Nullable Job job, List<PodState> pods, List<String> refusals
     return pods.stream().filter(PodState::running).count();
   }
 
-  /** Pods of which something runs, or may yet. */
+  /** Returns the number of pods that are running or may still start. */
   long notEnded() {
     return pods.stream().filter(pod -> !pod.ended()).count();
   }

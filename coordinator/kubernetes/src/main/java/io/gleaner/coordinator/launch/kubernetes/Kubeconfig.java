@@ -26,8 +26,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * How to reach a cluster and log in to it, read from a kubeconfig as kubectl does, or from the
- * service account inside a pod. Adds the fields that the Kubernetes client ignores or misreads.
+ * The settings for reaching a cluster and logging in to it. They come from a kubeconfig, read as
+ * kubectl does, or from the service account inside a pod. This class also handles the fields that
+ * the Kubernetes client ignores or misreads.
  *
  * @param config the Kubernetes client's settings
  * @param credentials renews the token that the settings provide
@@ -39,9 +40,10 @@ record Kubeconfig(Config config, Credentials credentials, String proxyUrl) {
     KubeconfigFiles files = KubeconfigFiles.find(address.kubeconfig());
     Config config = load(address, files);
     requireContext(address, config, files);
-    String usual = requireNonNullElse(config.getNamespace(), "");
+    String contextNamespace = requireNonNullElse(config.getNamespace(), "");
     config.setNamespace(
-        requireNonNullElse(address.namespace(), usual.isEmpty() ? "default" : usual));
+        requireNonNullElse(
+            address.namespace(), contextNamespace.isEmpty() ? "default" : contextNamespace));
     if (config.getCurrentContext() == null) {
       return new Kubeconfig(config, Credentials.FIXED, "");
     }
@@ -133,7 +135,7 @@ record Kubeconfig(Config config, Credentials credentials, String proxyUrl) {
       config.setImpersonateGroups(user.getAsGroups().toArray(String[]::new));
     }
     if (user.getAsUserExtra() != null) {
-      // Each key becomes part of a header's name.
+      // URL-encode each key, because it becomes part of an HTTP header's name.
       Map<String, List<String>> extras = new HashMap<>();
       user.getAsUserExtra()
           .forEach(

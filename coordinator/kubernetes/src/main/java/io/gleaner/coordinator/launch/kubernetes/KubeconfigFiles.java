@@ -20,7 +20,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The parsed files of a kubeconfig. Where several define a name, the first one counts. */
+/**
+ * The parsed files of a kubeconfig. If several files define the same name, the first definition
+ * wins.
+ */
 final class KubeconfigFiles {
   /** A user's entry, with the folder against which its relative paths are resolved. */
   record User(AuthInfo fields, Path folder) {}

@@ -28,7 +28,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A namespace of a Kubernetes cluster, and the Jobs of workers in it. */
+/**
+ * Creates, inspects and deletes the Jobs that run workers in one namespace of a Kubernetes cluster.
+ */
 record KubernetesCluster(
     KubernetesClient client, ApiRequests api, ClusterAddress address, ApiProxy proxy)
     implements Cluster {
@@ -36,13 +38,13 @@ record KubernetesCluster(
   public void check(ClusterJob job) {
     String missing = api.insist(() -> Permissions.missing(client));
     if (!missing.isEmpty()) {
-      throw api.noRight(missing, "");
+      throw api.permissionError(missing, "");
     }
-    Job there = api.insist(() -> named(job).get());
-    if (there == null) {
+    Job existing = api.insist(() -> named(job).get());
+    if (existing == null) {
       api.insist(() -> client.resource(JobResources.of(job)).dryRun().create());
     } else {
-      requireOurs(there);
+      requireManagedByGleaner(existing);
     }
   }
 
@@ -54,43 +56,47 @@ record KubernetesCluster(
   @Override
   public boolean submit(ClusterJob job) {
     Job wanted = JobResources.of(job);
-    Job there = api.insist(() -> named(job).get());
-    boolean same = there != null && same(requireOurs(there), wanted);
-    if (there != null && !same) {
-      // What an earlier run has left.
+    Job existing = api.insist(() -> named(job).get());
+    boolean same = existing != null && same(requireManagedByGleaner(existing), wanted);
+    if (existing != null && !same) {
+      // Delete the Job that an earlier run left behind.
       api.insist(() -> named(job).withPropagationPolicy(DeletionPropagation.FOREGROUND).delete());
       awaitGone(job);
     }
-    Job owner = same && there != null ? there : api.insist(() -> create(job, wanted));
-    // Its pods wait for the Secret, which can only be its own once it is there.
+    Job owner = same && existing != null ? existing : api.insist(() -> create(job, wanted));
+    // Create the Secret after the Job, because it needs the Job's uid as its owner. The pods wait
+    // for it.
     var secret = client.resource(JobResources.secret(job, owner)).fieldManager(Labels.GLEANER);
     api.insist(() -> secret.forceConflicts().serverSideApply());
     return !same;
   }
 
-  /** An earlier try may have made it, and its answer been lost. */
+  /**
+   * Creates the Job unless it already exists. An earlier attempt may have succeeded although its
+   * response was lost.
+   */
   private Job create(ClusterJob job, Job wanted) {
-    Job made = named(job).get();
-    return made != null && same(made, wanted) ? made : client.resource(wanted).create();
+    Job existing = named(job).get();
+    return existing != null && same(existing, wanted) ? existing : client.resource(wanted).create();
   }
 
-  private static boolean same(Job there, Job wanted) {
-    Map<String, String> is = there.getMetadata().getAnnotations();
-    Map<String, String> should = wanted.getMetadata().getAnnotations();
-    return there.getMetadata().getDeletionTimestamp() == null
-        && !new JobSnapshot(there, List.of(), List.of()).finished()
-        && Objects.equals(is.get(Labels.UID), should.get(Labels.UID))
-        && Objects.equals(is.get(Labels.DIGEST), should.get(Labels.DIGEST));
+  private static boolean same(Job existing, Job wanted) {
+    Map<String, String> actual = existing.getMetadata().getAnnotations();
+    Map<String, String> expected = wanted.getMetadata().getAnnotations();
+    return existing.getMetadata().getDeletionTimestamp() == null
+        && !new JobSnapshot(existing, List.of(), List.of()).finished()
+        && Objects.equals(actual.get(Labels.UID), expected.get(Labels.UID))
+        && Objects.equals(actual.get(Labels.DIGEST), expected.get(Labels.DIGEST));
   }
 
-  private Job requireOurs(Job there) {
-    String maker = there.getMetadata().getLabels().get(Labels.MANAGED_BY);
+  private Job requireManagedByGleaner(Job existing) {
+    String managedBy = existing.getMetadata().getLabels().get(Labels.MANAGED_BY);
     GleanerException.refuseIf(
-        !Objects.equals(maker, Labels.GLEANER),
+        !Objects.equals(managedBy, Labels.GLEANER),
         ("There is a Kubernetes Job %s in namespace %s that Gleaner has not made: delete it, or"
                 + " choose another name (--job).")
-            .formatted(there.getMetadata().getName(), client.getNamespace()));
-    return there;
+            .formatted(existing.getMetadata().getName(), client.getNamespace()));
+    return existing;
   }
 
   private void awaitGone(ClusterJob job) {
@@ -110,15 +116,22 @@ record KubernetesCluster(
     return client.resources(Job.class).withName(job.name().value());
   }
 
-  /** Deletes a Job with its pods, which stop gracefully; not another one of its name. */
+  /**
+   * Deletes the Job and its pods, which stop gracefully. A Job with the same name but another
+   * Gleaner uid is left alone.
+   */
   List<StatusDetails> delete(ClusterJob job, DeletionPropagation how) {
-    Job there = api.once(() -> named(job).get());
-    return there != null && job.uid().equals(there.getMetadata().getAnnotations().get(Labels.UID))
+    Job existing = api.once(() -> named(job).get());
+    return existing != null
+            && job.uid().equals(existing.getMetadata().getAnnotations().get(Labels.UID))
         ? api.once(() -> named(job).withPropagationPolicy(how).delete())
         : List.of();
   }
 
-  /** What there is of a Job of ours now; its pods may be there for longer than itself. */
+  /**
+   * Returns the current state of the Job and its pods. The pods are found by label, because they
+   * can outlive the Job.
+   */
   JobSnapshot look(ClusterJob job) {
     Map<String, String> pods = Map.of(Labels.UID, job.uid());
     return api.once(() -> JobSnapshot.of(client, named(job).get(), pods));
@@ -126,17 +139,17 @@ record KubernetesCluster(
 
   @Override
   public ClusterJobState look(JobName job, String uid) {
-    @Nullable Job there = api.once(() -> find(job, uid));
-    if (there == null) {
+    @Nullable Job existing = api.once(() -> find(job, uid));
+    if (existing == null) {
       return ClusterJobState.NONE;
     }
-    JobStatus status = Objects.requireNonNullElseGet(there.getStatus(), JobStatus::new);
-    Map<String, String> pods = Map.of("controller-uid", there.getMetadata().getUid());
-    JobSnapshot snapshot = api.once(() -> JobSnapshot.of(client, there, pods));
+    JobStatus status = Objects.requireNonNullElseGet(existing.getStatus(), JobStatus::new);
+    Map<String, String> pods = Map.of("controller-uid", existing.getMetadata().getUid());
+    JobSnapshot snapshot = api.once(() -> JobSnapshot.of(client, existing, pods));
     return new ClusterJobState(
         true,
         Objects.requireNonNullElse(status.getActive(), 0),
-        isSuspended(there),
+        isSuspended(existing),
         snapshot.finished() && snapshot.failure().isEmpty(),
         snapshot.failure(),
         PodProblems.of(snapshot.pods(), snapshot.refusals()),
@@ -144,57 +157,60 @@ record KubernetesCluster(
   }
 
   private static boolean isSuspended(Job job) {
-    return Objects.equals(job.getSpec().getSuspend(), true) || kept(job) != null;
+    return Objects.equals(job.getSpec().getSuspend(), true) || savedParallelism(job) != null;
   }
 
-  private static @Nullable String kept(Job job) {
+  private static @Nullable String savedParallelism(Job job) {
     return job.getMetadata().getAnnotations().get(Labels.PARALLELISM);
   }
 
   /**
-   * Has the Job controller delete a Job's pods, or make them again, unless it has. Servers before
-   * 1.21 drop {@code spec.suspend} without a word: there the parallelism is made 0, what it was is
-   * kept in an annotation, and this returns false.
+   * Suspends or resumes a Job, so that the Job controller deletes or recreates its pods. Does
+   * nothing if the Job is already in that state.
+   *
+   * <p>API servers before 1.21 silently drop {@code spec.suspend}. On those, this method sets the
+   * parallelism to 0, saves the old value in an annotation, and returns false.
    */
   @Override
   public boolean suspend(JobName job, String uid, boolean wanted) {
-    @Nullable Job there = api.insist(() -> find(job, uid));
-    if (there == null || isSuspended(there) == wanted) {
+    @Nullable Job existing = api.insist(() -> find(job, uid));
+    if (existing == null || isSuspended(existing) == wanted) {
       return true;
     }
-    @Nullable String kept = kept(there);
-    if (kept != null) {
-      patch(there, parallelism("null", Integer.parseInt(kept)));
+    @Nullable String savedParallelism = savedParallelism(existing);
+    if (savedParallelism != null) {
+      patch(existing, parallelism("null", Integer.parseInt(savedParallelism)));
       return true;
     }
-    Job answer = patch(there, "{\"spec\":{\"suspend\":%s}}".formatted(wanted));
-    boolean known = !wanted || Objects.equals(answer.getSpec().getSuspend(), true);
-    if (!known) {
-      patch(there, parallelism("\"" + there.getSpec().getParallelism() + "\"", 0));
+    Job answer = patch(existing, "{\"spec\":{\"suspend\":%s}}".formatted(wanted));
+    boolean supported = !wanted || Objects.equals(answer.getSpec().getSuspend(), true);
+    if (!supported) {
+      patch(existing, parallelism("\"" + existing.getSpec().getParallelism() + "\"", 0));
     }
-    return known;
+    return supported;
   }
 
-  private static String parallelism(String kept, int now) {
+  private static String parallelism(String savedParallelism, int now) {
     return "{\"metadata\":{\"annotations\":{\"%s\":%s}},\"spec\":{\"parallelism\":%s}}"
-        .formatted(Labels.PARALLELISM, kept, now);
+        .formatted(Labels.PARALLELISM, savedParallelism, now);
   }
 
-  private Job patch(Job there, String patch) {
+  private Job patch(Job existing, String patch) {
     PatchContext merge = PatchContext.of(PatchType.JSON_MERGE);
-    return api.insist(() -> client.resource(there).patch(merge, patch));
+    return api.insist(() -> client.resource(existing).patch(merge, patch));
   }
 
   /**
-   * The Job whose pods work on this one. Its name may be another if none has this one, and a Job
-   * that we have not made itself knows no uid; one that was made for an earlier Job of the name is
-   * nothing to us.
+   * Finds the Kubernetes Job whose pods work on the given Gleaner Job, or returns null. It prefers
+   * one with the same name. A Kubernetes Job that the user created has no uid annotation and
+   * matches any uid, but one that Gleaner created for another uid never matches.
    */
   private @Nullable Job find(JobName job, String uid) {
     var jobs = client.resources(Job.class).withLabels(Labels.WORKERS);
     return jobs.list().getItems().stream()
-        .filter(there -> Labels.worksOn(there, job, uid))
-        .min(Comparator.comparing(there -> !there.getMetadata().getName().equals(job.value())))
+        .filter(existing -> Labels.worksOn(existing, job, uid))
+        .min(
+            Comparator.comparing(existing -> !existing.getMetadata().getName().equals(job.value())))
         .orElse(null);
   }
 

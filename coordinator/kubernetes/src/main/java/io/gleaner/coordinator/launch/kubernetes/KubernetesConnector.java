@@ -17,7 +17,10 @@ import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
 
-/** Reaches clusters as kubectl does: by a kubeconfig, or from inside a pod. */
+/**
+ * Connects to a cluster as kubectl does, with a kubeconfig or with the service account of the
+ * current pod.
+ */
 public final class KubernetesConnector implements ClusterConnector {
   private static final int TIMEOUT_MILLIS = 10_000;
 
@@ -27,7 +30,7 @@ public final class KubernetesConnector implements ClusterConnector {
     Config config = kubeconfig.config();
     config.setConnectionTimeout(TIMEOUT_MILLIS);
     config.setRequestTimeout(TIMEOUT_MILLIS);
-    // The client's own tries are silent, and no Ctrl-C ends them.
+    // Turn off the client's own retries, because they are silent and Ctrl-C cannot interrupt them.
     config.setRequestRetryBackoffLimit(0);
     ApiProxy proxy = ApiProxy.configure(config, kubeconfig.proxyUrl());
     try {
@@ -66,7 +69,7 @@ public final class KubernetesConnector implements ClusterConnector {
     if (Utils.isNullOrEmpty(serverName)) {
       return new JdkHttpClientFactory();
     }
-    // Otherwise the client logs that it does not support the setting.
+    // Clear the setting, or the client would log that it does not support it.
     config.setTlsServerName(null);
     SSLContext context =
         ServerNameContext.of(

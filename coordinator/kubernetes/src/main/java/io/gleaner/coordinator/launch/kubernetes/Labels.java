@@ -5,35 +5,46 @@ import io.gleaner.config.JobName;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Labels and annotations of what is made in a cluster. */
+/** The labels and annotations that Gleaner puts on the objects it creates in a cluster. */
 final class Labels {
   static final String MANAGED_BY = "app.kubernetes.io/managed-by";
   static final String GLEANER = "gleaner";
 
-  /** The Job that a pod works on. */
+  /** The label with the name of the Gleaner Job that a pod works on. */
   static final String JOB = "gleaner.io/job";
 
-  /** The Job's uid in the ledger. */
+  /** The label and annotation with the Gleaner Job's uid in the ledger. */
   static final String UID = "gleaner.io/uid";
 
-  /** Of what a Job was made: another one under its name is replaced. */
+  /**
+   * The annotation with a hash of the Job's spec. An existing Job with the same name and another
+   * hash is replaced.
+   */
   static final String DIGEST = "gleaner.io/spec-digest";
 
-  /** Which of a pod's containers is meant when none is named; kubectl reads it too. */
+  /**
+   * The annotation that names a pod's worker container. kubectl also reads it, to choose a default
+   * container.
+   */
   static final String DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
-  /** What the parallelism is again when a Job is resumed whose server knows no suspension. */
+  /**
+   * The annotation that saves a suspended Job's parallelism, on API servers that do not support
+   * {@code spec.suspend}.
+   */
   static final String PARALLELISM = "gleaner.io/suspended-parallelism";
 
-  /** What the network policies of k8s-manifests, and we, know workers by. */
+  /** The labels by which Gleaner and the network policies in k8s-manifests recognize workers. */
   static final Map<String, String> WORKERS =
       Map.of("app.kubernetes.io/part-of", GLEANER, "app.kubernetes.io/component", "worker");
 
-  /** Whether the pods of a Job in the cluster work on this one. */
-  static boolean worksOn(Job there, JobName job, String uid) {
-    Map<String, String> pods = there.getSpec().getTemplate().getMetadata().getLabels();
-    Map<String, String> notes = there.getMetadata().getAnnotations();
-    return job.value().equals(pods.get(JOB)) && notes.getOrDefault(UID, uid).equals(uid);
+  /**
+   * Returns true if the pods of the Kubernetes Job work on the Gleaner Job with this name and uid.
+   */
+  static boolean worksOn(Job kubernetesJob, JobName job, String uid) {
+    Map<String, String> pods = kubernetesJob.getSpec().getTemplate().getMetadata().getLabels();
+    Map<String, String> annotations = kubernetesJob.getMetadata().getAnnotations();
+    return job.value().equals(pods.get(JOB)) && annotations.getOrDefault(UID, uid).equals(uid);
   }
 
   static Map<String, String> of(JobName job) {

@@ -8,9 +8,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** What this program does in a cluster, and whether the caller may. */
+/**
+ * Lists the RBAC permissions that Gleaner needs in a cluster, and checks whether the user has them.
+ */
 final class Permissions {
-  /** As in k8s-manifests/launcher-rbac.yaml. */
+  /** The required permissions, which k8s-manifests/launcher-rbac.yaml grants. */
   static final List<Permission> NEEDED =
       List.of(
           new Permission("batch", "jobs", "get"),
@@ -40,30 +42,37 @@ final class Permissions {
     }
   }
 
-  /** Those that the caller has not, as far as the cluster tells: {@code create jobs.batch, ...}. */
+  /**
+   * Returns the permissions that the user lacks, as in {@code create jobs.batch, list pods}.
+   * Returns an empty string if none is missing or the cluster forbids the check.
+   */
   static String missing(KubernetesClient client) {
     try {
       return NEEDED.stream()
-          .filter(right -> !allowed(client, right))
+          .filter(permission -> !allowed(client, permission))
           .map(Permission::toString)
           .collect(Collectors.joining(", "));
     } catch (KubernetesClientException e) {
       if (e.getCode() != 403) {
         throw e;
       }
-      // Where nobody may ask, the calls themselves will tell.
+      // The check itself is forbidden. The real requests will reveal any missing permission.
       return "";
     }
   }
 
-  private static boolean allowed(KubernetesClient client, Permission right) {
+  private static boolean allowed(KubernetesClient client, Permission permission) {
     Map<?, ?> review =
         Serialization.unmarshal(
-            REVIEW.formatted(client.getNamespace(), right.group(), right.resource(), right.verb()),
+            REVIEW.formatted(
+                client.getNamespace(),
+                permission.group(),
+                permission.resource(),
+                permission.verb()),
             Map.class);
     String answer = client.raw(REVIEWS, "POST", review);
-    Map<?, ?> told = client.getKubernetesSerialization().unmarshal(answer, Map.class);
-    return told.get("status") instanceof Map<?, ?> status
+    Map<?, ?> response = client.getKubernetesSerialization().unmarshal(answer, Map.class);
+    return response.get("status") instanceof Map<?, ?> status
         && Objects.equals(status.get("allowed"), true);
   }
 }

@@ -11,9 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What pods and events of a Job say about its workers, in sentences. No I/O. */
+/**
+ * Turns the state of a Job's pods and events into messages about what is wrong with its workers.
+ * The class does no I/O.
+ */
 final class PodProblems {
-  private static final Set<String> IMAGE =
+  private static final Set<String> IMAGE_ERRORS =
       Set.of(
           "ErrImagePull",
           "ImagePullBackOff",
@@ -22,11 +25,14 @@ final class PodProblems {
           "ImageInspectError",
           "RegistryUnavailable",
           "SignatureValidationFailed");
-  private static final Set<String> CONTAINER =
+  private static final Set<String> CONTAINER_ERRORS =
       Set.of("CreateContainerConfigError", "CreateContainerError", "RunContainerError");
-  private static final int OUT_OF_MEMORY = 137;
+  private static final int KILLED = 137;
 
-  /** All there is to say now, also of the events that tell why a pod was not created. */
+  /**
+   * Returns the current problems of the pods, and one for each message in {@code refusals} that
+   * says why a pod was not created.
+   */
   static List<WorkerProblem> of(List<PodState> pods, List<String> refusals) {
     return Stream.concat(
             pods.stream().map(PodProblems::of), refusals.stream().map(PodProblems::refusal))
@@ -34,16 +40,21 @@ final class PodProblems {
         .toList();
   }
 
-  /** Whether no worker works, and all that have not ended wait for a person to mend something. */
+  /**
+   * Returns true if there are live pods and all of them are stuck on an image or container error
+   * that the user must fix.
+   */
   static boolean stalled(List<PodState> pods) {
     List<PodState> left = pods.stream().filter(pod -> !pod.ended() && !pod.deleted()).toList();
-    return !left.isEmpty() && left.stream().allMatch(PodProblems::isInVain);
+    return !left.isEmpty() && left.stream().allMatch(PodProblems::isStuck);
   }
 
-  private static boolean isInVain(PodState pod) {
+  private static boolean isStuck(PodState pod) {
     return pod.waiting()
         .map(ContainerStateWaiting::getReason)
-        .filter(reason -> Stream.of(IMAGE, CONTAINER).anyMatch(set -> set.contains(reason)))
+        .filter(
+            reason ->
+                Stream.of(IMAGE_ERRORS, CONTAINER_ERRORS).anyMatch(set -> set.contains(reason)))
         .isPresent();
   }
 
@@ -52,14 +63,14 @@ final class PodProblems {
         .flatMap(end -> ended(pod, end))
         .or(() -> pod.endedByNode().flatMap(why -> byNode(pod.name(), why)))
         .or(() -> pod.waiting().flatMap(waiting -> waiting(pod, waiting)))
-        .or(() -> pod.unschedulable().flatMap(why -> noRoom(pod.name(), why)));
+        .or(() -> pod.unschedulable().flatMap(why -> unschedulable(pod.name(), why)));
   }
 
   private static Optional<WorkerProblem> waiting(PodState pod, ContainerStateWaiting waiting) {
     String reason = String.valueOf(waiting.getReason());
     String why =
         waiting.getMessage() == null ? reason : reason + ": " + oneLine(waiting.getMessage());
-    if (IMAGE.contains(reason)) {
+    if (IMAGE_ERRORS.contains(reason)) {
       String sentence =
           "the image %s of pod %s cannot be pulled (%s). Check its name and tag, that the nodes reach"
               + " its registry, and the pull secret. The cluster keeps trying.";
@@ -68,7 +79,7 @@ final class PodProblems {
     String sentence =
         "the container of pod %s cannot be started (%s). Mend the image or what it is given; the"
             + " cluster keeps trying.";
-    return CONTAINER.contains(reason)
+    return CONTAINER_ERRORS.contains(reason)
         ? problem(reason, sentence.formatted(pod.name(), why))
         : Optional.empty();
   }
@@ -77,7 +88,7 @@ final class PodProblems {
     return problem("node " + pod, "pod " + pod + " was ended by its node: " + sentence(why));
   }
 
-  private static Optional<WorkerProblem> noRoom(String pod, String why) {
+  private static Optional<WorkerProblem> unschedulable(String pod, String why) {
     String sentence =
         "no node has room for pod %s: %s It starts when there is. Ask for less (--cpu, --memory, -p),"
             + " or add nodes.";
@@ -89,15 +100,16 @@ final class PodProblems {
     if (code == ExitCode.COMPLETE.code() || code == ExitCode.STOPPED.code()) {
       return Optional.empty();
     }
-    String said = end.getMessage() == null ? "" : oneLine(end.getMessage());
+    String detail = end.getMessage() == null ? "" : oneLine(end.getMessage());
     if (Objects.equals(end.getReason(), "OOMKilled")) {
-      said = "it ran out of memory (OOMKilled): raise --memory.";
-    } else if (said.isEmpty()) {
-      said = code == OUT_OF_MEMORY ? "it was killed." : "it left no message.";
+      detail = "it ran out of memory (OOMKilled): raise --memory.";
+    } else if (detail.isEmpty()) {
+      detail = code == KILLED ? "it was killed." : "it left no message.";
     }
-    // Pods that end alike differ in their names only.
-    String key = "end %s %s".formatted(code, said.replace(pod.name(), ""));
-    return problem(key, "worker " + pod.name() + " ended with exit code " + code + ": " + said);
+    // Remove the pod's name from the key, so that identical failures of several pods are reported
+    // once.
+    String key = "end %s %s".formatted(code, detail.replace(pod.name(), ""));
+    return problem(key, "worker " + pod.name() + " ended with exit code " + code + ": " + detail);
   }
 
   private static Optional<WorkerProblem> refusal(String message) {

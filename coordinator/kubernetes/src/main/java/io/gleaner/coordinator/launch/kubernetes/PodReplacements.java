@@ -14,12 +14,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Replaces the pods that items kill, without the Job controller's back-off.
+ * Replaces the pods that items kill, without waiting for the Job controller's back-off. Such a pod
+ * is called excused, because it does not count towards the backoffLimit.
  *
  * <p>The controller doubles a Job's back-off with every failed pod, even one that the failure
- * policy ignores, and nothing resets it. So the dead pod's place moves to a new Job of one pod: the
- * main Job's parallelism goes down by one, and its backoffLimit goes up by one. If a replacement
- * ends in any other way, its place returns to the main Job. Not thread-safe.
+ * policy ignores, and nothing resets it. So the replacement runs in a new Job of one pod, while the
+ * main Job's parallelism goes down by one and its backoffLimit goes up by one. If a replacement
+ * fails for another reason, the main Job gets that unit of parallelism back. Not thread-safe.
  */
 final class PodReplacements {
   static final String BACKOFF_LIMIT_EXCEEDED = "BackoffLimitExceeded";
@@ -29,20 +30,26 @@ final class PodReplacements {
   private final int parallelism;
   private final Consumer<String> notices;
 
-  /** For each pod whose end the run has judged, whether it is excused. */
+  /** Maps the name of each ended pod that has been classified to whether its failure is excused. */
   private final Map<String, Boolean> verdicts = new HashMap<>();
 
   private final Set<String> handled = new HashSet<>();
   private final Set<String> replacements = new HashSet<>();
 
-  /** Excused pods that would not have counted anyway, such as evicted ones. */
+  /**
+   * The excused pods that would not have counted towards the backoffLimit anyway, such as evicted
+   * ones.
+   */
   private final Set<String> disrupted = new HashSet<>();
 
   private boolean limitExceeded;
 
-  /** The Kubernetes Jobs of one run. */
+  /** The operations on one run's main Kubernetes Job and its replacement Jobs. */
   interface Jobs {
-    /** Sets the main Job's parallelism and returns the Job; empty if it is gone. */
+    /**
+     * Sets the main Job's parallelism and adds {@code backoffLimitChange} to its backoffLimit.
+     * Returns the updated Job, or empty if it is gone.
+     */
     Optional<Job> resize(int parallelism, int backoffLimitChange);
 
     /** Creates a Job of one pod that belongs to the main Job, and returns its name. */
@@ -61,22 +68,22 @@ final class PodReplacements {
     this.notices = notices;
   }
 
-  /** Takes over the replacements that a killed launcher has left. */
+  /** Takes over the replacement Jobs left by an earlier Gleaner process that was killed. */
   void adopt() {
     replacements.addAll(jobs.listReplacements());
-    // The launcher may have died between two requests.
+    // Correct the parallelism, because that process may have died between two related requests.
     jobs.resize(mainParallelism(), 0);
   }
 
-  /** Notes whether a pod's end is excused; {@link #reconcile} acts on it. */
+  /** Records whether an ended pod is excused. The next call of {@link #reconcile} acts on it. */
   void judged(String pod, boolean excused) {
     verdicts.put(pod, excused);
   }
 
   /**
-   * Acts on the pods that have been judged.
+   * Replaces the excused pods and leaves the other ended pods to the Job controller.
    *
-   * @return false if an excused death failed the main Job before its limit could be raised
+   * @return false if an excused death failed the main Job before its backoffLimit could be raised
    */
   boolean reconcile(List<PodState> pods) {
     for (PodState pod : pods) {
@@ -93,13 +100,16 @@ final class PodReplacements {
     return true;
   }
 
-  /** Returns true if a pod has ended that may yet be excused. */
+  /**
+   * Returns true if a pod has ended and {@link #reconcile} has not handled it yet, so it may still
+   * be excused.
+   */
   boolean isUndecided(List<PodState> pods) {
     return pods.stream()
         .anyMatch(pod -> pod.terminated().isPresent() && !handled.contains(pod.name()));
   }
 
-  /** Counts an excused pod towards the main Job's limit after all. */
+  /** Makes a pod that was excused count towards the main Job's backoffLimit after all. */
   void countExcused(String pod) {
     if (!disrupted.contains(pod)) {
       notices.accept(WorkerPool.countedSentence(pod));
@@ -107,18 +117,27 @@ final class PodReplacements {
     }
   }
 
-  /** Returns true if more pods have failed than the main Job's limit can express. */
+  /**
+   * Returns true if a failure had to be counted when the main Job's backoffLimit was already 0 and
+   * could not be lowered.
+   */
   boolean isLimitExceeded() {
     return limitExceeded;
   }
 
-  /** Deletes all replacements and gives their places back, so that they can be suspended. */
+  /**
+   * Deletes all replacement Jobs and restores the main Job's parallelism, so that suspending the
+   * main Job stops every worker.
+   */
   void withdraw() {
     replacements.forEach(jobs::deleteReplacement);
     forget();
   }
 
-  /** Gives the main Job its parallelism back: without a pod of its own it would never finish. */
+  /**
+   * Stops tracking the replacements and restores the main Job's parallelism. Without a pod of its
+   * own, the main Job would never finish.
+   */
   void forget() {
     if (!replacements.isEmpty()) {
       replacements.clear();

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** How far a worker's pod is. */
+/** Reads the state of a worker from its pod's status. */
 record PodState(Pod pod, PodStatus status) {
   PodState(Pod pod) {
     this(pod, Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new));
@@ -29,7 +29,7 @@ record PodState(Pod pod, PodStatus status) {
     return state().map(ContainerState::getRunning).isPresent();
   }
 
-  /** Whether nothing of it is left to run. */
+  /** Returns true if the worker's container has terminated or the pod is in a final phase. */
   boolean ended() {
     return terminated().isPresent()
         || Objects.equals(status.getPhase(), "Succeeded")
@@ -40,17 +40,19 @@ record PodState(Pod pod, PodStatus status) {
     return pod.getMetadata().getDeletionTimestamp() != null;
   }
 
-  /** How its worker ended: all processes of the container are gone then. */
+  /**
+   * Returns how the worker's container terminated, if it has. All its processes are gone by then.
+   */
   Optional<ContainerStateTerminated> terminated() {
     return state().map(ContainerState::getTerminated);
   }
 
-  /** Why its worker does not start. */
+  /** Returns why the worker's container is waiting to start, if it is. */
   Optional<ContainerStateWaiting> waiting() {
     return state().map(ContainerState::getWaiting);
   }
 
-  /** What the scheduler says while it finds no place. */
+  /** Returns the scheduler's message if it cannot find a node for the pod. */
   Optional<String> unschedulable() {
     return status.getConditions().stream()
         .filter(c -> c.getType().equals("PodScheduled"))
@@ -59,14 +61,14 @@ record PodState(Pod pod, PodStatus status) {
         .findFirst();
   }
 
-  /** Why the node has ended the pod, if it has, as {@code Evicted}. */
+  /** Returns the reason and message if the node has ended the pod, such as {@code Evicted}. */
   Optional<String> endedByNode() {
     return Optional.ofNullable(status.getReason())
         .filter(reason -> ended())
         .map(reason -> reason + (status.getMessage() == null ? "" : ": " + status.getMessage()));
   }
 
-  /** In a word, as kubectl shows it. */
+  /** Returns the word that kubectl's STATUS column shows for the pod. */
   String word() {
     if (deleted()) {
       return "Terminating";
@@ -80,7 +82,9 @@ record PodState(Pod pod, PodStatus status) {
         .orElseGet(() -> String.valueOf(status.getPhase()));
   }
 
-  /** The worker's state: the cluster may have put other containers beside it. */
+  /**
+   * Returns the state of the worker's container, ignoring any sidecars that the cluster has added.
+   */
   private Optional<ContainerState> state() {
     return status.getContainerStatuses().stream()
         .filter(container -> container.getName().equals(worker().getName()))

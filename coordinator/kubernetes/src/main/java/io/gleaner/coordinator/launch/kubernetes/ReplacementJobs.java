@@ -14,10 +14,13 @@ import java.util.UUID;
 
 /** Makes the API requests for {@link PodReplacements}. Each of them may safely be repeated. */
 record ReplacementJobs(KubernetesCluster cluster, ClusterJob job) implements PodReplacements.Jobs {
-  /** The label of a replacement Job; its value is the Job's uid in the ledger. */
+  /** The label that marks a replacement Job. Its value is the Gleaner Job's uid in the ledger. */
   private static final String REPLACES = "gleaner.io/replaces";
 
-  /** Leaves room for the suffixes of the replacement's name and of its pod's. */
+  /**
+   * Limits the part of a replacement's name that comes from the Job's name, to leave room for its
+   * own suffix and its pod's.
+   */
   private static final int MAX_NAME_PREFIX = 48;
 
   @Override
@@ -26,7 +29,7 @@ record ReplacementJobs(KubernetesCluster cluster, ClusterJob job) implements Pod
     if (main == null) {
       return Optional.empty();
     }
-    // An old server's Job is suspended by a parallelism of 0, which must stay.
+    // On API servers before 1.21, a Job is suspended by setting its parallelism to 0. Keep it at 0.
     boolean suspended = main.getMetadata().getAnnotations().containsKey(Labels.PARALLELISM);
     int wanted = suspended ? 0 : parallelism;
     if (backoffLimitChange == 0 && Objects.equals(main.getSpec().getParallelism(), wanted)) {
@@ -85,7 +88,7 @@ record ReplacementJobs(KubernetesCluster cluster, ClusterJob job) implements Pod
     var all = cluster.client().resources(Job.class).withLabel(REPLACES, job.uid());
     Job main = cluster.api().insist(() -> named(job.name().value()).get());
     return cluster.api().insist(() -> all.list().getItems()).stream()
-        // Those of an earlier main Job are about to be collected.
+        // Skip the replacements of an earlier main Job, which the garbage collector will delete.
         .filter(it -> main != null && it.hasOwnerReferenceFor(main))
         .map(it -> it.getMetadata().getName())
         .toList();

@@ -30,13 +30,16 @@ final class ServerNameContext extends SSLContextSpi {
     this.indication = indication(name);
   }
 
-  /** Returns a context like the given one whose engines all talk to a server of this name. */
+  /** Wraps a context so that all its engines expect a server with this name. */
   static SSLContext of(SSLContext context, String name) {
     return new SSLContext(
         new ServerNameContext(context, name), context.getProvider(), context.getProtocol()) {};
   }
 
-  /** An IP address is checked against the certificate, but SNI cannot carry it. */
+  /**
+   * Returns the names to send with SNI. The list is empty for an IP address, which SNI cannot
+   * carry; the certificate is still checked against it.
+   */
   private static List<SNIServerName> indication(String name) {
     try {
       return name.matches("[0-9.]+|.*:.*") ? List.of() : List.of(new SNIHostName(name));

@@ -13,8 +13,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 
 /**
- * Lets the JDK's HTTP client, which knows only HTTP proxies, use a SOCKS proxy. The bridge is an
- * HTTP proxy on the loopback interface that leads to one API server, whatever a request names. TLS
+ * Lets the JDK's HTTP client, which supports only HTTP proxies, use a SOCKS proxy. The bridge is an
+ * HTTP proxy on the loopback interface that forwards every request to one fixed API server. TLS
  * passes through it unchanged, so it sees no credentials and adds none.
  */
 final class SocksBridge implements AutoCloseable {

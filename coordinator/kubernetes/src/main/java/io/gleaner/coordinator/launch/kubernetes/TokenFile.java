@@ -11,7 +11,10 @@ final class TokenFile implements Credentials, OAuthTokenProvider {
   private final Path file;
   private volatile String token;
 
-  /** The fallback, which may be empty, is used until the file can be read. */
+  /**
+   * Creates a reader of the file. The {@code fallback} token, which may be empty, is used until the
+   * file can be read.
+   */
   TokenFile(Path file, String fallback) {
     this.file = file;
     this.token = fallback;

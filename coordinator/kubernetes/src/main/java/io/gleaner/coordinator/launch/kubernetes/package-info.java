@@ -1,4 +1,4 @@
-/** Workers as a Job of Kubernetes, whose own controller keeps them running. */
+/** Runs workers as the pods of a Kubernetes Job, whose controller keeps them running. */
 @NullMarked
 package io.gleaner.coordinator.launch.kubernetes;
 

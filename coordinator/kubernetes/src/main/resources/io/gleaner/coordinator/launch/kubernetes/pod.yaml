@@ -1,5 +1,5 @@
 volumes:
-# Everybody may read it (0444). The user of the image is not known; nobody else is in there.
+# The Secret is world-readable (0444), because the user of the image is unknown and the pod has no other users.
 - {name: servers, secret: {secretName: "%s", defaultMode: 292}}
 - {name: scratch, emptyDir: {}}
 topologySpreadConstraints:
