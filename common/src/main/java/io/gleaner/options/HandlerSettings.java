@@ -91,7 +91,10 @@ public record HandlerSettings(
         LINGER);
   }
 
-  /** Reports each setting that is invalid for this command, with a phrase that completes a sentence about it. */
+  /**
+   * Reports each setting that is invalid for this command, with a phrase that completes a sentence
+   * about it.
+   */
   public void check(List<String> command, BiConsumer<Setting, String> problems) {
     if (concurrency < 1 || concurrency > MAX_CONCURRENCY) {
       String range = "must be between 1 and %s, not %s.".formatted(MAX_CONCURRENCY, concurrency);

@@ -26,8 +26,8 @@ class ProcessLimitTest {
     Files.writeString(mount.resolve("user/pids.current"), "420\n");
     Files.writeString(mount.resolve("user/job/pids.max"), "max\n");
 
-    assertThat(ProcessLimit.remainingInControlGroup("0::/user/job\n", mount)).isEqualTo(80);
-    assertThat(ProcessLimit.remainingInControlGroup("0::/other\n", mount))
+    assertThat(ProcessLimit.roomOfControlGroup("0::/user/job\n", mount)).isEqualTo(80);
+    assertThat(ProcessLimit.roomOfControlGroup("0::/other\n", mount))
         .isEqualTo(Long.MAX_VALUE);
   }
 }

@@ -21,8 +21,8 @@ public final class SystemLimits {
   public static int fit(int wanted, Consumer<String> warning) {
     long processes = RESERVED_PROCESSES + (long) ProcessLimit.PER_COMMAND * wanted;
     long byFiles = OpenFileLimit.commandsUnder(OpenFileLimit.soft());
-    long byUser = commandsIn(ProcessLimit.remainingForUser(processes));
-    long byGroup = commandsIn(ProcessLimit.remainingInControlGroup());
+    long byUser = commandsIn(ProcessLimit.roomOfUser(processes));
+    long byGroup = commandsIn(ProcessLimit.roomOfControlGroup());
     long fitting = Math.min(byFiles, Math.min(byUser, byGroup));
     int slots = (int) Math.max(1, Math.min(wanted, fitting));
     if (slots < wanted) {

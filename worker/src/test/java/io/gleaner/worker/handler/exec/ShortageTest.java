@@ -25,7 +25,7 @@ class ShortageTest {
   void aStartIsRepeatedUntilTheResourceIsBackWithOneWarning(String error) throws SpawnException {
     SpawnException failure = SpawnFailures.named(error);
 
-    assertThat(shortage.outlast(attempt, warnings::add, failingTwice(failure))).isEqualTo(3);
+    assertThat(shortage.retry(attempt, warnings::add, failingTwice(failure))).isEqualTo(3);
     assertThat(warnings).singleElement().asString().contains(failure.getMessage(), "ulimit -u");
   }
 
@@ -34,7 +34,7 @@ class ShortageTest {
   void otherErrorsAreNotRepeated(String error) {
     SpawnException failure = SpawnFailures.named(error);
 
-    assertThatThrownBy(() -> shortage.outlast(attempt, warnings::add, failingTwice(failure)))
+    assertThatThrownBy(() -> shortage.retry(attempt, warnings::add, failingTwice(failure)))
         .isSameAs(failure);
     assertThat(starts).hasValue(1);
     assertThat(warnings).isEmpty();
@@ -45,7 +45,7 @@ class ShortageTest {
     SpawnException failure = SpawnFailures.named("EAGAIN");
 
     assertThatThrownBy(
-            () -> shortage.outlast(attempt, warning -> attempt.terminate(), failingTwice(failure)))
+            () -> shortage.retry(attempt, warning -> attempt.terminate(), failingTwice(failure)))
         .isSameAs(failure);
     assertThat(starts).hasValue(2);
   }
