@@ -27,7 +27,6 @@ class ProcessLimitTest {
     Files.writeString(mount.resolve("user/job/pids.max"), "max\n");
 
     assertThat(ProcessLimit.roomOfControlGroup("0::/user/job\n", mount)).isEqualTo(80);
-    assertThat(ProcessLimit.roomOfControlGroup("0::/other\n", mount))
-        .isEqualTo(Long.MAX_VALUE);
+    assertThat(ProcessLimit.roomOfControlGroup("0::/other\n", mount)).isEqualTo(Long.MAX_VALUE);
   }
 }
