@@ -23,7 +23,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where objects are applied to, and {@code gleaner coordinator} looks: an open connection to it.
+ * A connection to the store that {@code gleaner apply} writes objects to and {@code gleaner
+ * coordinator} watches.
  */
 public record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable closing)
     implements AutoCloseable {
@@ -37,7 +38,10 @@ public record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable cl
     return new ObjectEditor(objects);
   }
 
-  /** The objects that arguments name; each must be there. */
+  /**
+   * Returns the keys of the objects that command-line arguments name. Throws if one of them does
+   * not exist.
+   */
   public List<ObjectKey> keys(List<String> words) {
     List<ObjectKey> keys = ObjectNames.applied(words);
     keys.forEach(this::object);
@@ -58,7 +62,10 @@ public record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable cl
     closing.run();
   }
 
-  /** Where the coordinator of this machine keeps its servers' data, and its workers'. */
+  /**
+   * Returns the folder in which this machine's {@code gleaner coordinator} keeps the data of its
+   * servers and workers.
+   */
   public static StateFolder folder(Map<String, String> env) {
     return new StateFolder(
         new JobName("coordinator"), StateFolder.root(env).resolve("coordinator"));
@@ -68,7 +75,10 @@ public record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable cl
     return new KeptItems(folder(env).file("workqueuejobs"));
   }
 
-  /** What its coordinator keeps of a Job; null while nothing was collected. */
+  /**
+   * Returns the files that the coordinator keeps for an applied Job, or null if it has not
+   * collected any results yet.
+   */
   public static @Nullable JobFiles files(StoredObject job) {
     Path folder = Path.of(job.status().path("items").path("results").asText()).getParent();
     return folder == null
@@ -76,7 +86,7 @@ public record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable cl
         : new JobFiles(new StateFolder(new JobName(job.name()), folder), job.uid());
   }
 
-  /** The key of a Job that runs because it was applied, and not in the foreground. */
+  /** Returns the object key of a Job that was created with {@code gleaner apply}. */
   public static ObjectKey key(JobName job) {
     return new ObjectKey(Kind.WORK_QUEUE_JOB, job.value());
   }

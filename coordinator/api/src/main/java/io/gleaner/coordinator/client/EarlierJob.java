@@ -22,7 +22,10 @@ import java.util.Optional;
  */
 public record EarlierJob(
     Optional<JobSummary> stored, Optional<JobFiles> leftByUpdate, QueueAccess queue) {
-  /** Looks at the name. A Job whose only input was empty has no claim to it, and is deleted. */
+  /**
+   * Finds what earlier runs have left under the Job's name. A finished Job that never had any items
+   * is deleted, which frees the name.
+   */
   static EarlierJob find(
       JobServers servers,
       Optional<JobSummary> stored,

@@ -24,13 +24,17 @@ import java.util.function.Supplier;
 public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration awaitServers) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-  /** A run that is starting or ending holds its folder for some seconds without serving it. */
-  private static final int TRIES_OF_A_COMMAND = 100;
+  /**
+   * How often a command tries to get at a Job's servers. A run that is starting or ending locks its
+   * folder for some seconds while its server does not answer.
+   */
+  private static final int COMMAND_LOCK_ATTEMPTS = 100;
 
   /**
-   * A command that inspects a Job holds its folder for a second or two, and another run for long.
+   * How often a run tries to lock its state folder. That outlasts a command that inspects the Job
+   * for a second or two, but not another run.
    */
-  private static final int TRIES_OF_A_RUN = 30;
+  private static final int RUN_LOCK_ATTEMPTS = 30;
 
   /**
    * Does some work with the servers of an existing Job. If they belong to a run that ends
@@ -38,7 +42,7 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
    */
   public void use(JobName job, Consumer<JobServers> work) {
     while (true) {
-      try (JobServers servers = retryWhileLocked(TRIES_OF_A_COMMAND, () -> find(job))) {
+      try (JobServers servers = retryWhileLocked(COMMAND_LOCK_ATTEMPTS, () -> find(job))) {
         try {
           work.accept(servers);
           return;
@@ -61,7 +65,7 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
   public JobServers forRun(JobName job) {
     return configured.isPresent()
         ? shared(job)
-        : retryWhileLocked(TRIES_OF_A_RUN, () -> start(job));
+        : retryWhileLocked(RUN_LOCK_ATTEMPTS, () -> start(job));
   }
 
   /** Returns the configured servers, or those of the Job's run on this machine. Starts none. */

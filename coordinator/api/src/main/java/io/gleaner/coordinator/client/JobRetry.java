@@ -22,8 +22,8 @@ import java.util.Set;
  */
 public record JobRetry(JobServers servers, QueueType type) {
   private static final int PAGE = 1_000;
-  private static final Duration LOOK = Duration.ofSeconds(5);
-  private static final Duration UNHEARD = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration WARN_AFTER = Duration.ofSeconds(10);
 
   /**
    * Retries the items with these indexes, or all failed items if there are none, and returns a
@@ -34,7 +34,7 @@ public record JobRetry(JobServers servers, QueueType type) {
       requireFailed(indexes);
     }
     if (servers.haveApplied()) {
-      return ask(indexes);
+      return askCoordinator(indexes);
     }
     try (JobSession session = servers.attach("retry");
         QueueAccess queue = servers.queue(type, "retry")) {
@@ -51,22 +51,25 @@ public record JobRetry(JobServers servers, QueueType type) {
     }
   }
 
-  /** Its coordinator leads it, and does it when asked; says what came of it. */
-  private String ask(List<Long> indexes) {
+  /**
+   * Asks the coordinator of an applied Job to retry the items, waits for it, and returns its
+   * answer.
+   */
+  private String askCoordinator(List<Long> indexes) {
     ObjectKey key = ControlPlane.key(servers.job());
     try (ControlPlane control = servers.control()) {
       String id = control.editor().retry(key, indexes);
       long version = 0;
       long asked = System.nanoTime();
-      boolean told = false;
+      boolean warned = false;
       while (true) {
         JsonNode status = control.object(key).status();
         JsonNode answer = status.path("retried");
         if (answer.path("request").asText().equals(id)) {
           return answer.path("message").asText();
         }
-        if (!told && System.nanoTime() - asked > UNHEARD.toNanos()) {
-          told = true;
+        if (!warned && System.nanoTime() - asked > WARN_AFTER.toNanos()) {
+          warned = true;
           String trouble = status.path("trouble").asText("");
           servers
               .caller()
@@ -74,12 +77,15 @@ public record JobRetry(JobServers servers, QueueType type) {
                   "asked the coordinator, which has not answered yet"
                       + (trouble.isEmpty() ? " (does one run?): waiting." : ": " + trouble));
         }
-        version = control.objects().awaitChange(version, LOOK);
+        version = control.objects().awaitChange(version, POLL_INTERVAL);
       }
     }
   }
 
-  /** Of a retry that was interrupted they are on their way back. */
+  /**
+   * Throws a configuration error unless all these items have failed. Items that an interrupted
+   * retry has not yet put back count as failed.
+   */
   private void requireFailed(List<Long> indexes) {
     try (JobSession session = servers.attach("retry")) {
       Set<Long> failed = new HashSet<>(session.read(LedgerReading::indexesToRepublish));

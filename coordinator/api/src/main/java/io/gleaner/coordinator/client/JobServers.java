@@ -30,11 +30,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers of one Job, and the ways to its ledger, its queue and its files.
+ * The servers of one Job, with access to its ledger, its queue and its files.
  *
- * @param started those that were started here; null if they are others
- * @param requireUp throws if they have ended and will not come back
- * @param stored the Job as the last connection to its ledger found it
+ * @param started the embedded servers that this process started, or null if it started none
+ * @param requireUp throws if the servers have ended permanently
+ * @param stored the Job as the latest ledger connection found it
  */
 public record JobServers(
     JobName job,
@@ -54,36 +54,51 @@ public record JobServers(
     this(job, endpoints, started, requireUp, caller, new AtomicReference<>());
   }
 
-  /** Whether the servers were started here, and so no worker of an earlier run lives. */
+  /**
+   * Returns whether this process started the servers, in which case no worker of an earlier run is
+   * alive.
+   */
   public boolean own() {
     return started != null;
   }
 
-  /** A sentence to add, on how the Job goes on; none where a run may be there. */
+  /**
+   * Returns a sentence, with a leading space, on how to resume the Job. It is empty if a run may
+   * already be in progress.
+   */
   public String toGoOn() {
     return own() ? " To go on, give its gleaner run again, with --job " + job + "." : "";
   }
 
-  /** Refuses to wait for a Job that nobody works on, and that nobody can resume meanwhile. */
+  /**
+   * Throws if waiting for the Job would never end: it is unfinished, and no run can resume it while
+   * this process holds its servers.
+   */
   public void requireRun(JobSummary summary) {
     if (own() && !summary.ended()) {
       throw GleanerException.permanent("Job " + job + " is not running now." + toGoOn());
     }
   }
 
-  /** The objects that were applied to these servers. */
+  /** Connects to the store of objects that were applied to these servers. */
   public ControlPlane control() {
     return ControlPlane.at(endpoints, "cli");
   }
 
-  /** Whether the Job runs because it was applied, and not in the foreground. */
+  /**
+   * Returns whether the Job was created with {@code gleaner apply}, rather than by a foreground
+   * run.
+   */
   public boolean haveApplied() {
     try (ControlPlane control = control()) {
       return control.objects().get(ControlPlane.key(job)).isPresent();
     }
   }
 
-  /** Refuses a name that is an applied object's, with the command that was probably meant. */
+  /**
+   * Throws a configuration error if the name belongs to an applied object. The message suggests the
+   * command that the user probably meant.
+   */
   public void requireNotApplied(String command, Kind... kinds) {
     try (ControlPlane control = control()) {
       for (Kind kind : kinds) {
@@ -95,7 +110,10 @@ public record JobServers(
     }
   }
 
-  /** Of a Job that was applied: its coordinator would undo what only the ledger is told. */
+  /**
+   * Suspends or resumes an applied Job by editing its object. Its coordinator would undo a change
+   * made only in the ledger.
+   */
   public void suspendApplied(boolean suspended) {
     try (ControlPlane control = control()) {
       control.editor().suspend(ControlPlane.key(job), suspended);
@@ -103,7 +121,7 @@ public record JobServers(
   }
 
   private LedgerCalls ledger(String role, StopToken stopToken) {
-    // Nobody tries again to reach a server that will not come back.
+    // Stop retrying once the servers have ended permanently.
     StopToken whileUp =
         duration -> {
           if (!duration.isZero()) {
@@ -143,14 +161,14 @@ public record JobServers(
     }
   }
 
-  /** The Job in figures; empty if the ledger has none of that name. */
+  /** Returns the Job's state and counters, or empty if the ledger has no Job of this name. */
   public Optional<JobSummary> summary(String role, StopToken stopToken) {
     try (LedgerCalls calls = ledger(role, stopToken)) {
       return calls.read(LedgerReading::summary);
     }
   }
 
-  /** Connects to the ledger of a Job that must be there. */
+  /** Opens a session for an existing Job, or throws a configuration error if there is none. */
   public JobSession attach(String role) {
     return attach(role, new StopSignal());
   }
@@ -203,12 +221,12 @@ public record JobServers(
     return queue(QueueType.QUORUM, role);
   }
 
-  /** Ways to the Job's queue; connects when first used. */
+  /** Returns access to the Job's queue, which connects on first use. */
   public QueueAccess queue(QueueType type, String role) {
     return QueueAccess.to(endpoints, job, type, role, caller::say);
   }
 
-  /** What this machine keeps of the Job. */
+  /** Returns the Job's files on this machine. */
   public JobFiles files(String uid) {
     StoredJob found = stored.get();
     return new JobFiles(

@@ -60,7 +60,7 @@ public record LastSeen(String status, String done, long openedAt) {
       String status = job.ended() ? seen.status : INTERRUPTED;
       new LastSeen(status, seen.done, seen.openedAt).write(folder);
     } catch (GleanerException e) {
-      // Only the list misses it: the run has its result.
+      // Only the listing of gleaner status lacks the note. The run's outcome is not affected.
     }
   }
 

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * process does, and otherwise follows the log that the other process writes.
  */
 public final class ResultReader implements AutoCloseable {
-  private static final Duration LOOK = Duration.ofMillis(100);
-  private static final Duration LOOK_AT_STORE = Duration.ofMillis(300);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration STORE_POLL_INTERVAL = Duration.ofMillis(300);
 
   private final JobLocator locator;
   private final JobName job;
@@ -38,7 +38,10 @@ public final class ResultReader implements AutoCloseable {
   private final Function<JobFiles, Results> opener;
   private final BiFunction<JobServers, JobSession, WorkerPool> workers;
 
-  /** It stays open when another process's servers end, so that no result is shown twice. */
+  /**
+   * The open results. They stay open when another process's servers end, so that no result is shown
+   * twice.
+   */
   private volatile @Nullable Results opened;
 
   private String uid = "";
@@ -88,11 +91,14 @@ public final class ResultReader implements AutoCloseable {
     return results;
   }
 
-  /** Its coordinator collects them into a file; they are shown from there, as often as asked. */
+  /**
+   * Prints an applied Job's results from the file into which its coordinator collects them. They
+   * can be read any number of times.
+   */
   private ExitCode readApplied(JobServers servers, StopSignal stop) {
     try (ControlPlane control = servers.control()) {
       while (true) {
-        // Read before the results: once the Job has ended, all are there.
+        // Read the Job's state before its results: if it has ended, the results are then complete.
         StoredObject object = control.object(ControlPlane.key(job));
         boolean over = object.end().isPresent();
         JobFiles files = ControlPlane.files(object);
@@ -109,7 +115,7 @@ public final class ResultReader implements AutoCloseable {
           boolean failed = follow && object.end().equals(Optional.of(ConditionType.FAILED));
           return failed ? ExitCode.JOB_FAILED : ExitCode.COMPLETE;
         }
-        stop.goOnOrThrow(LOOK_AT_STORE);
+        stop.goOnOrThrow(STORE_POLL_INTERVAL);
       }
     }
   }
@@ -142,22 +148,25 @@ public final class ResultReader implements AutoCloseable {
 
   private JobSummary awaitEnd(
       JobServers servers, JobSession session, StopSignal stop, Results results) {
-    BiConsumer<JobSummary, OptionalLong> looks =
+    BiConsumer<JobSummary, OptionalLong> onPoll =
         (seen, total) -> {
           lead(session, results);
           Collector.showNow(session, results);
         };
     try (WorkerPool pool = workers.apply(servers, session)) {
-      JobSummary end = new JobRunner(session, stop, looks, line -> {}).awaitEnd(pool);
+      JobSummary end = new JobRunner(session, stop, onPoll, line -> {}).awaitEnd(pool);
       while (!results.claim() && session.summary().waitingResults() > 0) {
-        // Whoever collects them here has not come to the last ones yet.
-        stop.goOnOrThrow(LOOK);
+        // Another process on this machine is collecting, and has not reached the last results yet.
+        stop.goOnOrThrow(POLL_INTERVAL);
       }
       return end;
     }
   }
 
-  /** Only one may collect: another run may have to end first. */
+  /**
+   * Becomes the Job's leader if this process is the one that collects. That may mean waiting for
+   * another run to end.
+   */
   private void lead(JobSession session, Results results) {
     if (results.claim()) {
       session.lead();

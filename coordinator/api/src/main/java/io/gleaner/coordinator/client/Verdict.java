@@ -3,7 +3,7 @@ package io.gleaner.coordinator.client;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.JobSummary;
 
-/** How a Job's end, or what there is of it, is said to people and to other programs. */
+/** Reports a Job's outcome, as a sentence for the user and as an exit code. */
 public final class Verdict {
   public static String sentence(JobSummary job) {
     String figures = "%s done, %s failed".formatted(job.done(), job.failed());

@@ -21,29 +21,34 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a Job's results out of the ledger to where they are kept, and has them printed from there:
- * read, barrier, put their files in place, keep, sync, discard, in this order. Killed at any point,
- * the next collector goes on behind what is kept. Printing has a thread of its own: a reader who
- * stands still holds up neither the workers nor the end of a run that is interrupted.
+ * Moves a Job's results from the ledger to the result log on disk, and prints them from there.
+ *
+ * <p>The steps are, in this order: read a page of results, wait until Redis has made it durable,
+ * move the items' output files into place, append to the log, sync the log, and discard the page
+ * from the ledger. If the process is killed at any point, the next collector continues after the
+ * last result in the log.
+ *
+ * <p>Printing has its own thread, so a reader that stalls blocks neither the workers nor the exit
+ * of an interrupted run.
  */
 public final class Collector {
   private static final long PAGE_BYTES = 4L << 20;
-  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
-  private static final long LONGEST_PAUSE_MILLIS = 1_000;
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+  private static final long MAX_PAUSE_MILLIS = 1_000;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /** How often an interrupted run looks whether the rest is printed, before it leaves it. */
-  private static final int MOST_LOOKS = 40;
+  /** How many poll intervals an interrupted run waits for printing to finish before it gives up. */
+  private static final int MAX_POLLS_AFTER_INTERRUPT = 40;
 
   private final JobSession session;
   private final Results results;
   private final Consumer<RuntimeException> failed;
   private final OutputFileMover files;
-  private final StopSignal collected = new StopSignal();
-  private final StopSignal kept = new StopSignal();
+  private final StopSignal stopCollecting = new StopSignal();
+  private final StopSignal stopPrinting = new StopSignal();
   private volatile boolean caughtUp;
   private volatile boolean over;
-  private volatile @Nullable RuntimeException unprinted;
+  private volatile @Nullable RuntimeException printFailure;
   private @Nullable Thread collecting;
   private @Nullable Thread printing;
   private long discarded;
@@ -56,7 +61,10 @@ public final class Collector {
     this.files = new OutputFileMover(session);
   }
 
-  /** Takes what waits, or sees what another process has taken, and prints it; here and now. */
+  /**
+   * Collects and prints the results that are available now, on the calling thread. If another
+   * process is collecting, prints what that process has written to the log.
+   */
   public static void showNow(JobSession session, Results results) {
     if (results.claim()) {
       new Collector(session, results, error -> {}).catchUp();
@@ -66,7 +74,10 @@ public final class Collector {
     results.print(false);
   }
 
-  /** The same for a Job that has ended: prints all results; false if the reader left before. */
+  /**
+   * Collects and prints all results of a Job that has ended. Returns false if the reader closed the
+   * output first.
+   */
   public static boolean showAll(JobSession session, Results results) {
     try {
       showNow(session, results);
@@ -84,27 +95,30 @@ public final class Collector {
     }
   }
 
-  /** Collects until it is stopped, looking less often where nothing comes. */
+  /** Collects until it is stopped, and polls less often while no results arrive. */
   private void collect() {
     catchUp();
     caughtUp = true;
-    Duration pause = SHORTEST_PAUSE;
-    while (!collected.requested()) {
+    Duration pause = MIN_PAUSE;
+    while (!stopCollecting.requested()) {
       if (collectOnce()) {
-        pause = SHORTEST_PAUSE;
+        pause = MIN_PAUSE;
       } else {
-        collected.pause(pause);
-        pause = Duration.ofMillis(Math.min(pause.toMillis() * 3 / 2, LONGEST_PAUSE_MILLIS));
+        stopCollecting.pause(pause);
+        pause = Duration.ofMillis(Math.min(pause.toMillis() * 3 / 2, MAX_PAUSE_MILLIS));
       }
     }
   }
 
-  /** Takes all that waits now, and sees which of the failures that are kept were put back. */
+  /**
+   * Collects all waiting results, and notes which of the logged failures have since been put back
+   * for a retry.
+   */
   private void catchUp() {
-    // What is kept already, for a file that has less.
+    // Bring up to date any output file that has fewer results than the log.
     results.sync();
     while (collectOnce()) {
-      // There may be more.
+      // Repeat until no result is waiting.
     }
     if (results.hasFailures() && !session.summary().ended()) {
       BitSet ended = session.read(LedgerReading::settled);
@@ -116,58 +130,66 @@ public final class Collector {
   }
 
   /**
-   * Takes what waits now; false if there was nothing. Of a backlog three pages are under way: one
-   * is read, one is kept, one is synced and discarded.
+   * Collects the results that are waiting now, and returns false if there were none. A backlog is
+   * pipelined in three stages: one page is read while another is appended and a third is synced and
+   * discarded.
    */
   private boolean collectOnce() {
     long before = discarded;
     ResultPage page = read(before);
-    Future<?> settling = CompletableFuture.completedFuture(null);
+    Future<?> syncing = CompletableFuture.completedFuture(null);
     Runnable last;
     try {
       while (page.rest().isPresent()) {
         long rest = page.rest().getAsLong();
         Future<ResultPage> ahead = Background.begin("collector's read", () -> read(rest));
-        Runnable settle = keep(page);
-        Background.result(settling);
-        settling = Background.begin("collector's sync", Executors.callable(settle));
+        Runnable syncAndDiscard = append(page);
+        Background.result(syncing);
+        syncing = Background.begin("collector's sync", Executors.callable(syncAndDiscard));
         page = Background.result(ahead);
       }
-      last = keep(page);
+      last = append(page);
     } finally {
-      Background.result(settling);
+      Background.result(syncing);
     }
     last.run();
     return discarded > before;
   }
 
-  /** A result may be kept only when no crash of Redis can take it back. */
+  /**
+   * Reads a page of results durably. A result may be logged only when no crash of Redis can undo
+   * it.
+   */
   private ResultPage read(long from) {
     return session.durably(() -> session.read(ledger -> ledger.results(from, PAGE_BYTES)));
   }
 
-  /** Adds a page to the results; what it returns makes that durable, and has the ledger forget. */
-  private Runnable keep(ResultPage page) {
-    // The first of them may be kept already, by a collector that was killed before it could
-    // discard.
-    long fresh = results.next();
-    // From the first file on they wait for each other: one sync of a folder does for all.
+  /**
+   * Appends a page to the log. Returns a task that syncs the log and then discards the page from
+   * the ledger.
+   */
+  private Runnable append(ResultPage page) {
+    // The page may begin with results that are already logged, by a collector that was killed
+    // before it could discard them.
+    long firstNew = results.next();
+    // From the first result with a file onwards, results are batched so that each folder is synced
+    // only once.
     List<ItemResult> withFiles = new ArrayList<>();
     page.stream()
         .forEach(
             result -> {
               if (result.file().isThere() || !withFiles.isEmpty()) {
                 withFiles.add(result);
-              } else if (result.number() >= fresh) {
+              } else if (result.number() >= firstNew) {
                 results.add(result);
               }
             });
     files
-        .place(withFiles.stream().filter(result -> result.number() >= fresh).toList())
+        .place(withFiles.stream().filter(result -> result.number() >= firstNew).toList())
         .forEach(results::add);
     long through = results.next();
     return () -> {
-      if (through > fresh) {
+      if (through > firstNew) {
         results.sync();
       }
       files.clean(withFiles);
@@ -177,7 +199,8 @@ public final class Collector {
 
   private void discard(long through) {
     long breaks = session.calls().breaks();
-    // A restart of Redis can bring discarded results back: they would fill up the room for others.
+    // A restart of Redis can bring discarded results back, and they would count against the limit
+    // on waiting results. So discard again after a lost connection.
     if (through > discarded || (through > 0 && breaks != breaksAtDiscard)) {
       session.asLeader(token -> new LedgerRequest.Discard(token, through));
       discarded = through;
@@ -187,41 +210,42 @@ public final class Collector {
 
   private void print() {
     try {
-      while (kept.pause(LOOK)) {
+      while (stopPrinting.pause(POLL_INTERVAL)) {
         if (caughtUp) {
           results.print(false);
         }
       }
       results.print(over);
     } catch (RuntimeException e) {
-      unprinted = e;
+      printFailure = e;
       throw e;
     }
   }
 
   public void stop() {
-    collected.request();
+    stopCollecting.request();
     Background.join(collecting, Duration.ZERO);
   }
 
   /**
-   * Prints what waits, once stopped. False if the reader has left before the end, or did not take
-   * the rest within two seconds of {@code hurry}.
+   * Collects and prints the remaining results after {@link #stop}. Returns false if the reader
+   * closed the output early, or had not read everything two seconds after {@code hurry} was
+   * requested.
    */
   public boolean finish(StopSignal hurry) {
     catchUp();
     JobView end = session.summary().view();
     over = end.phase().terminal();
     files.finish(end.isOver());
-    kept.request();
-    int looks = 0;
+    stopPrinting.request();
+    int polls = 0;
     while (printing != null && printing.isAlive()) {
-      Background.join(printing, LOOK);
-      if (hurry.requested() && ++looks > MOST_LOOKS) {
+      Background.join(printing, POLL_INTERVAL);
+      if (hurry.requested() && ++polls > MAX_POLLS_AFTER_INTERRUPT) {
         return false;
       }
     }
-    RuntimeException failure = unprinted;
+    RuntimeException failure = printFailure;
     if (failure != null && !(failure instanceof OutputClosedException)) {
       throw failure;
     }

@@ -25,13 +25,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Puts the files that items have written in place. By then it is known for good which attempt has
- * ended its item: no other one's file gets the name. Killed at any point, the next collector does
- * the rest.
+ * Moves the output files of items from their temporary names to their final names. It runs after
+ * the ledger has durably decided which attempt finished an item, so the file of another attempt
+ * never gets the final name. If the process is killed, the next collector finishes the work.
  */
 final class OutputFileMover {
-  /** Of folders, to be swept in the end: few Jobs write to more. */
-  private static final int MOST_REMEMBERED = 10_000;
+  /**
+   * Limits how many output folders are remembered for the final cleanup. Few Jobs write to more.
+   */
+  private static final int MAX_REMEMBERED_FOLDERS = 10_000;
 
   private final JobSession session;
   private final String job;
@@ -45,7 +47,10 @@ final class OutputFileMover {
     this.job = session.job().value();
   }
 
-  /** Durably puts files in place and names them in the results; again until {@link #clean}. */
+  /**
+   * Durably moves the files into place, and returns the results with the final file names. It is
+   * safe to repeat until {@link #clean} has been called.
+   */
   List<ItemResult> place(List<ItemResult> results) {
     List<ItemResult> placed = new ArrayList<>();
     Set<Path> changed = new HashSet<>();
@@ -53,15 +58,15 @@ final class OutputFileMover {
       OutputFile file = OutputFile.NONE;
       if (result.done() && result.file().isThere()) {
         Path path = RawPath.of(result.file().name());
-        PrivateFile waiting =
+        PrivateFile temporary =
             result.file().isSent()
                 ? PrivateFile.of(path, job, result.index(), result.number())
                 : PrivateFile.at(path, job, result.index()).orElse(null);
-        if (waiting == null) {
+        if (temporary == null) {
           upToDate++;
         } else {
-          path = waiting.target();
-          place(result, waiting);
+          path = temporary.target();
+          place(result, temporary);
           changed.add(path.getParent());
         }
         file = OutputFile.at(RawPath.name(path));
@@ -69,40 +74,40 @@ final class OutputFileMover {
       placed.add(result.with(file));
     }
     changed.forEach(AppendChannel::syncFolder);
-    if (folders.size() < MOST_REMEMBERED) {
+    if (folders.size() < MAX_REMEMBERED_FOLDERS) {
       folders.addAll(changed);
     }
     return placed;
   }
 
-  private void place(ItemResult result, PrivateFile waiting) {
-    Path target = waiting.target();
+  private void place(ItemResult result, PrivateFile temporary) {
+    Path target = temporary.target();
     try {
-      boolean second = isOfThisJob(target);
+      boolean overwrites = wasWrittenDuringJob(target);
       if (result.file().isSent()) {
-        receive(result.file(), waiting);
+        receive(result.file(), temporary);
       }
-      if (DiskSpace.insist(target, waiting::moveHome) && second && ++replaced == 1) {
+      if (DiskSpace.insist(target, temporary::moveHome) && overwrites && ++replaced == 1) {
         session.tell(
             "%s has replaced %s, which was written while the job ran: do several items have that --output?"
                 .formatted(new WorkItem(result.index(), result.item()), target));
       }
       if (result.file().isSent()) {
-        waiting.remove();
+        temporary.remove();
       }
     } catch (NoSuchFileException e) {
       throw GleanerException.permanent(
           ("The file %s, which worker %s has written for %s, is not here: collect the results where"
                   + " its folder is seen, or start workers with --send-output.")
               .formatted(
-                  waiting.path(), result.worker(), new WorkItem(result.index(), result.item())),
+                  temporary.path(), result.worker(), new WorkItem(result.index(), result.item())),
           e);
     } catch (IOException e) {
       throw FileErrors.writing(target, e);
     }
   }
 
-  /** A worker elsewhere may only name what is below the current folder. */
+  /** Writes a file that a remote worker has sent. Its path must be inside the current folder. */
   private static void receive(OutputFile file, PrivateFile to) throws IOException {
     if (!to.target().normalize().startsWith(Path.of("").toAbsolutePath())) {
       throw GleanerException.permanent(
@@ -116,8 +121,11 @@ final class OutputFileMover {
         });
   }
 
-  /** Whether a file was written since the Job began: by another item, as far as can be known. */
-  private boolean isOfThisJob(Path target) throws IOException {
+  /**
+   * Returns whether a file was modified after the Job was created, which suggests that another item
+   * wrote it.
+   */
+  private boolean wasWrittenDuringJob(Path target) throws IOException {
     if (!Files.exists(target)) {
       return false;
     }
@@ -125,7 +133,10 @@ final class OutputFileMover {
     return Files.getLastModifiedTime(target).toMillis() >= openedAt;
   }
 
-  /** Removes what attempts at items have left whose results are kept. */
+  /**
+   * Removes the temporary files of all attempts at these items, whose results must already be
+   * logged.
+   */
   void clean(List<ItemResult> results) {
     for (ItemResult result : results) {
       if (result.file().isThere()) {
@@ -135,7 +146,10 @@ final class OutputFileMover {
     }
   }
 
-  /** Says what is to be said in the end; if the Job is {@code over}, nothing of it stays. */
+  /**
+   * Reports how many items were skipped and how many files were overwritten. If the Job is {@code
+   * over}, also removes its remaining temporary files.
+   */
   void finish(boolean over) {
     if (upToDate > 0) {
       session.tell("up to date, and so not run: " + Texts.count(upToDate, "item") + ".");

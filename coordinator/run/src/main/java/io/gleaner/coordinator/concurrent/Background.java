@@ -9,27 +9,34 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Threads that do not keep the program from ending. */
+/** Runs tasks on daemon threads, which do not prevent the program from exiting. */
 public final class Background {
   private Background() {}
 
-  /** Begins a task; {@code failed} hears on its thread what it ends with, but for a stop. */
+  /**
+   * Starts a task. If it throws anything but a {@link StoppedException}, {@code failed} is called
+   * with the exception on the task's thread.
+   */
   public static Thread run(String name, Runnable task, Consumer<RuntimeException> failed) {
-    // An input that waits for its next item cannot be interrupted: the program ends without it.
+    // A read that is blocked on the input cannot be interrupted, so the program must be able to
+    // exit without this thread.
     return DaemonThreads.start(
         name,
         () -> {
           try {
             task.run();
           } catch (StoppedException e) {
-            // As asked.
+            // The task was asked to stop, which is not a failure.
           } catch (RuntimeException e) {
             failed.accept(e);
           }
         });
   }
 
-  /** Does something again and again with a pause before each time, until it is to stop. */
+  /**
+   * Runs a task repeatedly on a new thread, with a pause before each run, until {@code until} is
+   * requested.
+   */
   public static void repeat(String name, Duration pause, StopSignal until, Runnable task) {
     DaemonThreads.start(
         name,
@@ -40,14 +47,17 @@ public final class Background {
         });
   }
 
-  /** Begins a task whose end {@link #result} waits for. */
+  /** Starts a task on a new thread. Use {@link #result} to wait for it. */
   public static <T extends @Nullable Object> Future<T> begin(String name, Callable<T> task) {
     FutureTask<T> future = new FutureTask<>(task);
     DaemonThreads.start(name, future);
     return future;
   }
 
-  /** What a task has come to; throws what it failed with, or a {@link StoppedException}. */
+  /**
+   * Waits for a task and returns its result. Rethrows the task's exception, or throws {@link
+   * StoppedException} if the calling thread is interrupted.
+   */
   public static <T extends @Nullable Object> T result(Future<T> task) {
     try {
       return task.get();
@@ -59,11 +69,14 @@ public final class Background {
     }
   }
 
-  /** Waits for a thread, for ever with zero; an interrupt is a {@link StoppedException}. */
-  public static void join(@Nullable Thread thread, Duration longest) {
+  /**
+   * Waits for a thread to end; a timeout of zero means no limit. Throws {@link StoppedException} if
+   * the calling thread is interrupted.
+   */
+  public static void join(@Nullable Thread thread, Duration timeout) {
     try {
       if (thread != null) {
-        thread.join(longest.toMillis());
+        thread.join(timeout.toMillis());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

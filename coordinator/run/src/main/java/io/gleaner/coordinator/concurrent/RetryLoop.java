@@ -8,16 +8,22 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Tries again what failed for now, ever more slowly, until it works or the work is to stop. Tells
- * the person once that it does, unless the next try mends it, or a full disk is the reason, which
- * is told already. Loops that wait for the same server tell once between them.
+ * Retries a call after transient errors, with exponential backoff, until it succeeds or the work is
+ * stopped.
+ *
+ * <p>The user is notified once per outage, even if several loops wait for the same server. There is
+ * no notice if a quick retry succeeds, or if the cause is a full disk, which has already been
+ * reported.
  */
 public record RetryLoop(StopToken stopToken, Consumer<String> notices) {
   private static final Duration FIRST_DELAY = Duration.ofMillis(100);
-  private static final Duration UNTOLD = Duration.ofMillis(200);
-  private static final long LONGEST_DELAY_MILLIS = 2_000;
+  private static final Duration MAX_SILENT_DELAY = Duration.ofMillis(200);
+  private static final long MAX_DELAY_MILLIS = 2_000;
 
-  /** Calls until there is an answer, another error, or a {@link StoppedException}. */
+  /**
+   * Returns the call's result, retrying after transient errors. Rethrows any other error, and
+   * throws {@link StoppedException} if the work is stopped.
+   */
   public <T> T insist(Supplier<T> call) {
     Duration delay = FIRST_DELAY;
     boolean explained = false;
@@ -34,15 +40,15 @@ public record RetryLoop(StopToken stopToken, Consumer<String> notices) {
           if (e.kind() != ErrorKind.TRANSIENT) {
             throw e;
           }
-          // What was asked to stop need not tell anybody.
+          // Check for a stop first, because work that is stopping need not report an outage.
           stopToken.goOnOrThrow(Duration.ZERO);
           explained |= DiskSpace.isAwaited();
-          if (outage == null && !explained && delay.compareTo(UNTOLD) > 0) {
+          if (outage == null && !explained && delay.compareTo(MAX_SILENT_DELAY) > 0) {
             outage = Outage.join(e, notices);
           }
         }
         stopToken.goOnOrThrow(delay);
-        delay = Duration.ofMillis(Math.min(2 * delay.toMillis(), LONGEST_DELAY_MILLIS));
+        delay = Duration.ofMillis(Math.min(2 * delay.toMillis(), MAX_DELAY_MILLIS));
       }
     } finally {
       if (outage != null) {
@@ -51,7 +57,10 @@ public record RetryLoop(StopToken stopToken, Consumer<String> notices) {
     }
   }
 
-  /** The same for what has no answer. */
+  /**
+   * Runs a call that has no result, retrying after transient errors until it succeeds or the work
+   * is stopped.
+   */
   public void insistOn(Runnable call) {
     var unused =
         insist(

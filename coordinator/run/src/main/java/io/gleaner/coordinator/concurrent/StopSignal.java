@@ -4,36 +4,38 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The pacing of a program: waits on the clock, and stops when asked to, for good. */
+/**
+ * A {@link StopToken} that waits in real time. Once a stop has been requested, it stays requested.
+ */
 public final class StopSignal implements StopToken {
   private final CountDownLatch requested = new CountDownLatch(1);
-  private final long began = System.nanoTime();
-  private final long longestNanos;
+  private final long startNanos = System.nanoTime();
+  private final long timeoutNanos;
 
-  /** Comes only when it is requested. */
+  /** Creates a signal that fires only when {@link #request} is called. */
   public StopSignal() {
-    longestNanos = Long.MAX_VALUE;
+    timeoutNanos = Long.MAX_VALUE;
   }
 
-  /** Comes by itself after so long. */
-  public StopSignal(Duration longest) {
-    longestNanos = TimeUnit.NANOSECONDS.convert(longest);
+  /** Creates a signal that also fires by itself after a timeout. */
+  public StopSignal(Duration timeout) {
+    timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
   }
 
-  /** Ends every pause, now and later. */
+  /** Requests the stop, which ends all current and future pauses at once. */
   public void request() {
     requested.countDown();
   }
 
-  /** Whether it was asked to stop. */
+  /** Returns whether a stop was requested or the timeout has passed. */
   public boolean requested() {
-    return requested.getCount() == 0 || left() <= 0;
+    return requested.getCount() == 0 || remainingNanos() <= 0;
   }
 
   @Override
   public boolean pause(Duration duration) {
     try {
-      long nanos = duration.isZero() ? 0 : Math.min(duration.toNanos(), left());
+      long nanos = duration.isZero() ? 0 : Math.min(duration.toNanos(), remainingNanos());
       return (nanos == 0 || !requested.await(nanos, TimeUnit.NANOSECONDS)) && !requested();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -41,7 +43,7 @@ public final class StopSignal implements StopToken {
     }
   }
 
-  private long left() {
-    return longestNanos - (System.nanoTime() - began);
+  private long remainingNanos() {
+    return timeoutNanos - (System.nanoTime() - startNanos);
   }
 }

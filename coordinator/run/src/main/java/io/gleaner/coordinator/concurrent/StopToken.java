@@ -2,10 +2,15 @@ package io.gleaner.coordinator.concurrent;
 
 import java.time.Duration;
 
-/** How a loop waits: for real in a program, by hand in a test. Safe for several threads. */
+/**
+ * Lets a loop wait between rounds and learn when it should stop. Tests use implementations that do
+ * not really wait. Implementations must be thread-safe.
+ */
 @FunctionalInterface
 public interface StopToken {
-  /** Waits for so long, with zero not at all; false once the work is to stop. */
+  /**
+   * Waits for the duration, or not at all if it is zero. Returns false once the work should stop.
+   */
   boolean pause(Duration duration);
 
   default void goOnOrThrow(Duration duration) {

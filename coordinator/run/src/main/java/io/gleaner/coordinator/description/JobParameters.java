@@ -15,18 +15,25 @@ import java.util.Objects;
 import java.util.StringJoiner;
 
 /**
- * What makes a Job this Job to the ledger, in one JSON text: it is not resumed with another.
- * Without a mapper, which would be a twentieth of a short run.
+ * Builds the JSON text that the ledger stores to identify a Job. A Job cannot be resumed with
+ * different parameters. The text is built by hand because starting a Jackson mapper would take
+ * about 5% of a short run.
  */
 public final class JobParameters {
   private JobParameters() {}
 
-  /** Of a Job whose workers are started elsewhere. */
+  /**
+   * Returns the parameters of a Job whose workers are started separately, so that its command is
+   * unknown.
+   */
   public static String text(ItemFormat format) {
     return items(format).toString();
   }
 
-  /** Of a Job with its workers; the command is not looked at for a Java handler. */
+  /**
+   * Returns the parameters of a Job including its handler. The command is ignored for a Java
+   * handler.
+   */
   public static String text(ItemFormat format, HandlerSettings handler, List<Bytes> command) {
     StringJoiner json = items(format);
     if (handler.classpath() != null) {

@@ -13,9 +13,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * A locked file with a buffered end. Nothing is in the file before {@link #flush}, nothing survives
- * a power cut before {@link #sync}. A full disk is waited for. Not thread-safe. Interrupting a
- * thread inside closes the file.
+ * An exclusively locked file with buffered appends. Data is only sure to be in the file after
+ * {@link #flush}, and to survive a power cut after {@link #sync}. If the disk is full, writes wait
+ * for space. The class is not thread-safe, and interrupting a thread during a call closes the file.
  */
 public final class AppendChannel implements Closeable {
   private final Path path;
@@ -25,10 +25,15 @@ public final class AppendChannel implements Closeable {
 
   private long changes;
 
-  /** How many of the changes are durable; at first not even what earlier runs have written. */
+  /**
+   * The number of changes that are durable. It starts at -1, because even data from earlier runs
+   * may not have been synced.
+   */
   private long synced = -1;
 
-  /** Opens or creates the file; refuses one that is not regular, or that another process uses. */
+  /**
+   * Opens or creates the file. Throws if it is not a regular file, or if another run has locked it.
+   */
   public AppendChannel(Path path) {
     if (Files.exists(path) && !Files.isRegularFile(path)) {
       String kind = Files.isDirectory(path) ? "it is a folder" : "it is a pipe or a device";
@@ -56,34 +61,34 @@ public final class AppendChannel implements Closeable {
         return;
       }
     } catch (OverlappingFileLockException e) {
-      // Held by this very process: as wrong as by another.
+      // This process holds the lock already, which is the same error as another process holding it.
     }
-    // Of a second coordinator that takes over while the first has not ended yet, too.
+    // The error is transient, because a second coordinator may be taking over while the first is
+    // still exiting.
     throw GleanerException.unreachable(
         path + " is in use by another run. Wait for it to end, or name another file.", null);
   }
 
-  /** The file. */
   public Path path() {
     return path;
   }
 
-  /** For reading what was flushed. */
+  /** Returns the underlying channel, for reading data that has been flushed. */
   public FileChannel channel() {
     return channel;
   }
 
-  /** For reading its lines, as far as they were flushed. */
+  /** Returns a reader of the flushed lines, starting at a byte offset. */
   public LineReader lines(long from) {
     return new LineReader(path, channel, from);
   }
 
-  /** The length of the file in bytes once everything appended so far is flushed. */
+  /** Returns the length of the file in bytes, including data that is still in the buffer. */
   public long length() {
     return written + buffer.position();
   }
 
-  /** Appends all of it or, where it throws, nothing: then others may follow. */
+  /** Appends all parts. If it throws, nothing was appended and the file can still be used. */
   public void append(byte[]... parts) {
     long before = length();
     for (byte[] part : parts) {
@@ -91,12 +96,12 @@ public final class AppendChannel implements Closeable {
     }
   }
 
-  /** The same with the first {@code size} bytes of an array. */
+  /** Appends the first {@code size} bytes of an array. If it throws, nothing was appended. */
   public void append(byte[] bytes, int size) {
     put(bytes, size, length());
   }
 
-  private void put(byte[] bytes, int size, long undoneTo) {
+  private void put(byte[] bytes, int size, long rollbackLength) {
     changes++;
     try {
       for (int at = 0; at < size; ) {
@@ -108,12 +113,14 @@ public final class AppendChannel implements Closeable {
         at += piece;
       }
     } catch (RuntimeException e) {
-      truncate(undoneTo);
+      truncate(rollbackLength);
       throw e;
     }
   }
 
-  /** Hands everything over to the operating system: it survives a kill of this process. */
+  /**
+   * Writes the buffer to the operating system, so that the data survives a kill of this process.
+   */
   public void flush() {
     buffer.flip();
     try {
@@ -123,12 +130,13 @@ public final class AppendChannel implements Closeable {
     } catch (IOException e) {
       throw FileErrors.writing(path, e);
     } finally {
-      // After a failure exactly what is not in the file stays: nothing may be written twice.
+      // After a failure, the buffer keeps exactly the unwritten bytes, so that nothing is written
+      // twice.
       buffer.compact();
     }
   }
 
-  /** Writes over what is there already, or in the buffer. */
+  /** Overwrites bytes that were appended earlier, starting at byte offset {@code at}. */
   public void overwrite(long at, byte[] bytes) {
     flush();
     changes++;
@@ -142,12 +150,15 @@ public final class AppendChannel implements Closeable {
     }
   }
 
-  /** Hands everything over to the disk: it survives a power cut. */
+  /** Flushes the buffer and forces the data to disk, so that it survives a power cut. */
   public void sync() {
     beginSync().run();
   }
 
-  /** The same, but the wait is returned: one other thread may do it, while more is appended. */
+  /**
+   * Flushes the buffer, and returns a task that forces the data to disk. One other thread may run
+   * that task while more data is appended.
+   */
   public Runnable beginSync() {
     flush();
     long seen = changes;
@@ -166,7 +177,10 @@ public final class AppendChannel implements Closeable {
     };
   }
 
-  /** Makes the names in it durable too: a new file can be gone although its content was synced. */
+  /**
+   * Forces a folder's entries to disk. Without this, a power cut can lose a new file even though
+   * its content was synced.
+   */
   public static void syncFolder(Path folder) {
     try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
       entries.force(true);
@@ -175,7 +189,7 @@ public final class AppendChannel implements Closeable {
     }
   }
 
-  /** Cuts off what was appended behind {@code length} bytes, in the file or in the buffer. */
+  /** Removes everything after the first {@code length} bytes, from both the file and the buffer. */
   public void truncate(long length) {
     if (length >= written) {
       buffer.position((int) (length - written));

@@ -7,30 +7,36 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a file system's exceptions into sentences for a person. */
+/** Converts file system exceptions into errors with readable messages. */
 public final class FileErrors {
   private FileErrors() {}
 
-  /** An error while writing {@code what}, as a missing permission; nothing mends itself. */
+  /**
+   * Returns a permanent error for a failure to write {@code what}, such as a missing permission.
+   */
   public static GleanerException writing(Object what, IOException cause) {
     return GleanerException.permanent(
         "Cannot write " + what + ": " + DiskSpace.reason(cause) + ".", cause);
   }
 
-  /** Whether nobody reads any more. The text is the C library's; Java has no other sign of it. */
+  /**
+   * Returns whether a write failed because the reader closed the pipe. Java shows this only through
+   * the C library's message text.
+   */
   public static boolean isBrokenPipe(IOException error) {
     String text = String.valueOf(error.getMessage());
-    return text.contains("Broken pipe") || text.equals(ofBrokenPipe());
+    return text.contains("Broken pipe") || text.equals(localizedBrokenPipeMessage());
   }
 
-  /** In the language that the C library speaks here. */
-  private static @Nullable String ofBrokenPipe() {
+  /** Provokes a broken pipe to learn the C library's message for it in the current locale. */
+  private static @Nullable String localizedBrokenPipeMessage() {
     try {
       Pipe pipe = Pipe.open();
       try (Pipe.SinkChannel sink = pipe.sink()) {
         pipe.source().close();
         while (true) {
-          // A command that is just being started has the other end for a moment.
+          // A child process that is just starting may briefly hold the read end, so keep writing
+          // until the write fails.
           sink.write(ByteBuffer.allocate(1 << 16));
         }
       }
@@ -39,13 +45,16 @@ public final class FileErrors {
     }
   }
 
-  /** An error while reading {@code what}, after it could be opened. */
+  /** Returns a permanent error for a failure to read {@code what} after it was opened. */
   public static GleanerException reading(Object what, IOException cause) {
     return GleanerException.permanent(
         "Cannot read " + what + ": " + DiskSpace.reason(cause) + ".", cause);
   }
 
-  /** {@code what} cannot even be opened: the person named the wrong thing or lacks a permission. */
+  /**
+   * Returns a configuration error for a failure to open {@code what}, which usually means a wrong
+   * path or a missing permission.
+   */
   public static GleanerException opening(Object what, IOException cause) {
     return GleanerException.configuration(
         "Cannot open " + what + ": " + DiskSpace.reason(cause) + ".", cause);

@@ -7,7 +7,10 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Reads lines of a file that others may append to. The last one counts once it has its newline. */
+/**
+ * Reads the lines of a file that another writer may be appending to. A line counts only once its
+ * newline has been written.
+ */
 public final class LineReader {
   private final Path file;
   private final FileChannel channel;
@@ -17,7 +20,7 @@ public final class LineReader {
   private long offset;
   private long end;
 
-  /** Reads from {@code start}, in bytes from the beginning of the file. */
+  /** Creates a reader that starts at byte offset {@code start}. */
   public LineReader(Path file, FileChannel channel, long start) {
     this.file = file;
     this.channel = channel;
@@ -25,7 +28,9 @@ public final class LineReader {
     this.end = start;
   }
 
-  /** Goes on at another line, without reading again what it has read round it. */
+  /**
+   * Moves to the line at byte offset {@code start}, reusing the buffer if it contains that offset.
+   */
   public void seek(long start) {
     long buffered = bufferEnd - buffer.limit();
     if (start >= buffered && start < bufferEnd) {
@@ -37,7 +42,10 @@ public final class LineReader {
     end = start;
   }
 
-  /** Goes to the next line; false if there is none, and none can be read here any more. */
+  /**
+   * Advances to the next complete line. Returns false if there is none; the reader must then be
+   * repositioned with {@link #seek} before further use.
+   */
   public boolean next() {
     offset = end;
     ByteArrayOutputStream found = new ByteArrayOutputStream();
@@ -72,30 +80,39 @@ public final class LineReader {
     return buffer.hasRemaining();
   }
 
-  /** The line without its newline; after the last one, what there is of another. */
+  /**
+   * Returns the current line without its newline. After {@link #next} has returned false, returns
+   * the incomplete last line, which may be empty.
+   */
   public byte[] line() {
     return line;
   }
 
-  /** Where the line begins. */
+  /** Returns the byte offset at which the current line begins. */
   public long offset() {
     return offset;
   }
 
-  /** Where it ends, and the next one begins. */
+  /** Returns the byte offset just after the last complete line that was read. */
   public long end() {
     return end;
   }
 
-  /** Whether it has zeros, as where a power cut kept a part of it from the disk. */
+  /**
+   * Returns whether the current line contains zero bytes, which a power cut can leave in place of
+   * unwritten data.
+   */
   public boolean hasZeros() {
     return new String(line, StandardCharsets.ISO_8859_1).indexOf(0) >= 0;
   }
 
-  /** Whether what stands behind the last line may be what is left of one that begins so. */
+  /**
+   * Returns whether the incomplete last line could be a partly written line that starts with {@code
+   * beginning}.
+   */
   public boolean isTorn(byte[] beginning) {
     for (int i = 0; i < line.length && i < beginning.length; i++) {
-      // File systems leave zeros where a power cut kept the data from the disk.
+      // After a power cut, file systems leave zeros in place of data that did not reach the disk.
       if (line[i] != beginning[i] && line[i] != 0) {
         return false;
       }

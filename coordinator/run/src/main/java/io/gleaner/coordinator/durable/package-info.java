@@ -1,4 +1,7 @@
-/** Append-only files that survive a kill: what was synced is there, and a torn end is cut off. */
+/**
+ * Append-only files that survive a crash: synced data is kept, and a partly written last record is
+ * removed.
+ */
 @NullMarked
 package io.gleaner.coordinator.durable;
 

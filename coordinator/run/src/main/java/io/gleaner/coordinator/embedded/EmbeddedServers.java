@@ -20,33 +20,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a Job has that was given no servers: a redis-server with its ledger and its queue, beside
- * this process, on a free loopback port with a password of its own. Every write is on disk, in the
- * Job's state folder, before it is answered: a run that was interrupted or killed goes on where it
- * was. Where the server ends by itself, as it does when its disk is full, it is started again on
- * the same port and data once there is room.
+ * Runs a private redis-server that holds the ledger and the queue of a Job for which the user
+ * configured no servers.
+ *
+ * <p>The server listens on a free loopback port and has a random password. It writes every change
+ * to the Job's state folder before it replies, so an interrupted or killed run can resume. If the
+ * server exits by itself, as it does when the disk is full, it is restarted with the same port and
+ * data once there is space.
  */
 public final class EmbeddedServers implements AutoCloseable {
-  // Made before any thread is: a level that is set while slf4j starts on another thread is lost.
+  // The logger is created before any thread starts, because a log level is lost if it is set while
+  // another thread initializes slf4j.
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedServers.class);
-  private static final int STARTS_TRIED = 10;
+  private static final int MAX_START_ATTEMPTS = 10;
   private static final int LINES_SHOWN = 5;
-  private static final Duration SILENCE_ALLOWED = Duration.ofSeconds(30);
-  private static final Duration POLL = Duration.ofMillis(5);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final StateFolder folder;
   private final StateLock lock;
   private final Path program;
   private final Map<String, String> env;
 
-  private final Thread keeper = DaemonThreads.named("embedded-redis").newThread(this::keepUp);
+  private final Thread supervisor =
+      DaemonThreads.named("embedded-redis").newThread(this::supervise);
   private RedisConfiguration configuration = RedisConfiguration.create();
 
-  /** {@link #start} sets it. */
+  /** The current server process. {@link #start} sets it before any use. */
   @SuppressWarnings("NullAway.Init")
   private volatile RedisProcess process;
 
-  private volatile @Nullable RuntimeException lost;
+  private volatile @Nullable RuntimeException fatalError;
 
   private EmbeddedServers(StateFolder folder, StateLock lock, Map<String, String> env) {
     this.folder = folder;
@@ -56,15 +60,16 @@ public final class EmbeddedServers implements AutoCloseable {
   }
 
   /**
-   * Starts the server on the folder's data, new or old, and waits until it has loaded them. One
-   * left over from an earlier run is stopped first. The caller must close what it gets; if this
-   * process is killed, the server ends with it all the same.
+   * Starts the server on the folder's data, and waits until it has loaded them. A server left over
+   * from an earlier run is stopped first. The caller must close the result, but the server also
+   * exits if this process is killed.
    *
-   * @param folder the Job's; made if it is not there
-   * @param env the environment, for the PATH
-   * @throws FolderInUseException if the Job is already running here
-   * @throws GleanerException configuration, if the folder or its data cannot be used or no Redis
-   *     runs on this machine; transient, if it does not come up
+   * @param folder the Job's state folder, which is created if necessary
+   * @param env the environment, used for its PATH
+   * @throws FolderInUseException if the Job is already running on this machine
+   * @throws GleanerException a configuration error if the folder or its data cannot be used or no
+   *     Redis is installed; a transient error if the process cannot be started or finds no free
+   *     port
    */
   public static EmbeddedServers start(StateFolder folder, Map<String, String> env) {
     folder.create();
@@ -72,7 +77,7 @@ public final class EmbeddedServers implements AutoCloseable {
     try {
       EmbeddedServers servers = new EmbeddedServers(folder, lock, env);
       servers.startFirst();
-      servers.keeper.start();
+      servers.supervisor.start();
       folder.write(Endpoints.EMBEDDED_FILE, servers.configuration.uri().toString());
       LOG.debug("The embedded servers are up: {}", servers.endpoints());
       return servers;
@@ -85,10 +90,10 @@ public final class EmbeddedServers implements AutoCloseable {
   private void startFirst() {
     RedisProcess.stopLeftOver(folder);
     folder.createFolder(RedisConfiguration.DATA);
-    keepLastLog();
-    for (int attempt = 1; attempt <= STARTS_TRIED; attempt++) {
+    rotateLog();
+    for (int attempt = 1; attempt <= MAX_START_ATTEMPTS; attempt++) {
       configuration.write(folder);
-      if (comesUp()) {
+      if (startAndAwaitReady()) {
         return;
       }
       // Another program may have taken the port in the moment between choosing and binding.
@@ -101,28 +106,30 @@ public final class EmbeddedServers implements AutoCloseable {
   }
 
   /**
-   * The servers of the Job's coordinator that runs on this machine now, for commands that look at
-   * it or take part in it.
+   * Returns the embedded servers of a run of the Job that is in progress on this machine, so that
+   * other commands can connect to them.
    *
-   * @return empty if none is running
-   * @throws GleanerException configuration, if the folder's record cannot be read
+   * @return empty if no such run is in progress
+   * @throws GleanerException a configuration error if the file with their address cannot be read
    */
   public static Optional<Endpoints> find(StateFolder folder) {
-    // Only the server that was recorded takes its random password.
+    // Only the recorded server accepts the random password, so another program on the same port is
+    // not mistaken for it.
     return Endpoints.embedded(folder)
         .filter(found -> RedisAnswer.of(found.ledger()) == RedisAnswer.READY);
   }
 
   /**
-   * Whether whoever started these servers still runs: they end with it, and never come back. Asks
-   * no server, so that one which only waits for something does not count as gone.
+   * Returns whether the process that started these servers is still running. They end with that
+   * process and never come back. No server is contacted, so one that is merely slow does not count
+   * as gone.
    */
   public static boolean remain(StateFolder folder, Endpoints servers) {
     return StateLock.isTaken(folder)
         && Endpoints.embedded(folder).filter(servers::equals).isPresent();
   }
 
-  /** Removes the folder of a Job that is not worth one, unless a coordinator runs there. */
+  /** Removes a state folder that is no longer needed, unless a coordinator is using it. */
   public static void forget(StateFolder folder) {
     if (folder.exists()) {
       try {
@@ -134,26 +141,29 @@ public final class EmbeddedServers implements AutoCloseable {
     }
   }
 
-  /** Where the servers are, with their passwords. */
+  /** Returns the addresses of the servers, including their passwords. */
   public Endpoints endpoints() {
     return new Endpoints(configuration.uri(), configuration.uri());
   }
 
-  /** Throws why the server has ended for good, if it has: not while it waits for room on a disk. */
+  /**
+   * Throws the reason if the server has exited and cannot be restarted. Does not throw while the
+   * restart is waiting for disk space.
+   */
   public void requireUp() {
-    RuntimeException reason = lost;
+    RuntimeException reason = fatalError;
     if (reason != null) {
       throw reason;
     }
   }
 
-  /** Stops the server: what it holds is on disk, and the next start finds it. */
+  /** Stops the server. Its data stays on disk for the next start. */
   @Override
   public void close() {
     folder.delete(Endpoints.EMBEDDED_FILE);
-    keeper.interrupt();
+    supervisor.interrupt();
     try {
-      keeper.join();
+      supervisor.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -164,34 +174,37 @@ public final class EmbeddedServers implements AutoCloseable {
     lock.close();
   }
 
-  private void keepUp() {
+  private void supervise() {
     try {
       while (true) {
         process.guard().waitFor();
         LOG.debug("The embedded Redis has ended; it is started again");
-        if (!DiskSpace.insist(folder.path(), this::startAgain)) {
+        if (!DiskSpace.insist(folder.path(), this::restart)) {
           throw notStarted(folder);
         }
       }
     } catch (InterruptedException e) {
-      // Closed.
+      // close() has interrupted this thread.
     } catch (IOException e) {
-      lost =
+      fatalError =
           GleanerException.configuration(
               "The embedded Redis has ended, and %s cannot be written: %s."
                   .formatted(folder.path(), e));
     } catch (RuntimeException e) {
-      lost = e;
+      fatalError = e;
     }
   }
 
-  /** Clients find it where it was. */
-  private boolean startAgain() throws IOException {
-    for (int attempt = 1; attempt <= STARTS_TRIED; attempt++) {
-      // Each time: it may have ended for want of room again.
+  /**
+   * Restarts the server on the same port, so that clients can reconnect. Returns false if every
+   * attempt fails.
+   */
+  private boolean restart() throws IOException {
+    for (int attempt = 1; attempt <= MAX_START_ATTEMPTS; attempt++) {
+      // Check before every attempt, because the server may have run out of disk space again.
       DiskSpace.require(folder.path());
       RedisProcess.stopLeftOver(folder);
-      if (comesUp()) {
+      if (startAndAwaitReady()) {
         return true;
       }
     }
@@ -199,19 +212,22 @@ public final class EmbeddedServers implements AutoCloseable {
     return false;
   }
 
-  /** Starts a server, and waits until it has loaded its data; false if it has ended instead. */
-  private boolean comesUp() {
+  /**
+   * Starts a server and waits until it has loaded its data. Returns false if it exits or does not
+   * answer in time.
+   */
+  private boolean startAndAwaitReady() {
     process = RedisProcess.start(folder, program, env);
-    StopSignal patience = new StopSignal(SILENCE_ALLOWED);
+    StopSignal timeout = new StopSignal(START_TIMEOUT);
     do {
       RedisAnswer answer = RedisAnswer.of(configuration.uri());
       if (answer == RedisAnswer.READY) {
         return true;
       }
       if (answer == RedisAnswer.LOADING) {
-        patience = new StopSignal(SILENCE_ALLOWED);
+        timeout = new StopSignal(START_TIMEOUT);
       }
-    } while (process.guard().isAlive() && patience.pause(POLL));
+    } while (process.guard().isAlive() && timeout.pause(POLL_INTERVAL));
     process.stop();
     if (Thread.currentThread().isInterrupted()) {
       throw GleanerException.unreachable("Interrupted while the embedded Redis started.", null);
@@ -219,7 +235,7 @@ public final class EmbeddedServers implements AutoCloseable {
     return false;
   }
 
-  private void keepLastLog() {
+  private void rotateLog() {
     Path log = folder.file(RedisConfiguration.LOG);
     try {
       Files.move(log, folder.file("redis.log.1"), StandardCopyOption.REPLACE_EXISTING);
@@ -241,7 +257,9 @@ public final class EmbeddedServers implements AutoCloseable {
             .formatted(folder.job(), folder.file(RedisConfiguration.LOG), last));
   }
 
-  /** Another process has servers in a Job's state folder, or is just starting or stopping them. */
+  /**
+   * Thrown when another process is running, starting or stopping servers in a Job's state folder.
+   */
   public static final class FolderInUseException extends GleanerException {
     private static final long serialVersionUID = 1L;
 

@@ -10,23 +10,26 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** What whoever listens on a port of this machine says to the greeting of a Redis. */
+/** The result of probing a local port with the Redis commands AUTH and PING. */
 enum RedisAnswer {
-  /** It is up, and the password is right. */
+  /** The server is ready and accepts the password. */
   READY,
-  /** It is reading its data. */
+  /** The server is still loading its data. */
   LOADING,
-  /** Nobody answers, the password is wrong, or it is no Redis. */
+  /** Nothing answers, the password is wrong, or the program on the port is not Redis. */
   NONE;
 
   private static final int TIMEOUT_MS = 2_000;
 
-  /** 127.0.0.1, on which the servers listen also where a machine prefers IPv6. */
+  /** Returns 127.0.0.1, on which the embedded server listens even if the machine prefers IPv6. */
   static InetAddress loopback() throws IOException {
     return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
   }
 
-  /** Asks. Without the ledger's driver, whose start would take longer than the server's. */
+  /**
+   * Probes a server. It uses a plain socket, because the ledger's Redis client takes longer to
+   * start than the server does.
+   */
   static RedisAnswer of(URI server) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(loopback(), server.getPort()), TIMEOUT_MS);

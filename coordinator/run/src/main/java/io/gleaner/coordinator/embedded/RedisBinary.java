@@ -18,32 +18,38 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds a redis-server that runs on this machine: one on the PATH, which the system keeps up to
- * date, or else that of a release.
+ * Finds a Redis server program that works on this machine. One on the PATH is preferred, because
+ * the system keeps it up to date. The fallback is the one bundled with a Gleaner release.
  */
 final class RedisBinary {
   private static final List<String> PROGRAMS = List.of("redis-server", "valkey-server");
 
-  /** Where {@code packaging/distribution/release} puts one, below {@code GLEANER_HOME}. */
-  private static final String RELEASED = "valkey/bin/valkey-server";
+  /**
+   * The path, relative to {@code GLEANER_HOME}, at which {@code packaging/distribution/release}
+   * bundles a server.
+   */
+  private static final String BUNDLED_SERVER = "valkey/bin/valkey-server";
 
-  /** Names the program that a Job's data are of, in its state folder. */
-  private static final String PROGRAM = "redis.program";
+  /** The file in a state folder that records which server program wrote the Job's data. */
+  private static final String PROGRAM_FILE = "redis.program";
 
-  /** Older ones have other files, and begin with an empty set where they find these. */
-  private static final Version OLDEST = Version.parse("7.0");
+  /**
+   * The minimum Redis version. Older versions use another file layout, and would ignore the data
+   * and start empty.
+   */
+  private static final Version MIN_VERSION = Version.parse("7.0");
 
   private static final Pattern VERSION = Pattern.compile("\\bv=(\\d+\\.\\d+)");
-  private static final long SECONDS_TO_ANSWER = 10;
+  private static final long VERSION_TIMEOUT_SECONDS = 10;
 
   private RedisBinary() {}
 
   /**
-   * The server for a Job's data, which are only sure to be understood by the one that wrote them:
-   * that one, as long as it is there.
+   * Returns the server program for a Job's data. The program that wrote the data is used for as
+   * long as it exists, because another may not be able to read them.
    *
-   * @param env for the PATH
-   * @throws GleanerException configuration, if there is none, with what to do
+   * @param env the environment, used for its PATH
+   * @throws GleanerException a configuration error with installation advice if no program is found
    */
   static Path forData(StateFolder folder, Map<String, String> env) {
     Path found =
@@ -51,9 +57,9 @@ final class RedisBinary {
                 lastUsed(folder),
                 PROGRAMS.stream().flatMap(name -> Executables.onPath(name, env).stream()),
                 Stream.ofNullable(env.get(WorkerProgram.HOME_VARIABLE))
-                    .map(home -> Path.of(home, RELEASED)))
+                    .map(home -> Path.of(home, BUNDLED_SERVER)))
             .flatMap(programs -> programs)
-            .filter(RedisBinary::runs)
+            .filter(RedisBinary::isUsable)
             .findFirst()
             .orElseThrow(
                 () ->
@@ -61,31 +67,31 @@ final class RedisBinary {
                         ("No redis-server or valkey-server %s or later is on the PATH. Install one"
                                 + " (Debian and Ubuntu: apt-get install redis-server; macOS: brew"
                                 + " install redis), or give --broker and --ledger.")
-                            .formatted(OLDEST)));
-    folder.write(PROGRAM, found.toString());
+                            .formatted(MIN_VERSION)));
+    folder.write(PROGRAM_FILE, found.toString());
     return found;
   }
 
   private static Stream<Path> lastUsed(StateFolder folder) {
     boolean data = Files.exists(folder.file(RedisConfiguration.DATA));
-    return data ? folder.note(PROGRAM).map(Path::of).stream() : Stream.empty();
+    return data ? folder.note(PROGRAM_FILE).map(Path::of).stream() : Stream.empty();
   }
 
-  private static boolean runs(Path program) {
+  private static boolean isUsable(Path program) {
     try {
       Process process =
           new ProcessBuilder(program.toString(), "--version").redirectErrorStream(true).start();
       process.getOutputStream().close();
-      if (!process.waitFor(SECONDS_TO_ANSWER, TimeUnit.SECONDS) || process.exitValue() != 0) {
+      if (!process.waitFor(VERSION_TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
         if (!process.isAlive() && process.exitValue() == ExitCode.INTERRUPTED.code()) {
           throw GleanerException.unreachable(program + " --version was interrupted.", null);
         }
         process.destroyForcibly();
         return false;
       }
-      String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      Matcher version = VERSION.matcher(said);
-      return version.find() && Version.parse(version.group(1)).compareTo(OLDEST) >= 0;
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      Matcher version = VERSION.matcher(output);
+      return version.find() && Version.parse(version.group(1)).compareTo(MIN_VERSION) >= 0;
     } catch (IOException e) {
       return false;
     } catch (InterruptedException e) {

@@ -11,24 +11,27 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /**
- * The configuration of one start of the embedded Redis. The file holds the password, so that no
- * process list shows it.
+ * The configuration for one start of the embedded Redis. The password is passed in a file, so that
+ * it does not appear in the process list.
  */
 record RedisConfiguration(int port, String password) {
-  /** The configuration file: its path also tells our server's process from any other. */
+  /**
+   * The name of the configuration file. Its path on a command line also identifies the Job's server
+   * process.
+   */
   static final String FILE = "redis.conf";
 
   static final String DATA = "redis";
 
   static final String LOG = "redis.log";
 
-  /** Holds the pid of the running server. */
+  /** The name of the file that holds the pid of the running server. */
   static final String PID = "redis.pid";
 
-  /** 192 bits: 32 characters of base64. */
+  /** A password has 192 random bits, which make 32 characters of base64. */
   private static final int PASSWORD_BYTES = 24;
 
-  /** One with a free port and a new password. */
+  /** Returns a configuration with a free port and a new password. */
   static RedisConfiguration create() {
     try (ServerSocket socket = new ServerSocket(0, 1, RedisAnswer.loopback())) {
       return new RedisConfiguration(socket.getLocalPort(), newPassword());
@@ -37,12 +40,15 @@ record RedisConfiguration(int port, String password) {
     }
   }
 
-  /** Where clients connect, with the password. */
+  /** Returns the URI that clients connect to, including the password. */
   URI uri() {
     return URI.create("redis://:%s@127.0.0.1:%s".formatted(password, port));
   }
 
-  /** Of letters, digits, '-' and '_': it needs no encoding in a URI or a file. */
+  /**
+   * Returns a random password of letters, digits, '-' and '_', which needs no escaping in a URI or
+   * a file.
+   */
   static String newPassword() {
     byte[] random = new byte[PASSWORD_BYTES];
     new SecureRandom().nextBytes(random);
@@ -60,11 +66,13 @@ record RedisConfiguration(int port, String password) {
             "port " + port,
             "requirepass " + password,
             "daemonize no",
-            // Its process must be found by this file's name on the command line.
+            // Keep the original command line, because the process is recognized by this file's path
+            // in it.
             "set-proc-title no",
             "dir " + quoted(folder.file(DATA)),
             "logfile " + quoted(folder.file(LOG)),
-            // It looks for SIGTERM only so often, and each run waits for its end.
+            // Redis checks for SIGTERM only this many times a second, and every run waits for it to
+            // exit.
             "hz 100",
             "appendonly yes",
             "appendfsync always",
@@ -76,7 +84,7 @@ record RedisConfiguration(int port, String password) {
     folder.write(FILE, text + "\n");
   }
 
-  /** Redis reads \xHH in a quoted word, so that any path can be named. */
+  /** Quotes a path for redis.conf. Redis decodes \xHH inside quotes, so any path can be written. */
   private static String quoted(Path path) {
     StringBuilder quoted = new StringBuilder("\"");
     for (byte b : path.toString().getBytes(StandardCharsets.UTF_8)) {

@@ -17,25 +17,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A redis-server under its guard: a small shell script in a session of its own, which Ctrl-C at the
- * terminal does not reach, and which ends the server when this process is gone, even by kill -9.
+ * A redis-server process and its guard. The guard is a small shell script that stops the server
+ * when this process ends, even after kill -9. It runs in its own session, so Ctrl-C in the terminal
+ * does not reach it.
  *
- * @param pid the server's
+ * @param pid the process id of the server, not of the guard
  */
 record RedisProcess(Process guard, long pid) {
   private static final String GUARD = PackagedFile.text(RedisProcess.class, "redis-guard.sh");
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
-  private static final Duration POLL = Duration.ofMillis(10);
+  private static final Duration LEFTOVER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  /** Between TERM and KILL. */
+  /** How many seconds the server gets to exit after SIGTERM, before it is sent SIGKILL. */
   private static final long STOP_SECONDS = 15;
 
   /**
-   * Starts a server with the configuration that was written to the folder.
+   * Starts a server with the configuration file in the folder.
    *
-   * @param env for the PATH, on which setsid is looked for
-   * @throws GleanerException transient, if no process can be started
+   * @param env the environment, whose PATH is searched for setsid
+   * @throws GleanerException a transient error if the process cannot be started
    */
   static RedisProcess start(StateFolder folder, Path program, Map<String, String> env) {
     List<String> command = new ArrayList<>(WorkerProgram.ownSession(env));
@@ -53,11 +54,11 @@ record RedisProcess(Process guard, long pid) {
         new ProcessBuilder(command)
             .directory(folder.path().toFile())
             .redirectError(ProcessBuilder.Redirect.DISCARD);
-    // The coordinator's environment may hold secrets that are none of Redis' business.
+    // The coordinator's environment may hold secrets that Redis does not need.
     builder.environment().keySet().retainAll(List.of("PATH", "LANG", "LC_ALL", "TMPDIR"));
     try {
       Process guard = builder.start();
-      // Not closed: that would not matter to the guard, which writes this one line.
+      // The guard prints only this one line, so the stream can stay open.
       String pid = guard.inputReader(StandardCharsets.UTF_8).readLine();
       if (pid == null) {
         guard.destroyForcibly();
@@ -71,15 +72,15 @@ record RedisProcess(Process guard, long pid) {
   }
 
   /**
-   * Stops a server that an earlier coordinator of the same folder left running, since its guard was
-   * killed too or is still about to stop it, and waits until it is gone: two servers on the same
-   * data would destroy it. The folder's lock must be held.
+   * Stops a server that an earlier coordinator left running in this folder, and waits until it has
+   * exited, because two servers would corrupt the data. A server is left over if its guard was
+   * killed too, or has not stopped it yet. The caller must hold the folder's lock.
    *
-   * @throws GleanerException configuration, if it cannot be stopped
+   * @throws GleanerException a configuration error if the server cannot be stopped
    */
   static void stopLeftOver(StateFolder folder) {
-    if (!goneBy(ProcessHandle::destroy, folder)
-        && !goneBy(ProcessHandle::destroyForcibly, folder)) {
+    if (!signalLeftOverAndWait(ProcessHandle::destroy, folder)
+        && !signalLeftOverAndWait(ProcessHandle::destroyForcibly, folder)) {
       throw GleanerException.configuration(
           "A Redis of an earlier run of Job %s cannot be stopped: kill process %s."
               .formatted(folder.job(), leftOver(folder).map(ProcessHandle::pid).orElse(-1L)));
@@ -87,7 +88,10 @@ record RedisProcess(Process guard, long pid) {
     folder.delete(RedisConfiguration.PID);
   }
 
-  /** The recorded process, if it still is our server: a pid may have passed to another program. */
+  /**
+   * Returns the process in the pid file if it is still this folder's server. Another program may
+   * have reused the pid.
+   */
   private static Optional<ProcessHandle> leftOver(StateFolder folder) {
     String configuration = folder.file(RedisConfiguration.FILE).toString();
     return StateLock.process(folder, RedisConfiguration.PID)
@@ -95,14 +99,14 @@ record RedisProcess(Process guard, long pid) {
   }
 
   /**
-   * Signals it and waits for its end. Not for that of its entry: where process 1 takes no care of
-   * orphans, as in many containers, that stays for ever, though with an empty command line.
+   * Signals the leftover server, and returns whether it exited in time. A zombie, which has an
+   * empty command line, counts as exited: in many containers process 1 never reaps orphans.
    */
-  private static boolean goneBy(Consumer<ProcessHandle> signal, StateFolder folder) {
+  private static boolean signalLeftOverAndWait(Consumer<ProcessHandle> signal, StateFolder folder) {
     leftOver(folder).ifPresent(signal);
-    StopSignal patience = new StopSignal(PATIENCE);
+    StopSignal timeout = new StopSignal(LEFTOVER_TIMEOUT);
     while (leftOver(folder).isPresent()) {
-      if (!patience.pause(POLL)) {
+      if (!timeout.pause(POLL_INTERVAL)) {
         return false;
       }
     }
@@ -110,19 +114,19 @@ record RedisProcess(Process guard, long pid) {
   }
 
   /**
-   * Stops the server, which loses nothing: every write is on disk already.
+   * Stops the server. No data is lost, because every write is already on disk.
    *
-   * @return whether it has ended when it was asked to, and not been killed
+   * @return true if it exited after SIGTERM, false if it had to be killed
    */
   boolean stop() {
-    boolean ended = endsBy(ProcessHandle::destroy);
+    boolean ended = signalAndWait(ProcessHandle::destroy);
     if (!ended) {
-      endsBy(ProcessHandle::destroyForcibly);
+      signalAndWait(ProcessHandle::destroyForcibly);
     }
     return ended;
   }
 
-  private boolean endsBy(Consumer<ProcessHandle> signal) {
+  private boolean signalAndWait(Consumer<ProcessHandle> signal) {
     // Once the guard has ended, the pid may be another program's.
     ProcessHandle.of(pid).filter(server -> guard.isAlive()).ifPresent(signal);
     try {

@@ -11,36 +11,43 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A living coordinator's right to run a Job in a folder; the system takes it from a dead one. */
-record StateLock(StateFolder folder, Path place, FileChannel channel) implements AutoCloseable {
+/**
+ * A file lock that gives one coordinator exclusive use of a state folder. The operating system
+ * releases it if the process dies.
+ */
+record StateLock(StateFolder folder, Path realPath, FileChannel channel) implements AutoCloseable {
   private static final String LOCK = "lock";
-  // Not in the lock file itself: closing any handle of that file would give up the lock (fcntl).
+  // The pid has its own file, because closing any handle of the lock file would release the lock
+  // (fcntl).
   private static final String OWNER = "coordinator.pid";
 
-  /** The folders locked by this process: to open the file of one again would give up its lock. */
+  /**
+   * The folders that this process has locked. Opening and closing a lock file a second time would
+   * release its lock.
+   */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
   /**
-   * Takes the lock of a folder that exists.
+   * Locks an existing folder.
    *
-   * @throws FolderInUseException if a living coordinator has it
-   * @throws GleanerException configuration, if files cannot be locked there
+   * @throws FolderInUseException if a running coordinator holds the lock
+   * @throws GleanerException a configuration error if files cannot be locked there
    */
   static synchronized StateLock take(StateFolder folder) {
     try {
-      Path place = folder.path().toRealPath();
-      if (HELD.contains(place)) {
-        throw taken(folder);
+      Path realPath = folder.path().toRealPath();
+      if (HELD.contains(realPath)) {
+        throw alreadyRunning(folder);
       }
       FileChannel channel =
           FileChannel.open(folder.file(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       if (channel.tryLock() == null) {
         channel.close();
-        throw taken(folder);
+        throw alreadyRunning(folder);
       }
-      HELD.add(place);
+      HELD.add(realPath);
       folder.write(OWNER, ProcessHandle.current().pid() + "\n");
-      return new StateLock(folder, place, channel);
+      return new StateLock(folder, realPath, channel);
     } catch (IOException e) {
       throw GleanerException.configuration(
           "The state folder %s cannot be locked (%s): set XDG_STATE_HOME to a local disk."
@@ -49,12 +56,15 @@ record StateLock(StateFolder folder, Path place, FileChannel channel) implements
     }
   }
 
-  /** Whether a living coordinator has a folder's lock, by the pid that it has left there. */
+  /**
+   * Returns whether a running coordinator holds a folder's lock, judging by the pid that it
+   * recorded there.
+   */
   static boolean isTaken(StateFolder folder) {
     return process(folder, OWNER).filter(ProcessHandle::isAlive).isPresent();
   }
 
-  /** The process whose pid is in a file of the folder. */
+  /** Returns the process whose pid is stored in a file of the folder, if that process exists. */
   static Optional<ProcessHandle> process(StateFolder folder, String file) {
     Optional<String> pid = folder.note(file).filter(text -> text.matches("[0-9]{1,18}"));
     return pid.map(Long::parseLong).flatMap(ProcessHandle::of);
@@ -65,13 +75,13 @@ record StateLock(StateFolder folder, Path place, FileChannel channel) implements
     try (channel) {
       folder.delete(OWNER);
     } catch (IOException e) {
-      // Closed it is all the same, and the lock with it.
+      // The channel is closed despite the error, and that releases the lock.
     } finally {
-      HELD.remove(place);
+      HELD.remove(realPath);
     }
   }
 
-  private static GleanerException taken(StateFolder folder) {
+  private static GleanerException alreadyRunning(StateFolder folder) {
     String owner = folder.note(OWNER).map(" (pid %s)"::formatted).orElse("");
     return new FolderInUseException(
         "Job %s is already running here%s: wait for it, or take another --job name."

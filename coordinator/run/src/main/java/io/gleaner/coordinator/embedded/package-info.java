@@ -1,6 +1,6 @@
 /**
- * What a run has that was given no servers: a Redis beside the coordinator, on a loopback port,
- * with its data in the Job's state folder.
+ * The embedded Redis that a run starts when no servers are configured. It listens on a loopback
+ * port and keeps its data in the Job's state folder.
  */
 @NullMarked
 package io.gleaner.coordinator.embedded;

@@ -11,18 +11,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs items into {@link Chunk}s on their way to the queue. Where they are too large together, or
- * the input does not bring them in time, they go alone. A filler that resumes may make another
- * choice: the ledger sees to it that no item is run by both.
+ * Groups consecutive items into {@link Chunk}s before publishing them. Items are published singly
+ * if a chunk would be too large or the input is too slow to fill it. A resumed run may group the
+ * items differently; the ledger ensures that no item runs both singly and in a chunk.
  */
 final class ChunkingPublisher implements ItemPublisher {
-  /** So many items go alone at first, fewer of tiny chunks: few are best spread one by one. */
-  private static final long ALONE = 1024;
+  /**
+   * How many items at the start of a Job are published singly, so that a small Job spreads evenly
+   * over the workers. The number is lower for small chunk sizes.
+   */
+  private static final long UNCHUNKED_ITEMS = 1024;
 
-  private static final int MOST_BYTES = 512 << 10;
+  private static final int MAX_CHUNK_BYTES = 512 << 10;
 
-  /** Longer than the filler itself stands still, for a disk or a processor of a busy machine. */
-  private static final Duration PATIENCE = Duration.ofMillis(250);
+  /**
+   * How long an incomplete chunk waits for more items, at least. It is longer than the filler
+   * usually stalls for disk or CPU on a busy machine.
+   */
+  private static final Duration LINGER = Duration.ofMillis(250);
 
   private final ItemPublisher publisher;
   private final int size;
@@ -38,13 +44,16 @@ final class ChunkingPublisher implements ItemPublisher {
     this.size = size;
   }
 
-  /** Takes over another publisher, to give it chunks of so many items; with 0 it stays as it is. */
+  /**
+   * Wraps a publisher so that it publishes chunks of {@code size} items. Returns it unchanged if
+   * the size is 0.
+   */
   static ItemPublisher of(ItemPublisher publisher, int size) {
     if (size == 0) {
       return publisher;
     }
     ChunkingPublisher chunking = new ChunkingPublisher(publisher, size);
-    Background.repeat("filler-patience", PATIENCE, chunking.closed, chunking::hurry);
+    Background.repeat("filler-patience", LINGER, chunking.closed, chunking::publishIfStale);
     return chunking;
   }
 
@@ -53,11 +62,11 @@ final class ChunkingPublisher implements ItemPublisher {
     throwFailure();
     long index = item.index();
     boolean follows = !chunk.isEmpty() && index == chunk.get(chunk.size() - 1).index() + 1;
-    boolean begins = index >= Math.min(ALONE, (long) size * size) && index % size == 0;
-    if (begins || !follows || bytes + item.body().size() > MOST_BYTES) {
-      publishAlone();
+    boolean begins = index >= Math.min(UNCHUNKED_ITEMS, (long) size * size) && index % size == 0;
+    if (begins || !follows || bytes + item.body().size() > MAX_CHUNK_BYTES) {
+      publishSingly();
     }
-    if (chunk.isEmpty() && (!begins || item.body().size() > MOST_BYTES)) {
+    if (chunk.isEmpty() && (!begins || item.body().size() > MAX_CHUNK_BYTES)) {
       publisher.publish(item);
       return;
     }
@@ -74,8 +83,8 @@ final class ChunkingPublisher implements ItemPublisher {
     whole.forEach(this::publish);
   }
 
-  /** What there is of a chunk goes alone. */
-  private void publishAlone() {
+  /** Publishes the items of the incomplete chunk as single messages. */
+  private void publishSingly() {
     chunk.forEach(publisher::publish);
     clear();
   }
@@ -85,14 +94,16 @@ final class ChunkingPublisher implements ItemPublisher {
     bytes = 0;
   }
 
-  /** Sends on what has waited since the last look. */
-  private synchronized void hurry() {
+  /**
+   * Publishes the incomplete chunk's items singly if it was already waiting at the previous call.
+   */
+  private synchronized void publishIfStale() {
     WorkItem first = chunk.isEmpty() ? null : chunk.get(0);
     if (first != null && first.equals(waiting) && failure == null) {
       try {
-        publishAlone();
+        publishSingly();
       } catch (RuntimeException e) {
-        // Whoever publishes next hears of it.
+        // The next call of publish or flush throws this exception.
         failure = e;
       }
     }
@@ -113,7 +124,7 @@ final class ChunkingPublisher implements ItemPublisher {
   @Override
   public synchronized void flush() {
     throwFailure();
-    publishAlone();
+    publishSingly();
     publisher.flush();
   }
 

@@ -31,16 +31,19 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills an opened Job from an input: goes on where an earlier run stopped, seals at the end. Killed
- * at any point, another filler with the same input carries on; an item may then be published twice,
- * which is harmless, and is never left out.
+ * Publishes the items of an input to an open Job's queue, and then seals the Job, which fixes its
+ * number of items.
+ *
+ * <p>Progress is recorded in the ledger as a high-water mark: the number of items that the broker
+ * has confirmed. If the process is killed, another filler with the same input resumes from the
+ * mark. An item may then be published twice, which is harmless, but is never skipped.
  */
 public final class Filler {
-  private static final Duration AUDIT_EVERY = Duration.ofSeconds(1);
-  private static final String GONE = "The queue was gone. It was made again, and %s";
-  private static final long MARKED_AT_ONCE = 1_000;
-  private static final long SHORTEST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
+  private static final String QUEUE_RECREATED = "The queue was gone. It was made again, and %s";
+  private static final long ITEMS_PER_MARK = 1_000;
+  private static final long MIN_MARK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long MAX_MARK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final JobSession session;
   private final QueueAccess queue;
@@ -53,19 +56,31 @@ public final class Filler {
   private long passes;
   private long markedNanos = System.nanoTime();
 
-  /** Goes on beside the publishing: before the Job is sealed nobody takes it for done. */
-  private final FutureTask<Boolean> proof;
+  /**
+   * Checks that the queue returns unacknowledged messages for redelivery. The check runs alongside
+   * publishing, and must pass before the Job is sealed.
+   */
+  private final FutureTask<Boolean> returnCheck;
 
-  /** What is below this index is in the queue: confirmed, though the mark may not cover it yet. */
+  /**
+   * The broker has confirmed all items below this index, although the high-water mark may not cover
+   * them yet.
+   */
   private long confirmed;
 
-  /** How many items were compared with those of an earlier run; -1 where none are, or no more. */
+  /**
+   * How many items have been compared with an earlier run's input, or -1 if no comparison is in
+   * progress.
+   */
   private volatile long checked;
 
   private Runnable declared = () -> {};
   private LongConsumer marked = items -> {};
 
-  /** Does nothing yet. An input that waits for its next item is not interrupted by a stop. */
+  /**
+   * Creates a filler without starting it. The stop token does not interrupt a read that is blocked
+   * on the input.
+   */
   public Filler(
       JobSession session,
       QueueAccess queue,
@@ -79,29 +94,32 @@ public final class Filler {
     this.files = files;
     this.retry = new RetryLoop(stopToken, notices);
     this.audit = new Audit(queue.admin());
-    this.proof = new FutureTask<>(() -> retry.insistOn(queue.admin()::proveReturns), true);
+    this.returnCheck = new FutureTask<>(() -> retry.insistOn(queue.admin()::proveReturns), true);
     this.mark = new HighWaterMark(session.opened().mark(), session.opened().digest());
     this.checked = mark.items() > 0 ? 0 : -1;
   }
 
-  /** Has this run once the Job's queue is there: workers may start. */
+  /** Sets the callback that runs once the Job's queue exists, so that workers may start. */
   public void whenDeclared(Runnable next) {
     declared = next;
   }
 
-  /** Has this hear, a few times a second, how many items are published, by earlier runs too. */
+  /**
+   * Sets the callback that receives the number of published items, including those of earlier runs,
+   * a few times a second.
+   */
   public void whenMarked(LongConsumer next) {
     marked = next;
   }
 
-  /** How many items the input has, once that is known. From any thread. */
+  /** Returns the number of items in the input, once it is known. May be called from any thread. */
   public OptionalLong total() {
     return input.total();
   }
 
   /**
-   * While the input is compared with that of an earlier run, before any worker starts: how many
-   * items have been. From any thread.
+   * Returns how many items have been compared with an earlier run's input. It is empty unless that
+   * comparison, which precedes the start of workers, is in progress. May be called from any thread.
    */
   public OptionalLong checked() {
     long items = checked;
@@ -109,33 +127,35 @@ public final class Filler {
   }
 
   /**
-   * Publishes every item, confirmed, and with {@code seal} seals the Job durably. Returns before
-   * that when it is to stop; a configuration error if the Job was filled from another input.
+   * Publishes every item and waits for the broker's confirmations. With {@code seal}, it then seals
+   * the Job durably. Returns early if it is stopped. Throws a configuration error if the Job was
+   * started with a different input.
    */
   public FillResult fill(boolean seal) {
-    // Before anything is published: another input must leave no trace.
+    // Check before publishing anything, so that a wrong input changes nothing.
     requireSameInput();
     declare();
-    Thread unused = Background.run("proof", proof, error -> {});
+    Thread unused = Background.run("proof", returnCheck, error -> {});
     try {
       boolean sealed = session.opened().total() >= 0;
       FillResult all = sealed ? new FillResult(mark.items(), true) : retry.insist(this::pass);
       if (all.complete()) {
-        Background.result(proof);
+        Background.result(returnCheck);
         if (seal && !sealed) {
           seal(all.items());
         }
       }
       return all;
     } finally {
-      // A broker that blocks publishers would keep it waiting when nobody does any more.
-      proof.cancel(true);
+      // If the broker is blocking publishers, the check would otherwise wait on after filling has
+      // ended.
+      returnCheck.cancel(true);
     }
   }
 
   /**
-   * Refuses an input, as a configuration error, that is not the one that the Job was begun with; of
-   * a sealed Job it must have all items and no more.
+   * Throws a configuration error unless the input begins with the items that the Job already has.
+   * For a sealed Job, the input must have exactly those items.
    */
   public void requireSameInput() {
     try (ItemCursor cursor = input.items()) {
@@ -155,14 +175,14 @@ public final class Filler {
     return item;
   }
 
-  /** Makes sure of the queue, and that everything below the mark that is not terminal is in it. */
+  /** Ensures that the queue exists and holds every unfinished item below the high-water mark. */
   private void declare() {
-    // A Job that this run has opened has its queue from then.
+    // If this run created the Job, it created the queue at the same time.
     if (!session.opened().created()) {
-      retry.insistOn(this::renew);
+      retry.insistOn(this::recreateQueueIfLost);
       retry.insist(queue.admin()::create);
     }
-    // Before anything is published: where the broker waits for room, workers make it.
+    // Start the workers before publishing, because a full queue gets room only when they consume.
     declared.run();
     if (files.mayMissItems()) {
       retry.insistOn(() -> restore("The queue was new: %s"));
@@ -170,8 +190,11 @@ public final class Filler {
     new Republisher(session, queue, retry).resume();
   }
 
-  /** Makes the queue again if it is gone or stuck. What it had stays missing until restored. */
-  private void renew() {
+  /**
+   * Recreates the queue if it is missing or stuck. Its items stay missing until {@link #restore}
+   * publishes them again.
+   */
+  private void recreateQueueIfLost() {
     queue.admin().deleteIfStuck();
     if (audit.depth().items() < 0) {
       files.mayMissItems(mark.items() > 0);
@@ -180,9 +203,13 @@ public final class Filler {
     }
   }
 
-  /** Before it publishes anew: a broker that is back may have a queue that never confirms. */
+  /**
+   * Recreates the queue if necessary, and publishes again any items that it may have lost. This
+   * precedes further publishing, because a restarted broker may have a queue that never confirms
+   * messages.
+   */
   private void restore(String sentence) {
-    renew();
+    recreateQueueIfLost();
     if (files.mayMissItems() && !session.summary().ended()) {
       publishMissing(sentence);
       files.mayMissItems(false);
@@ -190,8 +217,11 @@ public final class Filler {
   }
 
   /**
-   * Publishes again what is below the mark, or was found, and is not settled; returns how many. If
-   * there are any, {@code sentence} is told, with a place for "N items were published again."
+   * Publishes again every unfinished item that is below the high-water mark or was added by another
+   * item, and returns how many there were.
+   *
+   * @param sentence the notice to show if there were any, with a {@code %s} for "N items were
+   *     published again."
    */
   public long publishMissing(String sentence) {
     BitSet settled = session.read(LedgerReading::settled);
@@ -222,37 +252,38 @@ public final class Filler {
   }
 
   /**
-   * Sees to it that no item stays missing once all are filled: what the queue has lost is published
-   * again, and a queue that somebody has deleted is made again. Looks every second until the pacing
-   * says to stop; a Job that has ended may go on again.
+   * Watches for lost items after filling has finished: it publishes again what the queue has lost,
+   * and recreates a deleted queue. It checks every second until {@code until} stops it, even after
+   * the Job has ended, because a retry may reopen the Job.
    */
   public void audit(StopToken until) {
-    RetryLoop insisting = new RetryLoop(until, retry.notices());
-    while (until.pause(AUDIT_EVERY)) {
-      insisting.insistOn(() -> look(session.summary(), insisting));
+    RetryLoop auditRetry = new RetryLoop(until, retry.notices());
+    while (until.pause(AUDIT_INTERVAL)) {
+      auditRetry.insistOn(() -> auditOnce(session.summary(), auditRetry));
     }
   }
 
-  private void look(JobSummary job, RetryLoop insisting) {
+  private void auditOnce(JobSummary job, RetryLoop auditRetry) {
     if (job.ended()) {
       return;
     }
-    restore(GONE);
-    if (new Republisher(session, queue, insisting).resume() > 0) {
-      // Somebody has asked for dead letters to be put back.
-      audit.forget();
-    } else if (audit.missingFor(job) >= Audit.usual(job)) {
-      // To be wrong does little harm: a copy of an item is parked or acknowledged as terminal.
-      audit.forget();
+    restore(QUEUE_RECREATED);
+    if (new Republisher(session, queue, auditRetry).resume() > 0) {
+      // A retry has just put failed items back into the queue.
+      audit.reset();
+    } else if (audit.missingFor(job) >= Audit.toleranceMillis(job)) {
+      // A false alarm does little harm: a worker sets a duplicate aside, or acknowledges it if the
+      // item has finished.
+      audit.reset();
       String why = "Items were missing, in the queue and with the workers: %s" + audit.cause();
       files.mayMissItems(true);
-      insisting.insistOn(() -> restore(why));
+      auditRetry.insistOn(() -> restore(why));
     }
   }
 
   private FillResult pass() {
     if (passes++ > 0) {
-      restore(GONE);
+      restore(QUEUE_RECREATED);
     }
     try (ItemCursor cursor = input.items();
         ItemPublisher publisher = publisher()) {
@@ -266,14 +297,15 @@ public final class Filler {
   }
 
   private FillResult publish(ItemCursor cursor, ItemDigest digest, ItemPublisher publisher) {
-    // Done by now, from an earlier pass. A full queue takes no more of what nobody needs.
+    // Skip items that have finished since an earlier pass, so that they take no room in a full
+    // queue.
     BitSet settled = session.read(LedgerReading::settled);
     unconfirmed.clear();
     boolean ended;
     do {
       WorkItem item = cursor.next();
-      if (proof.isDone()) {
-        Background.result(proof);
+      if (returnCheck.isDone()) {
+        Background.result(returnCheck);
       }
       ended = item == null;
       if (item != null) {
@@ -298,15 +330,15 @@ public final class Filler {
   }
 
   /**
-   * Moves the mark every thousand items, but not more often than fifty times a second, and at least
-   * twice a second where items come slowly. A digest belongs to one count of items, so it is taken
-   * when that many are published and kept until they are confirmed.
+   * Advances the high-water mark every thousand items, but at most fifty times a second, and twice
+   * a second if items arrive slowly. A digest is valid for one exact item count, so it is taken
+   * when the items are published and held until the broker has confirmed them.
    */
   private void moveMark(ItemDigest published, long confirmedBelow) {
     long now = System.nanoTime();
     HighWaterMark last = unconfirmed.isEmpty() ? mark : unconfirmed.getLast();
-    boolean many = published.count() - last.items() >= MARKED_AT_ONCE;
-    if (now - markedNanos >= (many ? SHORTEST_NANOS : LONGEST_NANOS)) {
+    boolean many = published.count() - last.items() >= ITEMS_PER_MARK;
+    if (now - markedNanos >= (many ? MIN_MARK_INTERVAL_NANOS : MAX_MARK_INTERVAL_NANOS)) {
       unconfirmed.add(published.mark());
       markedNanos = now;
     }
@@ -331,19 +363,25 @@ public final class Filler {
             "Job %s %s %s items already, and this input has %s: another filler had another input."
                 .formatted(session.job(), what, refused.mark(), total));
       }
-      // A restart of Redis took the mark back; the broker has confirmed the items all the same.
+      // A restart of Redis has lost the latest mark. The broker did confirm those items, so record
+      // it again.
       advance(mark);
     }
   }
 
   private void advance(HighWaterMark to) {
-    // What the mark covers must be readable again, should the queue be lost.
+    // The items below the mark must be readable again in case the queue is lost.
     input.sync();
     session.asLeader(token -> new LedgerRequest.Filled(token, to.items(), to.digest()));
     mark = to;
     marked.accept(to.items());
   }
 
-  /** How many items the input has, and whether its end was reached, and not a stop before. */
+  /**
+   * The outcome of filling a Job.
+   *
+   * @param items how many items were read from the input
+   * @param complete true if the end of the input was reached, false if filling was stopped earlier
+   */
   public record FillResult(long items, boolean complete) {}
 }

@@ -14,60 +14,69 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Whether items of a Job are lost for certain: for somebody who has no input and can only fail the
- * Job. So it takes a queue that answers, nobody who leads the Job, and more time than an {@link
- * Audit} that publishes again.
+ * Decides whether some of a Job's items are certainly lost. It is for a process that does not have
+ * the input, and so can only fail the Job. It therefore requires that the queue answers and that no
+ * coordinator leads the Job, and it waits longer than a filler does before publishing items again.
  */
 public final class LostItemsCheck implements Function<JobSummary, Optional<String>> {
-  /** Reason of a Job that failed because items were neither in the queue nor with a worker. */
+  /**
+   * The failure reason of a Job whose unfinished items were neither in the queue nor held by a
+   * worker.
+   */
   public static final String ITEMS_LOST = "ItemsLost";
 
   /**
-   * For so long a queue of a cluster may keep back what was with a worker that is gone: until it
-   * takes that worker's node for dead (Erlang's net_ticktime, a minute and a quarter at the most).
+   * How long a clustered queue may withhold the messages of a vanished worker. It does so until it
+   * declares that worker's broker node dead, which takes up to 75 seconds (Erlang's net_ticktime).
    */
-  private static final long KEPT_BACK_MILLIS = 120_000;
+  private static final long WITHHELD_MILLIS = 120_000;
 
-  private static final long EVERY_MILLIS = 1_000;
-  private static final int MOST_RANGES = 50;
+  private static final long CHECK_INTERVAL_MILLIS = 1_000;
+  private static final int MAX_RANGES = 50;
 
   private final Consumer<String> notices;
   private final Audit audit;
-  private long looked;
-  private String told = "";
+  private long checkedAt;
+  private String lastNotice = "";
 
-  /** Has seen nothing yet. Tells when items look missing, and when the queue does not answer. */
+  /**
+   * Creates a check that reports to {@code notices} when items seem to be missing or the queue does
+   * not answer.
+   */
   public LostItemsCheck(QueueAdmin admin, Consumer<String> notices) {
     this.audit = new Audit(admin);
     this.notices = notices;
   }
 
-  /** {@value #ITEMS_LOST} if they are: nothing else would ever end the Job. */
+  /**
+   * Returns {@value #ITEMS_LOST} if items are certainly lost, in which case the Job would otherwise
+   * never end.
+   */
   @Override
   public Optional<String> apply(JobSummary job) {
     if (!job.leader().isEmpty()) {
-      audit.forget();
-    } else if (Math.abs(job.now() - looked) >= EVERY_MILLIS) {
-      looked = job.now();
+      audit.reset();
+    } else if (Math.abs(job.now() - checkedAt) >= CHECK_INTERVAL_MILLIS) {
+      checkedAt = job.now();
       try {
         return isCertain(job, audit.missingFor(job)) ? Optional.of(ITEMS_LOST) : Optional.empty();
       } catch (GleanerException e) {
         if (e.kind() != ErrorKind.TRANSIENT) {
           throw e;
         }
-        audit.forget();
-        tell(RetryLoop.sentence(e) + " Waiting for it.");
+        audit.reset();
+        reportOnce(RetryLoop.sentence(e) + " Waiting for it.");
       }
     }
     return Optional.empty();
   }
 
   private boolean isCertain(JobSummary job, long missing) {
-    long enough = Math.max(Audit.usual(job), KEPT_BACK_MILLIS);
+    long enough = Math.max(Audit.toleranceMillis(job), WITHHELD_MILLIS);
     if (missing == 0) {
-      told = "";
-    } else if (missing >= Audit.usual(job) && missing < enough) {
-      tell(
+      lastNotice = "";
+    } else if (missing >= Audit.toleranceMillis(job) && missing < enough) {
+      reportOnce(
           "%s of the items are neither done, nor in the queue, nor with a worker. Waiting until it is sure that they are lost."
                   .formatted(job.total() - job.done() - job.failed())
               + audit.cause());
@@ -75,12 +84,15 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
     return missing >= enough;
   }
 
-  /** Items by their numbers, from 1: {@code 4, 8-10}; of very many the first, and how many more. */
+  /**
+   * Formats item indexes as ranges of 1-based numbers, such as {@code 4, 8-10}. After 50 ranges it
+   * only says how many more items there are.
+   */
   public static String ranges(BitSet indexes) {
     StringJoiner text = new StringJoiner(", ");
     int shown = 0;
     int from = indexes.nextSetBit(0);
-    for (int i = 0; i < MOST_RANGES && from >= 0; i++) {
+    for (int i = 0; i < MAX_RANGES && from >= 0; i++) {
       int end = indexes.nextClearBit(from);
       text.add(end - from == 1 ? String.valueOf(from + 1) : (from + 1) + "-" + end);
       shown += end - from;
@@ -90,51 +102,57 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
     return more == 0 ? text.toString() : text + " and " + more + " more";
   }
 
-  private void tell(String sentence) {
-    if (!sentence.equals(told)) {
-      told = sentence;
+  private void reportOnce(String sentence) {
+    if (!sentence.equals(lastNotice)) {
+      lastNotice = sentence;
       notices.accept(sentence);
     }
   }
 
   /**
-   * Notices that items are missing: they are not terminal, and neither the queue nor a worker has
-   * them, as after somebody has purged the queue. One look cannot tell, since a delivery may be on
-   * its way; so it must look like that for a while, by Redis' clock, without anything having
-   * happened.
+   * Detects missing items: unfinished items that neither the queue nor a worker has, for example
+   * after the queue was purged. One check is not enough, because a delivery may be in transit. So
+   * it measures, by Redis' clock, how long items have seemed missing while the Job made no
+   * progress.
    */
   static final class Audit {
-    /** What a look stands for at most: nobody has seen a longer pause, and clocks may be set. */
-    private static final long MOST_MILLIS = 5_000;
+    /**
+     * The maximum time credited between two checks. A longer gap was not observed, or the clock was
+     * changed.
+     */
+    private static final long MAX_GAP_MILLIS = 5_000;
 
     private final QueueAdmin admin;
 
-    /** What changes as soon as anything happens; empty before the first look. */
+    /** The Job's progress counters at the previous check, or empty before the first check. */
     private List<Long> last = List.of();
 
-    private long lastLook;
+    private long lastCheckAt;
     private long missing;
 
     Audit(QueueAdmin admin) {
       this.admin = admin;
     }
 
-    /** How many milliseconds items have looked missing. Asks the queue only if they may be. */
+    /**
+     * Returns for how many milliseconds items have seemed missing. It queries the queue only if all
+     * workers are idle.
+     */
     long missingFor(JobSummary job) {
       if (!idle(job) || depth().items() > 0) {
-        forget();
+        reset();
         return 0;
       }
       List<Long> state =
           List.of(job.done(), job.failed(), job.retries(), job.generation(), job.view().epoch());
-      long since = Math.min(Math.max(job.now() - lastLook, 0), MOST_MILLIS);
+      long since = Math.min(Math.max(job.now() - lastCheckAt, 0), MAX_GAP_MILLIS);
       missing = state.equals(last) ? missing + since : 0;
       last = state;
-      lastLook = job.now();
+      lastCheckAt = job.now();
       return missing;
     }
 
-    /** Its items are -1 if the queue is gone. */
+    /** Returns the depth of the queue, with an item count of -1 if the queue does not exist. */
     QueueAdmin.Depth depth() {
       try {
         return admin.depth();
@@ -146,7 +164,10 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
       }
     }
 
-    /** What has likely taken items from the queue, as a sentence behind a space. */
+    /**
+     * Returns a sentence, with a leading space, on what probably removed items from the queue. It
+     * is empty if the cause is unknown.
+     */
     String cause() {
       long returned = depth().returned();
       return returned == 0
@@ -156,21 +177,24 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
               .formatted(returned, returned == 1 ? "" : "s");
     }
 
-    /** Begins anew: what was seen so far says nothing any more. */
-    void forget() {
+    /** Resets the measurement. */
+    void reset() {
       last = List.of();
       missing = 0;
     }
 
     /**
-     * How long a delivery may be on its way unseen while nothing is wrong but a worker: its last
-     * heartbeat, the broker's patience with it, and its lease.
+     * Returns how many milliseconds an item can seem missing merely because a worker has failed.
+     * This covers the worker's last heartbeat, the broker's timeout for it, and its lease.
      */
-    static long usual(JobSummary job) {
+    static long toleranceMillis(JobSummary job) {
       return 2 * job.spec().leaseMillis();
     }
 
-    /** Items are left, and no live worker holds one; leases of dead ones end within that time. */
+    /**
+     * Returns whether unfinished items remain although all live workers are idle. The leases of
+     * dead workers expire within {@link #toleranceMillis}.
+     */
     private static boolean idle(JobSummary job) {
       return job.total() > job.done() + job.failed()
           && !job.ended()

@@ -23,9 +23,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another version of a Job's list, without the items that are done: what is left of it is the next
- * Job of the name, which takes the results over. An item that occurs several times is done as often
- * as it was done.
+ * Reads an updated input list and skips the items that are already done. The remaining items become
+ * the next Job of the same name, which inherits the results. If an item occurs several times, it is
+ * skipped as many times as it was done.
  */
 public final class NextList implements ItemCursor {
   private final ItemCursor list;
@@ -33,7 +33,7 @@ public final class NextList implements ItemCursor {
   private final KnownItems done = new KnownItems();
   private final KnownItems failures = new KnownItems();
 
-  /** Which outcomes have counted so far, and which of all do from now on. */
+  /** The indexes of the done results that belonged to the previous list. */
   private final BitSet before;
 
   private final BitSet standing = new BitSet();
@@ -45,8 +45,8 @@ public final class NextList implements ItemCursor {
     this.list = list;
     EarlierResults earlier = results.earlier();
     before = (BitSet) earlier.standing().clone();
-    // It is quicker to read than the results, and has what earlier versions have done.
-    // Of whole items, always: the next list may have another key.
+    // The file of digests is faster to read than the results, and covers earlier versions of the
+    // list. It always holds digests of whole items, because the next list may use another key.
     KnownItems wholes = key == null ? done : new KnownItems();
     try (AppendChannel known = new AppendChannel(files.known())) {
       long there = wholes.read(known.channel(), earlier.count());
@@ -74,13 +74,18 @@ public final class NextList implements ItemCursor {
   }
 
   /**
-   * What a list has come to.
+   * How an updated list compares with the results so far.
    *
-   * @param failed those left that have failed for good before
-   * @param gone items of the last list that were done and are not in this one
+   * @param done how many of its items are already done
+   * @param left how many of its items remain to be run
+   * @param failed how many of the remaining items failed permanently before
+   * @param gone how many done items of the previous list are not in this one
    */
   public record Difference(long done, long left, long failed, long gone) {
-    /** Says so. If {@code whole}, all of the last list had ended, and what is left is new. */
+    /**
+     * Returns a summary for the user. If {@code whole}, every item of the previous list had
+     * finished, so the remaining items are called new.
+     */
     public String sentence(boolean whole) {
       List<String> parts = new ArrayList<>();
       parts.add(Texts.count(done, "item") + (done == 1 ? " was" : " were") + " done before");
@@ -104,9 +109,9 @@ public final class NextList implements ItemCursor {
   }
 
   /**
-   * Reads and closes a list, and leaves to the next Job what the present one has not done of it.
-   * Until this returns, nothing of the present one has changed. Without a key, items are known by
-   * all their bytes.
+   * Reads and closes a list, and saves the items that the current Job has not done as the input of
+   * the next Job. The current Job is unchanged until this method returns. Without a key, items are
+   * compared by all their bytes.
    */
   public static Difference leave(
       JobFiles files, Results results, ItemCursor list, @Nullable KeyColumn key) {
@@ -143,9 +148,9 @@ public final class NextList implements ItemCursor {
   }
 
   /**
-   * Finds items again by 128 bits of their SHA-256: a million take some 30 MB, however long they
-   * are. Equal items are items of their own, each found once. All are added before the first is
-   * taken. Not thread-safe.
+   * A multiset of items, identified by 128 bits of their SHA-256. A million items take about 30 MB,
+   * whatever their length. Each of several equal items can be taken once. All items must be added
+   * before the first is taken. Not thread-safe.
    */
   static final class KnownItems {
     private static final int DIGEST = 2 * Long.BYTES;
@@ -155,10 +160,15 @@ public final class NextList implements ItemCursor {
     private int[] indexes = new int[1 << 10];
     private int count;
 
-    /** The item before each in its chain, and behind them the last one of each chain. */
+    /**
+     * The chains of the hash table. The first {@code count} entries link each item to the previous
+     * one in its bucket, and the rest point to the last item of each bucket. A chain ends with -1.
+     */
     private int[] before = {};
 
-    /** Takes an item in, with an index to know it by. Returns both as {@link #read} takes them. */
+    /**
+     * Adds an item with its index, and returns the record that {@link #read} can load from a file.
+     */
     public byte[] add(Bytes item, int index) {
       ByteBuffer record = ByteBuffer.allocate(RECORD);
       record.put(ItemDigest.sha256(item), 0, DIGEST).putInt(index).flip();
@@ -166,7 +176,10 @@ public final class NextList implements ItemCursor {
       return record.array();
     }
 
-    /** Takes in a file up to the first index not below a limit, and returns where that is. */
+    /**
+     * Loads records from a file up to the first whose index is not less than {@code below}. Returns
+     * the byte offset at which it stopped.
+     */
     public long read(FileChannel file, long below) throws IOException {
       ByteBuffer some = ByteBuffer.allocate(RECORD << 12);
       long at = 0;
@@ -194,7 +207,10 @@ public final class NextList implements ItemCursor {
       count++;
     }
 
-    /** The index of an equal item, of several the last one's, which is then forgotten; or -1. */
+    /**
+     * Removes an equal item and returns its index, or returns -1 if there is none. Among equal
+     * items, the last one added is taken first.
+     */
     public int take(Bytes item) {
       if (before.length == 0) {
         link();
@@ -223,7 +239,7 @@ public final class NextList implements ItemCursor {
       }
     }
 
-    /** There are as many as a power of two. */
+    /** Returns the array position of a digest's bucket. The number of buckets is a power of two. */
     private int chain(long digest) {
       return count + ((int) digest & (indexes.length - 1));
     }

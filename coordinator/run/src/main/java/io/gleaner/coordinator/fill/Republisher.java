@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Puts dead letters back into the queue: the ledger first notes that they must be published, and
- * only forgets that once they are. Killed at any point, the next coordinator resumes the list.
+ * Puts failed items (dead letters) back into the queue. The ledger lists them as pending until they
+ * have been published, so if the process is killed, the next coordinator finishes the work.
  */
 public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry) {
 
   /**
-   * Puts dead letters back (all if none are named) and what an earlier call left unfinished;
-   * reopens a Job that has ended. Returns a sentence; a configuration error if the Job cannot be
-   * reopened yet.
+   * Puts the failed items with these indexes back, or all of them if the list is empty, together
+   * with any that an interrupted retry left pending. Reopens the Job if it has ended. Returns a
+   * sentence for the user, or throws a configuration error if the Job cannot be reopened yet.
    */
   public String retry(List<Long> indexes) {
     long before = session.summary().generation();
@@ -39,19 +39,25 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
     if (!(reply instanceof LedgerReply.Retrying)) {
       throw JobSession.unexpected(reply);
     }
-    // Not from the reply: where it was asked twice, the first one did the work.
+    // The reply cannot be used for this: if the request was sent twice, the first one reopened the
+    // Job.
     boolean reopened = session.summary().generation() > before;
     long items = resume();
     String open = reopened ? "; job " + session.job() + " is open again" : "";
     return "%s item%s put back%s.".formatted(items, items == 1 ? "" : "s", open);
   }
 
-  /** Publishes what is to be published again, and returns how many items that are. */
+  /**
+   * Publishes all items that the ledger lists as pending a retry, and returns how many there were.
+   */
   public long resume() {
     return LongStream.generate(this::publishSome).takeWhile(items -> items > 0).sum();
   }
 
-  /** All together may be larger than the heap. */
+  /**
+   * Publishes one batch of pending items and returns its size. All of them together might not fit
+   * in the heap.
+   */
   private long publishSome() {
     List<WorkItem> items = session.read(LedgerReading::toRepublish);
     if (items.isEmpty()) {
@@ -71,7 +77,10 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
     return items.size();
   }
 
-  /** Publishes what items have found and is not settled: only the ledger has it. Says how many. */
+  /**
+   * Publishes the unfinished items that other items added to the Job, and returns how many there
+   * were. They are not in the input, so they are read from the ledger.
+   */
   long publishFound(BitSet settled) {
     JobSummary job = session.summary();
     long count = 0;

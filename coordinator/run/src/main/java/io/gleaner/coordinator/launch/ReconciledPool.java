@@ -39,14 +39,18 @@ public final class ReconciledPool implements WorkerPool {
   private JobStatus status = JobStatus.NEW;
   private Instant due = Instant.MIN;
 
-  /** A worker wants what only a person can give: the run ends, and the Job does not fail. */
-  private boolean refused;
+  /**
+   * True once a worker has exited with a configuration error. The run then ends, but the Job does
+   * not fail.
+   */
+  private boolean misconfigured;
 
   /**
    * Creates a pool without workers, which closes the launcher when it is closed.
    *
-   * @param orders gives the order for the worker at a position of the plan
-   * @param notices hears of workers that others have stopped, and of every wait for a restart
+   * @param orders returns the settings for the worker at a position of the plan
+   * @param notices is told about workers that another process has stopped, and about every wait
+   *     before a restart
    */
   public ReconciledPool(
       WorkerLauncher launcher,
@@ -91,15 +95,15 @@ public final class ReconciledPool implements WorkerPool {
   private void ended(String id, int exitCode, Instant now) {
     ObservedWorker before = observed.get(id);
     if (exitCode == ExitCode.STOPPED.code() && before != null && before.isActive()) {
-      // That is no failure, and an item may have sent the signal.
+      // This does not count as a failure, and an item may have sent the signal.
       notices.accept("worker %s was stopped by a signal from another process.".formatted(id));
       excuse(id, now);
       return;
     }
     positions.remove(id);
-    refused |= exitCode == ExitCode.USAGE.code();
-    int code = refused ? ExitCode.STOPPED.code() : exitCode;
-    spec = spec.withSuspend(spec.suspend() || refused);
+    misconfigured |= exitCode == ExitCode.USAGE.code();
+    int code = misconfigured ? ExitCode.STOPPED.code() : exitCode;
+    spec = spec.withSuspend(spec.suspend() || misconfigured);
     observed.computeIfPresent(id, (same, worker) -> worker.ended(code, now));
     reconcile(now);
   }
@@ -119,12 +123,12 @@ public final class ReconciledPool implements WorkerPool {
 
   @Override
   public void tick(JobSummary job, boolean ready, Instant now) {
-    if (refused && status().atWork() == 0) {
+    if (misconfigured && status().atWork() == 0) {
       String kept = job.done() > 0 ? " Then resume with --job " + job.job() + "." : "";
       throw GleanerException.configuration(
           "No worker can go on until that is mended. No item has failed of it." + kept);
     }
-    boolean suspended = job.view().suspended() || refused;
+    boolean suspended = job.view().suspended() || misconfigured;
     int wanted = Math.max(spec.parallelism(), plan.workersFor(job.filled()));
     if (spec.suspend() != suspended || spec.parallelism() != wanted) {
       spec = spec.withSuspend(suspended).withParallelism(wanted);
@@ -157,7 +161,8 @@ public final class ReconciledPool implements WorkerPool {
   }
 
   /**
-   * There always is one, because a worker is replaced only after it and its commands have ended.
+   * Returns the lowest position in the slot plan that no worker has. There always is one, because a
+   * worker is replaced only after it and its commands have ended.
    */
   private int freePosition() {
     BitSet taken = new BitSet();
@@ -175,6 +180,7 @@ public final class ReconciledPool implements WorkerPool {
       observed.computeIfPresent(stop.workerId(), (id, worker) -> worker.stopping(now));
       launcher.stop(stop.workerId());
     }
-    // A run in the foreground keeps no Job that could be deleted after its end.
+    // The action that deletes a finished Job is ignored, because a foreground run has no Job object
+    // to delete.
   }
 }

@@ -9,11 +9,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a worker is started for.
+ * The settings with which a worker is started.
  *
- * @param endpoints the servers; they hold passwords and so never become arguments
- * @param options more of the worker program's options, passed as they are; no secrets
- * @param commandFile the file that holds the command to run per item; null if there is none
+ * @param endpoints the servers, which contain passwords and are therefore never passed as arguments
+ * @param options further options for the worker program, passed unchanged; they must contain no
+ *     secrets
+ * @param commandFile the file that holds the command to run for each item, or null if there is none
  */
 public record WorkerOrder(
     JobName job,
@@ -23,8 +24,8 @@ public record WorkerOrder(
     @Nullable Path commandFile) {
 
   /**
-   * The command line of a worker on this machine, which begins with {@code program}; one that is
-   * {@code tied} ends with its standard input.
+   * Returns the command line of a worker on this machine, starting with {@code program}. A {@code
+   * tied} worker exits when its standard input is closed.
    */
   public List<String> command(List<String> program, String id, boolean tied) {
     List<String> command = new ArrayList<>(program);
@@ -39,7 +40,7 @@ public record WorkerOrder(
     return command;
   }
 
-  /** The variables that tell it its servers. */
+  /** Returns the environment variables that give the worker the addresses of its servers. */
   public Map<String, String> environment() {
     String broker = endpoints.broker().toString();
     String ledger = endpoints.ledger().toString();

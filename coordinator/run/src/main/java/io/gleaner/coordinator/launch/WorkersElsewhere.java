@@ -9,29 +9,37 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Workers that somebody else keeps running: this program only waits for the end of their Job. */
+/**
+ * A pool for workers that are started and managed outside this process. It only waits for their Job
+ * to end.
+ */
 public final class WorkersElsewhere implements WorkerPool {
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration WARN_AFTER = Duration.ofSeconds(15);
 
-  private final Function<JobSummary, Optional<String>> givenUp;
+  private final Function<JobSummary, Optional<String>> failureReason;
   private final Consumer<String> notices;
   private final Runnable closing;
 
-  /** Since when items have waited without any worker; the end of time once that was said. */
-  private @Nullable Instant deserted;
+  /**
+   * When items began waiting without any live worker, or null if they are not. It is set to the far
+   * future once the user has been warned.
+   */
+  private @Nullable Instant unservedSince;
 
   private Status status = new Status(0, false, Optional.empty());
 
   /**
-   * Nothing was heard of them yet.
+   * Creates a pool that has not seen the Job yet.
    *
-   * @param givenUp says why a Job that has not ended never will, as a reason of its condition;
-   *     empty while it may. Asked several times a second
-   * @param closing lets go of what {@code givenUp} asks
+   * @param failureReason returns the failure reason if the Job can never finish, or else empty; it
+   *     is called several times a second
+   * @param closing releases the resources that {@code failureReason} uses
    */
   public WorkersElsewhere(
-      Function<JobSummary, Optional<String>> givenUp, Consumer<String> notices, Runnable closing) {
-    this.givenUp = givenUp;
+      Function<JobSummary, Optional<String>> failureReason,
+      Consumer<String> notices,
+      Runnable closing) {
+    this.failureReason = failureReason;
     this.notices = notices;
     this.closing = closing;
   }
@@ -39,16 +47,17 @@ public final class WorkersElsewhere implements WorkerPool {
   @Override
   public void tick(JobSummary job, boolean ready, Instant now) {
     boolean ended = job.ended();
-    status = new Status(0, job.view().isOver(), ended ? Optional.empty() : givenUp.apply(job));
+    status =
+        new Status(0, job.view().isOver(), ended ? Optional.empty() : failureReason.apply(job));
     boolean served =
         job.waiting() == 0
             || job.view().suspended()
             || ended
             || job.workers().stream().anyMatch(job::isLive);
-    if (served || deserted == null) {
-      deserted = served ? null : now;
-    } else if (deserted.plus(PATIENCE).isBefore(now)) {
-      deserted = Instant.MAX.minus(PATIENCE);
+    if (served || unservedSince == null) {
+      unservedSince = served ? null : now;
+    } else if (unservedSince.plus(WARN_AFTER).isBefore(now)) {
+      unservedSince = Instant.MAX.minus(WARN_AFTER);
       notices.accept(
           "no worker is at work on job %s. If any were started, their own output says why they ended."
               .formatted(job.job()));

@@ -27,30 +27,37 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a listener that a Job has ended, again and again until it is taken or to stop. The ledger
- * notes that, so whoever coordinates the Job later tells it no more. Killed between the two, it is
- * told twice, with the same uid and generation.
+ * Notifies a listener that a Job has ended, and retries until the listener accepts, the attempts
+ * run out or the run is stopped. The ledger records the delivery, so a later coordinator does not
+ * repeat it. If the process is killed before that, the event is delivered twice, with the same uid
+ * and generation.
  */
 public record EndNotice(EndListener listener, StopToken stopToken, Consumer<String> notices) {
-  /** With the pauses between them, they take about ten minutes. */
-  private static final int TRIES = 15;
+  /**
+   * The maximum number of delivery attempts. With the pauses between them, they take about ten
+   * minutes.
+   */
+  private static final int MAX_ATTEMPTS = 15;
 
-  private static final long LONGEST_PAUSE_SECONDS = 60;
+  private static final long MAX_PAUSE_SECONDS = 60;
 
-  /** Of so many items that failed the event has more than a number. */
-  private static final int FAILURES = 10;
+  /** The maximum number of failed items that the event describes in detail. */
+  private static final int MAX_LISTED_FAILURES = 10;
 
-  private static final int LONGEST_ITEM = 1_000;
+  private static final int MAX_ITEM_LENGTH = 1_000;
 
-  /** Tells of the end, which must be durable, unless it was told; whether it was taken. */
+  /**
+   * Delivers the notification for a Job that has durably ended, unless that was done before.
+   * Returns whether it has been delivered.
+   */
   public boolean tell(JobSession session) {
     JobSummary end = session.durably(session::summary);
     if (end.told()) {
       return true;
     }
-    byte[] event = event(end, session.read(ledger -> ledger.deadLetters(0, FAILURES)));
+    byte[] event = event(end, session.read(ledger -> ledger.deadLetters(0, MAX_LISTED_FAILURES)));
     Duration pause = Duration.ZERO;
-    for (int tries = 1; tries <= TRIES && stopToken.pause(pause); tries++) {
+    for (int tries = 1; tries <= MAX_ATTEMPTS && stopToken.pause(pause); tries++) {
       Optional<String> refused = listener.tell(event, stopToken);
       if (refused.isEmpty()) {
         session.asLeaderDurably(LedgerRequest.Told::new);
@@ -61,12 +68,12 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
             "telling of the end of job %s has failed (%s): trying again, for about ten minutes."
                 .formatted(session.job(), refused.get()));
       }
-      pause = Duration.ofSeconds(Math.min(1L << (tries - 1), LONGEST_PAUSE_SECONDS));
+      pause = Duration.ofSeconds(Math.min(1L << (tries - 1), MAX_PAUSE_SECONDS));
     }
     return false;
   }
 
-  /** One line of JSON, with the names that others have. */
+  /** Returns the event as one line of JSON, with the field names of Gleaner's other JSON output. */
   private static byte[] event(JobSummary end, List<NumberedDeadLetter> failures) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("job", end.job()).put("uid", end.uid()).put("generation", end.generation());
@@ -81,7 +88,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
       first
           .addObject()
           .put("number", failure.index() + 1)
-          .put("item", OneLine.of(letter.body().text(), LONGEST_ITEM))
+          .put("item", OneLine.of(letter.body().text(), MAX_ITEM_LENGTH))
           .put("attempts", letter.attempts())
           .put("exitCode", letter.exitCode())
           .put("error", letter.error())
@@ -90,16 +97,21 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
     return (json + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Who wants to hear of a Job's end. */
+  /** A recipient of the notification that a Job has ended. */
   @FunctionalInterface
   public interface EndListener {
-    /** Tells it of the end (JSON) once; why it was not taken, as a part of a sentence, or empty. */
+    /**
+     * Makes one attempt to deliver the JSON event. Returns empty on success, or else a clause that
+     * says why it failed.
+     */
     Optional<String> tell(byte[] event, StopToken stopToken);
 
     /**
-     * A command for the shell, in that folder or ours, which has the event as its standard input,
-     * and takes it by exiting with 0. It prints to our standard error: our standard output is for
-     * results.
+     * Returns a listener that runs a shell command with the event as its standard input. Exit code
+     * 0 means success. The command's output goes to standard error, because standard output is
+     * reserved for results.
+     *
+     * @param folder the working folder, or null for the current one
      */
     static EndListener command(String command, @Nullable File folder) {
       ProcessBuilder shell =
@@ -138,11 +150,14 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
       try (OutputStream input = process.getOutputStream()) {
         input.write(event);
       } catch (IOException e) {
-        // It need not read all of it.
+        // The command does not have to read the whole event.
       }
     }
 
-    /** A web server, which takes a POST by answering 200 to 299; throws if it is none. */
+    /**
+     * Returns a listener that POSTs the event to a URL, and takes a 2xx status as success. Throws a
+     * configuration error unless the URL is http or https.
+     */
     static EndListener url(URI address) {
       return new Webhook(address, System.getenv());
     }

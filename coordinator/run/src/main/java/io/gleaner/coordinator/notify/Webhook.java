@@ -76,7 +76,8 @@ final class Webhook implements EndNotice.EndListener {
       // A POST that is redirected would become a GET.
       connection.setInstanceFollowRedirects(false);
       connection.setDoOutput(true);
-      // Without its length it would be sent again by itself where the connection breaks.
+      // Without a fixed length, Java would silently send the request again after a broken
+      // connection.
       connection.setFixedLengthStreamingMode(event.length);
       try (OutputStream body = connection.getOutputStream()) {
         body.write(event);

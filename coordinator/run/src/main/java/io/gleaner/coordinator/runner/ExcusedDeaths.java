@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Workers that died with items, and do not count as failed while one of those may be the cause.
- * Nobody can tell who sent a signal, so what becomes of the items decides: a dead letter among them
- * explains the death, and if they all succeed it had another cause. Not thread-safe.
+ * Tracks workers that died while running items. Such a death is excused, which means not counted as
+ * a worker failure, while one of the items may be its cause. The sender of a signal is unknown, so
+ * the items' outcomes decide: if one fails permanently, it explains the death, and if all succeed,
+ * the death counts. Not thread-safe.
  */
 public final class ExcusedDeaths {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -24,7 +25,7 @@ public final class ExcusedDeaths {
   private Instant nextCheck = Instant.MIN;
   private long endedAtLastCheck = -1;
 
-  /** What the ledger knows of the items. */
+  /** Provides the outcomes of a Job's items. */
   public interface Outcomes {
     /** Returns the indexes of the items that are done or dead letters. */
     BitSet ended();
@@ -32,7 +33,7 @@ public final class ExcusedDeaths {
     /** Returns the lowest index of a dead letter, from this index on. */
     OptionalLong nextDeadLetter(long from);
 
-    /** Reads them from a Job's ledger. */
+    /** Returns outcomes that are read from a Job's ledger. */
     static Outcomes of(JobSession session) {
       return new Outcomes() {
         @Override
@@ -56,7 +57,10 @@ public final class ExcusedDeaths {
     endedAtLastCheck = -1;
   }
 
-  /** Returns the workers whose deaths no item explains after all, each of them once. */
+  /**
+   * Returns and forgets the dead workers whose items have all succeeded since, so that no item
+   * explains their deaths.
+   */
   public List<String> takeUnexplained(JobSummary job, Outcomes outcomes, Instant now) {
     long endedItems = job.done() + job.failed();
     if (undecided.isEmpty()

@@ -27,7 +27,10 @@ public record Halt(boolean waits, long failures, boolean percent) {
   /** A time between two starts so long that nothing starts while running items finish. */
   private static final long NO_STARTS_MICROS = TimeUnit.DAYS.toMicros(365);
 
-  /** Reads a rule for a run with so many slots; null for one that never halts. */
+  /**
+   * Parses the value of {@code --halt} for a run with this number of slots. Returns null for a rule
+   * that never halts.
+   */
   public static @Nullable Halt parse(String text, int slots) {
     String full =
         switch (text) {
@@ -56,12 +59,18 @@ public record Halt(boolean waits, long failures, boolean percent) {
     return waits || percent ? null : failures - 1;
   }
 
-  /** Returns the least step that the Job needs: only a paced Job's starts can be held back. */
+  /**
+   * Returns the minimum interval between item starts that this rule needs, in microseconds. Starts
+   * can be held back only in a Job whose interval is not 0.
+   */
   public long leastStepMicros() {
     return waits ? 1 : 0;
   }
 
-  /** Returns whether so many failures stop the Job. A percentage needs the total to be known. */
+  /**
+   * Returns whether this number of failures stops the Job. A percentage applies only once the total
+   * is known.
+   */
   public boolean isReached(long failed, OptionalLong total) {
     return percent
         ? failed > 0 && total.isPresent() && failed * 100 >= failures * total.getAsLong()
@@ -78,7 +87,7 @@ public record Halt(boolean waits, long failures, boolean percent) {
       session.asLeader(token -> new LedgerRequest.Amend(token, withoutStarts(session.spec())));
       session.tell("--halt: starting no more items, and waiting for those that are running.");
     } else if (!waits || job.running() == 0) {
-      // The next run that opens the Job sets its own step again.
+      // The next run that opens the Job restores its own interval between starts.
       session.asLeader(token -> new LedgerRequest.Fail(token, "MaxFailedItemsExceeded"));
     }
   }

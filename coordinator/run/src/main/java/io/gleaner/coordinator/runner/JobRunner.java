@@ -32,19 +32,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a Job to its end, or until it is asked to stop: looks at it a few times a second, and has a
- * {@link WorkerPool} work on it. Beside that its items are filled and audited, and its results
- * collected and printed, on threads of their own.
+ * Runs a Job until it ends or the run is stopped. The main loop polls the Job a few times a second
+ * and drives a {@link WorkerPool}. Background threads publish the items, check for lost ones, and
+ * collect and print the results.
  */
 public final class JobRunner implements WorkerListener {
-  private static final Duration GLANCE = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final JobSession session;
   private final StopSignal stop;
   private final BiConsumer<JobSummary, OptionalLong> progress;
   private final Consumer<String> notices;
 
-  /** Not moved by setting the machine's clock: a worker's back-off would last as much longer. */
+  /** A monotonic clock, so that changing the system time does not lengthen a worker's back-off. */
   private final InstantSource time = steadyClock();
 
   private final LinkedBlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
@@ -57,12 +57,16 @@ public final class JobRunner implements WorkerListener {
   private volatile List<JobSummary> seen = List.of();
   private @Nullable RuntimeException failure;
   private boolean ready;
-  private boolean leaving;
+  private boolean stopping;
 
   /**
-   * Has not begun. {@code stop} ends the run before the Job's end; {@code progress} hears of every
-   * look at the Job, and the total once it is known; {@code notices} hears what workers write to
-   * standard error, and why the run stops by itself.
+   * Creates a runner without starting it.
+   *
+   * @param stop ends the run before the Job has ended
+   * @param progress receives the Job's state at every poll, with the number of items once it is
+   *     known
+   * @param notices receives what workers write to standard error, and the reason if the run stops
+   *     by itself
    */
   public JobRunner(
       JobSession session,
@@ -75,19 +79,22 @@ public final class JobRunner implements WorkerListener {
     this.notices = notices;
   }
 
-  /** Has it wait in another way between two looks, as tests want it. */
+  /** Replaces the wait between two polls. Tests use this to control the loop. */
   public JobRunner pacedBy(StopToken other) {
     pacing = other;
     return this;
   }
 
-  /** The Job as it stood when there was no worker any more, and whether all results were shown. */
+  /**
+   * The outcome of a run: the Job's state after the last worker ended, and whether all results were
+   * printed.
+   */
   public record End(JobSummary job, boolean shown) {}
 
   /**
-   * Has the Job filled, worked on and collected, until it or the run has ended, and shows the
-   * results, which nobody else may use until then. Throws what any of this failed with, once every
-   * worker has ended.
+   * Fills the Job, runs its workers, and collects and prints its results, until the Job ends or the
+   * run is stopped. The caller must not use {@code results} meanwhile. An error from any of these
+   * steps is thrown after all workers have ended.
    */
   public End run(Filler items, Results results, WorkerPool workers) {
     StopSignal over = new StopSignal();
@@ -109,12 +116,15 @@ public final class JobRunner implements WorkerListener {
     return new End(end, collector.finish(stop));
   }
 
-  /** The Job as it was seen last, a moment ago; nothing before it was. From any thread. */
+  /**
+   * Returns the Job's state at the latest poll, or an empty list before the first. May be called
+   * from any thread.
+   */
   public List<JobSummary> seen() {
     return seen;
   }
 
-  /** The queue is there: workers may start. From any thread. */
+  /** Signals that the queue exists, so that workers may start. May be called from any thread. */
   void ready() {
     events.add(() -> ready = true);
   }
@@ -144,16 +154,16 @@ public final class JobRunner implements WorkerListener {
   }
 
   /**
-   * Has workers work on the Job and nothing else, until there is no worker any more and no need for
-   * one, or the run is asked to stop. Returns the Job as it stands then; no crash takes that back.
+   * Runs the workers, without filling or collecting, until none is left and either the Job needs no
+   * more or the run is stopped. Returns the Job's state at that point, which is durable.
    */
   public JobSummary watch(WorkerPool workers) {
     pool = workers;
-    boolean goOn = true;
+    boolean keepRunning = true;
     while (true) {
-      JobSummary job = look();
-      leaving = !goOn || stop.requested() || failure != null;
-      if (leaving) {
+      JobSummary job = pollJob();
+      stopping = !keepRunning || stop.requested() || failure != null;
+      if (stopping) {
         workers.dismiss(time.instant());
       } else {
         for (String id : excused.takeUnexplained(job, Outcomes.of(session), time.instant())) {
@@ -166,24 +176,28 @@ public final class JobRunner implements WorkerListener {
         String reason = status.failure().get();
         session.asLeader(token -> new LedgerRequest.Fail(token, reason));
       }
-      if (status.atWork() == 0 && (leaving || status.finished())) {
+      if (status.atWork() == 0 && (stopping || status.finished())) {
         if (failure != null) {
           throw failure;
         }
         JobSummary end = session.durably(session::summary);
-        if (!leaving) {
-          // A crash of Redis may have taken back the end that was seen.
+        if (!stopping) {
+          // Check again with the durable state, because a crash of Redis may have undone the Job's
+          // end.
           workers.tick(end, ready, time.instant());
         }
-        if (leaving || workers.status().finished()) {
+        if (stopping || workers.status().finished()) {
           return end;
         }
       }
-      goOn = pacing.pause(GLANCE);
+      keepRunning = pacing.pause(POLL_INTERVAL);
     }
   }
 
-  /** The same for a Job that must end: throws {@link StoppedException} if it is to stop before. */
+  /**
+   * Runs the workers until the Job has ended, and returns its final state. Throws {@link
+   * StoppedException} if the run is stopped first.
+   */
   public JobSummary awaitEnd(WorkerPool workers) {
     JobSummary end = watch(workers);
     if (!end.view().isOver()) {
@@ -192,11 +206,12 @@ public final class JobRunner implements WorkerListener {
     return end;
   }
 
-  private JobSummary look() {
+  private JobSummary pollJob() {
     JobSummary job = session.summary();
     long deadline = job.spec().activeDeadlineMillis();
     if (deadline != LedgerSpec.UNSET && !job.ended() && job.now() >= job.openedAt() + deadline) {
-      // Perhaps nobody has asked the ledger for anything since, and so it has not noticed.
+      // The ledger checks the deadline only when it handles a request, and there may have been
+      // none.
       session.checkDeadline();
     }
     seen = List.of(job);
@@ -205,10 +220,13 @@ public final class JobRunner implements WorkerListener {
     return job;
   }
 
-  /** Waits until something happens beside the loop, but no longer than that. */
-  private boolean awaitEvent(Duration longest) {
+  /**
+   * Waits for an event from another thread or for the timeout, and handles all queued events.
+   * Returns false if the run should stop.
+   */
+  private boolean awaitEvent(Duration timeout) {
     try {
-      Runnable event = events.poll(longest.toMillis(), TimeUnit.MILLISECONDS);
+      Runnable event = events.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
       while (event != null) {
         event.run();
         event = events.poll();
@@ -233,10 +251,10 @@ public final class JobRunner implements WorkerListener {
   /** The worker may still be running its items, so its leases are not revoked. */
   private void workerLost(String id, String reason) {
     WorkerPool workers = Objects.requireNonNull(pool, "events are handled only while watching");
-    if (leaving || stop.requested()) {
+    if (stopping || stop.requested()) {
       workers.dismiss(time.instant());
     } else {
-      JobSummary job = look();
+      JobSummary job = pollJob();
       if (!job.ended() && !job.view().suspended()) {
         notices.accept(
             "lost contact with worker %s: %s. Any items that it still holds go to other workers when their leases expire."
@@ -257,15 +275,15 @@ public final class JobRunner implements WorkerListener {
       workers.settle(id, new WorkerEnd.Exited(exitCode), time.instant());
       return;
     }
-    // Its handlers are dead by now: what it held may go to others at once.
+    // The worker's commands are dead by now, so its items can go to other workers at once.
     LedgerReply revoked = session.asLeader(token -> new LedgerRequest.Revoke(token, id));
     WorkerDeath death = WorkerDeath.of(id, exitCode, revoked, session.spec().chunk());
-    if (leaving || stop.requested()) {
+    if (stopping || stop.requested()) {
       workers.dismiss(time.instant());
       workers.settle(id, new WorkerEnd.Exited(exitCode), time.instant());
       return;
     }
-    JobSummary job = look();
+    JobSummary job = pollJob();
     if (!death.isOrderly() && !(job.ended() && exitCode == ExitCode.JOB_FAILED.code())) {
       notices.accept(death.sentence());
     }
@@ -275,13 +293,14 @@ public final class JobRunner implements WorkerListener {
       return;
     }
     if (exitCode == ExitCode.STOPPED.code()) {
-      // Before its end is counted: a worker that stopped for a suspended Job has not failed.
+      // Update the pool first, because a worker that stopped for a suspended Job must not count as
+      // failed.
       workers.tick(job, ready, time.instant());
     }
     workers.settle(id, new WorkerEnd.Exited(exitCode), time.instant());
   }
 
-  /** Something beside the loop has failed: the run cannot go on. From any thread. */
+  /** Stops the run because a background thread has failed. May be called from any thread. */
   private void failed(RuntimeException error) {
     if (error instanceof OutputClosedException) {
       if (!stop.requested()) {
@@ -293,7 +312,10 @@ public final class JobRunner implements WorkerListener {
     }
   }
 
-  /** A clock that goes on evenly from now, however the machine's is set. */
+  /**
+   * Returns a monotonic clock that starts at the current time and ignores changes to the system
+   * time.
+   */
   public static InstantSource steadyClock() {
     Instant began = Instant.now();
     long nanos = System.nanoTime();

@@ -33,7 +33,10 @@ public record WorkerDeath(String worker, int exitCode, BitSet items) {
     return !items.isEmpty();
   }
 
-  /** Returns true if the worker left in good order, for a reason that it has reported itself. */
+  /**
+   * Returns true if the worker held no items and exited deliberately, for a reason that it has
+   * reported itself.
+   */
   public boolean isOrderly() {
     return !hasSuspects()
         && (exitCode == ExitCode.STOPPED.code()
@@ -41,7 +44,7 @@ public record WorkerDeath(String worker, int exitCode, BitSet items) {
             || exitCode == ExitCode.JOB_FAILED.code());
   }
 
-  /** Returns the sentence that reports the death. Items go by their numbers, from 1. */
+  /** Returns the sentence that reports the death, with 1-based item numbers. */
   public String sentence() {
     int signal = exitCode - SIGNALS_FROM;
     String how =

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Has a filler wait for room in a full queue, unless the workers are waiting for the filler. An
- * item that finds others can only be committed once the Job is sealed, and a worker that holds too
- * many such items stops consuming. Then the filler must make room itself to reach the seal.
+ * Makes a filler wait for room in a full queue, unless that would deadlock. An item that adds other
+ * items can be committed only once the Job is sealed, and a worker that holds too many such items
+ * stops consuming. The filler must then make room itself, so that it can finish and seal the Job.
  */
 final class FillingPolicy implements FullQueuePolicy {
   private final Supplier<JobSummary> job;

@@ -3,7 +3,6 @@ package io.gleaner.coordinator.session;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
-import io.gleaner.coordinator.fill.NextList;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.store.EarlierResults;
@@ -29,28 +28,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a coordinator keeps of a Job in its state folder. The names hold the Job's uid: what is left
- * of a deleted Job is never taken for a part of the next of that name. None is made before it is
- * needed, and the folder neither.
+ * The files that a coordinator keeps for a Job in its state folder. Their names contain the Job's
+ * uid, so the files of a deleted Job are never mistaken for those of a later Job with the same
+ * name. The files and the folder are created only when needed.
  *
  * @param deliveredBeforeUpgrade see {@link io.gleaner.ledger.redis.StoredJob}
  */
 public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBeforeUpgrade) {
-  private static final Pattern OURS =
+  private static final Pattern JOB_FILE_NAME =
       Pattern.compile(
           "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder)-.*");
 
-  /** Says that the next Job of the name takes over what another has left. */
+  /**
+   * The prefix of the file that tells the next Job of this name to inherit an earlier Job's files.
+   */
   private static final String NEXT = "next-";
 
   private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9-]");
 
-  /** The files of a Job whose results are all in its log. */
+  /** Creates the files of a Job whose results are all in its log. */
   public JobFiles(StateFolder folder, String uid) {
     this(folder, uid, OptionalLong.empty());
   }
 
-  /** Where an input that can be read only once is kept. */
+  /** Returns the file with the copy of an input that can be read only once, such as a pipe. */
   public Path items() {
     return file("items");
   }
@@ -60,7 +61,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     return names(folder).stream().anyMatch(name -> name.startsWith("results-"));
   }
 
-  /** Whether a folder keeps an input, up to its end, of its last Job. */
+  /** Returns whether a folder has a complete copy of its last Job's input. */
   public static boolean keepWholeInput(StateFolder folder) {
     return keptInputs(folder).stream().anyMatch(Spool::hasEnd);
   }
@@ -73,17 +74,22 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
         .toList();
   }
 
-  /** Where the results that were collected are kept. */
+  /** Returns the file that holds the log of collected results. */
   public Path results() {
     return file("results");
   }
 
-  /** Opens them, or a file that has them instead, to add to them. */
+  /**
+   * Opens a result log for appending. {@code file} is {@link #results} or a file that replaces it.
+   */
   public Results openResults(Path file) {
     return resultsIn(ResultLog.open(file, folder.job().value(), earlier()));
   }
 
-  /** Whether another process has them open to add to them. Not for one that has so itself. */
+  /**
+   * Returns whether another process has the result log open for appending. Do not call it while
+   * this process has the log open, because that would release its lock.
+   */
   boolean resultsAreInUse() {
     try {
       if (Files.exists(results())) {
@@ -95,7 +101,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     }
   }
 
-  /** Opens them to read along with whoever adds to them. */
+  /** Opens a result log for reading while another process may be appending to it. */
   public Results followResults(Path file) {
     return resultsIn(ResultLog.follow(file, folder.job().value(), earlier()));
   }
@@ -113,39 +119,54 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     return EarlierResults.read(file("earlier"), uid);
   }
 
-  /** Whether this Job has results of earlier lists, which must outlive it. */
+  /**
+   * Returns whether this Job has inherited results from earlier versions of its list. Those must be
+   * kept when the Job ends.
+   */
   public boolean haveEarlier() {
     return Files.exists(file("earlier"));
   }
 
-  /** How many items of the list were done by Jobs that had this one's name before. */
+  /** Returns how many items of the list were done by earlier Jobs with the same name. */
   public int doneBefore() {
     return earlier().standing().cardinality();
   }
 
-  /** Where {@link NextList.KnownItems} of the results are. */
+  /**
+   * Returns the file with the digests of done items, which {@code --update} uses to recognize them.
+   */
   public Path known() {
     return file("known");
   }
 
-  /** Notes that a run has come to its end and has shown so many bytes of the results. */
+  /** Records that a run has finished, and how many bytes of the result log it has printed. */
   public void noteShown(long bytes) {
     folder.write(named("ended"), Long.toString(bytes));
   }
 
-  /** What was noted last; 0 if no run has come to its end. */
+  /**
+   * Returns how many bytes of the result log the last finished run had printed, or 0 if no run has
+   * finished.
+   */
   public long shownBytes() {
-    // Better twice than never: a power cut may have left a file without its content.
+    // A power cut may have left the file empty. Printing results twice is better than not printing
+    // them.
     return read("ended").filter(it -> it.matches("[0-9]+")).map(Long::parseLong).orElse(0L);
   }
 
-  /** Where the items of the next Job of this name are to be written down; removes what is there. */
+  /**
+   * Returns the file for the items of the next Job of this name, after deleting any old version of
+   * it.
+   */
   public Path nextItems() {
     folder.delete(named("list"));
     return file("list");
   }
 
-  /** Where the Job's parameters are kept while {@code --update} replaces it with the next one. */
+  /**
+   * Returns the file that holds the Job's parameters while {@code --update} replaces the Job with
+   * the next one.
+   */
   public Path parameters() {
     return file("list-parameters");
   }
@@ -155,7 +176,10 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     writeDurably(named("list-parameters"), parameters);
   }
 
-  /** Durably leaves the results and the list to the next Job: this one may be deleted. */
+  /**
+   * Durably records that the next Job of this name inherits the results and the new list. This Job
+   * may be deleted afterwards.
+   */
   public void leave(EarlierResults results) {
     writeDurably(named("next"), results.json());
   }
@@ -171,7 +195,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     }
   }
 
-  /** The files of a Job that was deleted after it had left them to the next one. */
+  /** Returns the files that a Job has left for its successor, if no Job has taken them over yet. */
   public static Optional<JobFiles> left(StateFolder folder) {
     return names(folder).stream()
         .filter(name -> name.startsWith(NEXT) && !name.endsWith(".new"))
@@ -179,12 +203,15 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
         .findFirst();
   }
 
-  /** The command for each item, as workers read it. */
+  /** Returns the file from which workers read the command for each item. */
   public Path command() {
     return file("command");
   }
 
-  /** Writes it, as bytes: not all words are text in this locale. Null if there are none. */
+  /**
+   * Writes the command file and returns its path, or returns null for an empty command. Arguments
+   * are written as bytes, because they may not be valid text in this locale.
+   */
   public @Nullable Path keepCommand(List<Bytes> words) {
     if (words.isEmpty()) {
       return null;
@@ -197,8 +224,9 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   }
 
   /**
-   * Notes the folder that commands run in. Unless it {@code mayChange}, a configuration error if
-   * they have run in another: there the same command may mean other files.
+   * Records the working folder of the Job's commands. Unless {@code mayChange} is set, throws a
+   * configuration error if an earlier run used another folder, where the same command may refer to
+   * other files.
    */
   public void runIn(String here, boolean mayChange) {
     String before = read("folder").filter(it -> !it.isEmpty()).orElse(here);
@@ -209,47 +237,52 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     folder.write(named("folder"), here);
   }
 
-  /** The note of which cluster the Job's workers were left to; need not be there. */
+  /** Returns the file that records which cluster runs the Job's workers. It may not exist. */
   public Path cluster() {
     return file("cluster");
   }
 
-  /** Writes that note. */
+  /** Records which cluster runs the Job's workers. */
   public void keepCluster(String note) {
     folder.write(named("cluster"), note);
   }
 
-  /** The note of which results were printed at a place. */
+  /** Returns the file that records which results were printed to an output destination. */
   public Path shown(String place) {
     return file("shown-" + place);
   }
 
-  /** Whether items below the mark may not be in the queue; noted until they are published again. */
+  /**
+   * Returns whether items that were published earlier may be missing from the queue. The flag stays
+   * set until they have been published again.
+   */
   public boolean mayMissItems() {
     return Files.exists(file("republish"));
   }
 
-  /** Notes whether that is so. */
-  public void mayMissItems(boolean so) {
-    if (so) {
+  /** Sets or clears the flag that says that published items may be missing from the queue. */
+  public void mayMissItems(boolean possible) {
+    if (possible) {
       folder.write(named("republish"), "The queue was new although items had been published.\n");
     } else {
       folder.delete(named("republish"));
     }
   }
 
-  /** Makes the folder if need be, and removes what is left of earlier Jobs of this name. */
+  /**
+   * Calls {@link #takeOver()}, and then removes the remaining files of earlier Jobs with this name.
+   */
   public JobFiles prepare() {
     takeOver();
     names(folder).stream()
-        .filter(name -> OURS.matcher(name).matches() && !name.endsWith(named("")))
+        .filter(name -> JOB_FILE_NAME.matcher(name).matches() && !name.endsWith(named("")))
         .forEach(folder::delete);
     return this;
   }
 
   /**
-   * Makes the folder if need be, converts files of older releases, and takes over what another Job
-   * has left to this one.
+   * Creates the folder if necessary, converts files of older releases, and takes over the files
+   * that an earlier Job left for this one.
    */
   public JobFiles takeOver() {
     folder.create();
@@ -261,10 +294,11 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   private void takeOver(JobFiles other) {
     Optional<String> note = other.read("next");
     if (note.isEmpty()) {
-      // Another process of this Job has done all of it just now.
+      // Another process of this Job has just completed the takeover.
       return;
     }
-    // First: whoever finds the results must know what they are.
+    // Write this first, because a process that finds the inherited results needs it to interpret
+    // them.
     writeDurably(named("earlier"), note.get());
     String end = other.named("");
     for (String name : names(folder)) {
@@ -274,7 +308,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
       }
     }
     rename(other.named("list"), named("items"));
-    // Last: killed before, whoever comes next does the rest.
+    // Delete this last, so that the next process completes the takeover if this one is killed.
     folder.delete(other.named("next"));
   }
 
@@ -282,7 +316,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     try {
       Files.move(folder.file(from), folder.file(to), StandardCopyOption.ATOMIC_MOVE);
     } catch (NoSuchFileException e) {
-      // There is none, or another process of this Job has it already.
+      // The file never existed, or another process of this Job has already renamed it.
     } catch (IOException e) {
       throw FileErrors.writing(folder.file(from), e);
     }
@@ -316,7 +350,10 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     return what + "-" + safeUid();
   }
 
-  /** The uid came from the ledger, which others may write to. */
+  /**
+   * Returns the uid in a form that is safe in a file name. It comes from the ledger, which other
+   * programs can write to.
+   */
   private String safeUid() {
     return UNSAFE.matcher(uid).replaceAll("_");
   }

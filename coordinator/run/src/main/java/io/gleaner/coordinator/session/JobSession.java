@@ -16,13 +16,14 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * One process's grip on one Job's ledger: it asks until it is answered, leads where it must, and
- * knows the Job by its uid, so that a Job of the same name that came later is never mistaken for
- * it. For several threads.
+ * One process's connection to one Job in the ledger. It retries requests until they are answered,
+ * and becomes the Job's leader (its only active coordinator) when a request requires that. It
+ * identifies the Job by uid, so a later Job with the same name is never mistaken for it.
+ * Thread-safe.
  *
- * @param calls closed with the session
- * @param spec what was asked for
- * @param opened what the ledger held when the session began: high-water mark, digest and total
+ * @param calls the ledger connection, which is closed with the session
+ * @param spec the Job's settings as this process requested them
+ * @param opened the Job's high-water mark, input digest and total when the session began
  */
 public record JobSession(
     LedgerCalls calls,
@@ -37,13 +38,13 @@ public record JobSession(
   }
 
   /**
-   * Opens the Job, or finds it open; either is durable when this returns. What was asked for
-   * otherwise before, and does not change the items, is changed, once nobody else leads.
+   * Durably creates the Job, or opens the existing one. If an existing Job differs only in settings
+   * that may change, they are updated once this process is the leader.
    *
-   * @param newCommand whether the command may be another one, too
-   * @param holder who this is, for other coordinators to read; unique to this process
-   * @throws GleanerException configuration if the name is taken by a Job with another spec; the
-   *     sentence says what differs
+   * @param newCommand whether the command may change too
+   * @param holder a unique name for this process, which other coordinators show to their users
+   * @throws GleanerException a configuration error that lists the differences, if the existing Job
+   *     is incompatible
    */
   public static JobSession open(
       LedgerCalls calls, JobName job, LedgerSpec asked, boolean newCommand, String holder) {
@@ -87,9 +88,9 @@ public record JobSession(
   }
 
   /**
-   * Opens a Job of this identity, or finds it open; a configuration error if it has another. An
-   * open Job keeps its stored spec, which an older release may have derived differently from the
-   * same manifest.
+   * Creates or opens the Job with this uid, and throws a configuration error if the name belongs to
+   * a Job with another uid. An existing Job keeps its stored spec, which an older release may have
+   * derived differently from the same manifest.
    */
   public static JobSession openAs(
       LedgerCalls calls, JobName job, String uid, LedgerSpec asked, String holder) {
@@ -109,7 +110,7 @@ public record JobSession(
             .formatted(job, job));
   }
 
-  /** Finds a Job that is there; a configuration error if there is none. */
+  /** Opens a session for an existing Job, or throws a configuration error if there is none. */
   public static JobSession attach(LedgerCalls calls, JobName job, String holder) {
     JobSummary found = calls.read(LedgerReading::summary).orElse(null);
     if (found == null) {
@@ -117,7 +118,8 @@ public record JobSession(
           "There is no job %s in this ledger: check its name and the ledger's address."
               .formatted(job));
     }
-    // Only so does the connection learn the Job's uid; it changes nothing of a Job that is there.
+    // The connection learns the Job's uid only from an Open request, which does not change an
+    // existing Job.
     if (calls.send(new LedgerRequest.Open(found.uid(), found.spec()))
             instanceof LedgerReply.Opened now
         && now.uid().equals(found.uid())) {
@@ -125,7 +127,7 @@ public record JobSession(
       if (!now.created()) {
         return session;
       }
-      // Deleted since we looked: what we have opened by mistake must not stay.
+      // The Job was deleted after it was read, so the Open request has recreated it by mistake.
       session.asLeader(LedgerRequest.Delete::new);
     }
     throw gone(job);
@@ -140,12 +142,15 @@ public record JobSession(
     throw gone(job);
   }
 
-  /** The Job's identity. */
+  /** Returns the Job's unique id, which distinguishes it from other Jobs that had the same name. */
   public String uid() {
     return opened.uid();
   }
 
-  /** Waits until this process leads, and keeps the lead; else it is taken when needed. */
+  /**
+   * Waits until this process is the Job's leader, and keeps renewing the leadership. Without this
+   * call, leadership is acquired only when a request needs it.
+   */
   public void lead() {
     if (leadership.acquire() == 0) {
       throw gone(job);
@@ -154,8 +159,9 @@ public record JobSession(
   }
 
   /**
-   * The same for who will collect results. A restart of Redis ends every lead: one that still has
-   * the Job's results open is left to take it back, and is waited for again.
+   * Becomes the Job's leader in order to collect its results. A restart of Redis ends all
+   * leadership, so if another process still has the result log open, this one lets it become the
+   * leader again and waits for it.
    */
   public void lead(JobFiles files) {
     do {
@@ -163,27 +169,36 @@ public record JobSession(
     } while (files.resultsAreInUse() && leadership.giveWay());
   }
 
-  /** Sends a request, maybe more than once, once this process leads; throws if the Job is gone. */
+  /**
+   * Waits until this process is the leader, and sends the request, possibly more than once. Throws
+   * if the Job no longer exists.
+   */
   public LedgerReply asLeader(LongFunction<LedgerRequest> request) {
     return present(leadership.send(request));
   }
 
-  /** The same, with a reply that no crash of Redis takes back. */
+  /** Sends a request as the leader, and returns a reply that a crash of Redis cannot undo. */
   public LedgerReply asLeaderDurably(LongFunction<LedgerRequest> request) {
     return durably(() -> asLeader(request));
   }
 
-  /** Suspends the Job or resumes it, durably. A person's wish, for which nobody need lead. */
+  /**
+   * Durably suspends or resumes the Job. This is a user's request, so it does not require
+   * leadership.
+   */
   public void suspend(boolean suspended) {
     durably(() -> present(calls.send(new LedgerRequest.Suspend(0, suspended))));
   }
 
-  /** Has whoever leads put back what failed for good, durably, within a second or two. */
+  /**
+   * Durably asks the Job's leader to put all failed items back into the queue, which it does within
+   * a second or two.
+   */
   public void retry() {
     durably(() -> present(calls.send(new LedgerRequest.Retry(0, List.of()))));
   }
 
-  /** Deletes the Job, durably; one that is gone is what was wanted. */
+  /** Durably deletes the Job. It is not an error if the Job no longer exists. */
   public void delete() {
     LedgerReply unused = durably(() -> leadership.send(LedgerRequest.Delete::new));
   }
@@ -193,30 +208,36 @@ public record JobSession(
     return calls.durably(question);
   }
 
-  /** The end of the standard error of an item that has failed for good; none if it was put back. */
+  /**
+   * Returns the last part of a permanently failed item's standard error, or an empty string if the
+   * item was put back for a retry.
+   */
   public String errorTail(long index) {
     List<NumberedDeadLetter> next = read(ledger -> ledger.deadLetters(index, 1));
     return next.isEmpty() || next.get(0).index() != index ? "" : next.get(0).letter().errorTail();
   }
 
-  /** Reads the ledger until there is an answer. */
+  /** Reads from the ledger, retrying after transient errors. */
   public <T> T read(Function<LedgerReading, T> question) {
     return calls.read(question);
   }
 
-  /** The Job in figures, at a glance; a permanent error if it is gone, or another has its name. */
+  /**
+   * Returns the Job's current state and counters. Throws a permanent error if the Job was deleted
+   * or replaced.
+   */
   public JobSummary summary() {
     return read(LedgerReading::summary)
         .filter(found -> found.uid().equals(uid()))
         .orElseThrow(() -> gone(job));
   }
 
-  /** Makes the ledger check the Job's deadline, as it does only when it is asked for something. */
+  /** Makes the ledger check the Job's deadline, which it does only when it handles a request. */
   public void checkDeadline() {
     present(calls.send(new LedgerRequest.CheckDeadline(0)));
   }
 
-  /** Whether another process led the Job when this was seen. */
+  /** Returns whether another process was the Job's leader when this summary was read. */
   public boolean isLedByAnother(JobSummary seen) {
     return !seen.leader().isEmpty() && !seen.leader().equals(leadership.holder);
   }
@@ -238,7 +259,7 @@ public record JobSession(
     return reply;
   }
 
-  /** Gives the lead back and closes the ledger. */
+  /** Gives up the leadership and closes the ledger connection. */
   @Override
   public void close() {
     try (calls) {

@@ -18,12 +18,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at a Job for who wants to see it, and changes nothing. For one thread. */
+/** Takes read-only snapshots of a Job for display. Only {@link #share} is thread-safe. */
 public final class JobWatch {
-  private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
-  private static final long PATIENCE_SECONDS = 2;
-  private static final int MOST_IN_HAND = 5_000;
-  private static final int MOST_FAILED = 500;
+  private static final long MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
+  private static final long LOCK_TIMEOUT_SECONDS = 2;
+  private static final int MAX_LEASED_ITEMS = 5_000;
+  private static final int MAX_FAILED_ITEMS = 500;
 
   private final JobSession session;
   private final Supplier<OptionalLong> total;
@@ -31,38 +31,47 @@ public final class JobWatch {
   private final RateMeter rate = new RateMeter();
   private FailedItems failed = FailedItems.NONE;
 
-  /** The state that they were read in. */
+  /** The Job's generation when the failed items were last read. */
   private long generation;
 
-  private final ReentrantLock looking = new ReentrantLock();
+  private final ReentrantLock lock = new ReentrantLock();
   private @Nullable JobPicture last;
-  private long lookedAt;
+  private long lastTakenAt;
 
-  /** Has not looked yet; the total may be known before the ledger is told, the history empty. */
+  /**
+   * Creates a watch that has not read the Job yet.
+   *
+   * @param total supplies the number of items, which may be known before the ledger has it
+   * @param history supplies the Job's history, which may be empty
+   */
   public JobWatch(JobSession session, Supplier<OptionalLong> total, Supplier<JobHistory> history) {
     this.session = session;
     this.total = total;
     this.history = history;
   }
 
-  /** The Job as it is now; waits for the ledger. A permanent error if the Job is gone. */
+  /**
+   * Returns a snapshot of the Job, waiting for the ledger if necessary. Throws a permanent error if
+   * the Job no longer exists.
+   */
   public JobPicture look() {
     JobSummary job = session.summary();
     List<ItemInHand> inHand =
-        job.leased() == 0 ? List.of() : session.read(ledger -> ledger.inHand(MOST_IN_HAND));
-    noteFailed(job);
+        job.leased() == 0 ? List.of() : session.read(ledger -> ledger.inHand(MAX_LEASED_ITEMS));
+    updateFailedItems(job);
     long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    OptionalDouble ofLate = rate.update(now, job.done() + job.failed());
-    return JobPicture.of(job, total.get(), inHand, failed, ofLate, history.get());
+    OptionalDouble recentRate = rate.update(now, job.done() + job.failed());
+    return JobPicture.of(job, total.get(), inHand, failed, recentRate, history.get());
   }
 
   /**
-   * The Job as it was a moment ago, or is now if wanted {@code anew}, for any number of threads. A
-   * transient error, if the ledger has not answered another one for a while.
+   * Returns a snapshot that is less than a second old, or a new one if {@code refresh} is set. May
+   * be called from any thread. Throws a transient error after waiting two seconds for another
+   * thread's call to the ledger.
    */
-  public JobPicture share(boolean anew) {
+  public JobPicture share(boolean refresh) {
     try {
-      if (!looking.tryLock(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!lock.tryLock(LOCK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw GleanerException.unreachable("The ledger does not answer; trying again.", null);
       }
     } catch (InterruptedException e) {
@@ -70,20 +79,23 @@ public final class JobWatch {
       throw GleanerException.unreachable("The page is being closed.", e);
     }
     try {
-      if (last == null || anew || System.nanoTime() - lookedAt >= FRESH_NANOS) {
+      if (last == null || refresh || System.nanoTime() - lastTakenAt >= MAX_AGE_NANOS) {
         last = look();
-        lookedAt = System.nanoTime();
+        lastTakenAt = System.nanoTime();
       }
       return last;
     } finally {
-      looking.unlock();
+      lock.unlock();
     }
   }
 
-  /** Reads them only when there are others, and not all where there are many. */
-  private void noteFailed(JobSummary job) {
+  /**
+   * Updates the list of failed items. It reads them only if the list may have changed, and reads at
+   * most {@link #MAX_FAILED_ITEMS}.
+   */
+  private void updateFailedItems(JobSummary job) {
     long known = failed.items().size() + failed.others();
-    boolean more = failed.items().size() == MOST_FAILED && job.failed() > known;
+    boolean more = failed.items().size() == MAX_FAILED_ITEMS && job.failed() > known;
     if (generation == job.generation() && (more || job.failed() == known)) {
       failed = new FailedItems(failed.items(), job.failed() - failed.items().size());
       return;
@@ -92,9 +104,9 @@ public final class JobWatch {
     List<NumberedDeadLetter> page;
     do {
       long from = items.isEmpty() ? 0 : items.get(items.size() - 1).index() + 1;
-      page = session.read(ledger -> ledger.deadLetters(from, MOST_FAILED - items.size()));
+      page = session.read(ledger -> ledger.deadLetters(from, MAX_FAILED_ITEMS - items.size()));
       page.forEach(letter -> items.add(FailedItem.of(letter)));
-    } while (!page.isEmpty() && items.size() < MOST_FAILED);
+    } while (!page.isEmpty() && items.size() < MAX_FAILED_ITEMS);
     generation = job.generation();
     failed = new FailedItems(List.copyOf(items), Math.max(0, job.failed() - items.size()));
   }

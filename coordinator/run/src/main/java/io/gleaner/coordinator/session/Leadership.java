@@ -12,19 +12,22 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
-/** This process's lead over a Job: taken when needed, and renewed by a thread once started. */
+/**
+ * Manages this process's role as the leader of a Job, its only active coordinator. Leadership is
+ * acquired when needed, and renewed in the background after {@link #keep}.
+ */
 final class Leadership implements AutoCloseable {
   private static final Duration TTL = Duration.ofSeconds(10);
-  private static final Duration RENEW_EVERY = Duration.ofSeconds(3);
-  private static final long SHORTEST_WAIT_MILLIS = 100;
-  private static final long LONGEST_WAIT_MILLIS = 1_000;
+  private static final Duration RENEW_INTERVAL = Duration.ofSeconds(3);
+  private static final long MIN_WAIT_MILLIS = 100;
+  private static final long MAX_WAIT_MILLIS = 1_000;
 
   private final LedgerCalls calls;
   private final String job;
   final String holder;
   private final StopSignal closed = new StopSignal();
   private final AtomicLong token = new AtomicLong();
-  private boolean kept;
+  private boolean renewing;
 
   Leadership(LedgerCalls calls, String job, String holder) {
     this.calls = calls;
@@ -32,7 +35,10 @@ final class Leadership implements AutoCloseable {
     this.holder = holder;
   }
 
-  /** Sends a request as {@link JobSession#asLeader} does; Absent if the Job is gone. */
+  /**
+   * Sends a request as the leader, and acquires the leadership again if it was lost. Returns {@link
+   * LedgerReply.Absent} if the Job no longer exists.
+   */
   LedgerReply send(LongFunction<LedgerRequest> request) {
     while (true) {
       long held = acquire();
@@ -47,25 +53,28 @@ final class Leadership implements AutoCloseable {
     }
   }
 
-  /** The leader token; waits while another coordinator leads. 0 if the Job is gone. */
+  /**
+   * Returns the leader token, waiting while another coordinator is the leader. Returns 0 if the Job
+   * no longer exists.
+   */
   long acquire() {
     long held = token.get();
     RetryLoop retry = calls.retry();
-    boolean told = false;
+    boolean reported = false;
     while (held == 0) {
       LedgerReply reply = calls.send(request());
       if (reply instanceof LedgerReply.Leading leading) {
         held = leading.token();
         token.set(held);
       } else if (reply instanceof LedgerReply.NotLeader other) {
-        if (!told) {
+        if (!reported) {
           String why =
               "Job %s is in use by %s: waiting until that ends (if it is dead, for %.0f s).";
           retry.notices().accept(why.formatted(job, other.holder(), other.waitMillis() / 1000.0));
-          told = true;
+          reported = true;
         }
-        long wait = Math.min(other.waitMillis() + 1, LONGEST_WAIT_MILLIS);
-        retry.stopToken().goOnOrThrow(Duration.ofMillis(Math.max(SHORTEST_WAIT_MILLIS, wait)));
+        long wait = Math.min(other.waitMillis() + 1, MAX_WAIT_MILLIS);
+        retry.stopToken().goOnOrThrow(Duration.ofMillis(Math.max(MIN_WAIT_MILLIS, wait)));
       } else {
         return 0;
       }
@@ -73,15 +82,21 @@ final class Leadership implements AutoCloseable {
     return held;
   }
 
-  /** Renews the lead in the background until closed, and takes it back when it was lost. */
+  /**
+   * Renews the leadership in the background until this is closed, and acquires it again if it was
+   * lost.
+   */
   synchronized void keep() {
-    if (!kept) {
-      kept = true;
-      Background.repeat("gleaner-lead", RENEW_EVERY, closed, this::renew);
+    if (!renewing) {
+      renewing = true;
+      Background.repeat("gleaner-lead", RENEW_INTERVAL, closed, this::renew);
     }
   }
 
-  /** One at a time with {@link #close}: a lead that was given back is not taken again. */
+  /**
+   * Renews the leadership. It is synchronized with {@link #close}, so that released leadership is
+   * not acquired again.
+   */
   synchronized void renew() {
     if (closed.requested()) {
       return;
@@ -94,21 +109,24 @@ final class Leadership implements AutoCloseable {
         token.set(0);
       }
     } catch (GleanerException e) {
-      // Whoever needs the ledger for more than its lead says so; the lead is asked for again.
+      // Other ledger calls report the error to the user. The next renewal tries again.
       if (e.kind() != ErrorKind.TRANSIENT) {
         token.set(0);
       }
     }
   }
 
-  /** Leaves the lead free for longer than a leader needs to renew it; whether one has taken it. */
+  /**
+   * Releases the leadership for longer than the renewal interval, and returns whether another
+   * process has taken it.
+   */
   synchronized boolean giveWay() {
     stepDown();
-    calls.retry().stopToken().goOnOrThrow(RENEW_EVERY.plusSeconds(1));
+    calls.retry().stopToken().goOnOrThrow(RENEW_INTERVAL.plusSeconds(1));
     return calls.read(LedgerReading::summary).filter(it -> !it.leader().isEmpty()).isPresent();
   }
 
-  /** Gives the lead back; without insisting, as it expires by itself. */
+  /** Releases the leadership. A failure is not retried, because leadership expires by itself. */
   @Override
   public synchronized void close() {
     closed.request();
@@ -122,7 +140,7 @@ final class Leadership implements AutoCloseable {
         calls.attempt(new LedgerRequest.StepDown(held));
       }
     } catch (GleanerException e) {
-      // The lead ends with its time.
+      // The leadership will expire by itself.
     }
   }
 

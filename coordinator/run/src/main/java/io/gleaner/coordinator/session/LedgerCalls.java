@@ -18,7 +18,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for a ledger's answers, through lost connections and restarts. For several threads. */
+/**
+ * Makes blocking calls to a ledger, and retries them across lost connections and restarts of Redis.
+ * Thread-safe.
+ */
 public final class LedgerCalls implements AutoCloseable {
   private final Ledger ledger;
   private final LedgerReading reading;
@@ -28,18 +31,18 @@ public final class LedgerCalls implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Calls over a ledger that nobody else uses from now on; closing them closes it.
+   * Takes ownership of a ledger connection, which {@link #close} closes.
    *
-   * @param alone the caller has just started this Redis under a new password, and every worker of
-   *     an earlier run is dead: so nobody else holds a lease
-   * @param notices hears sentences for the person, from any thread
+   * @param alone true if the caller has just started this Redis with a new password and all earlier
+   *     workers are dead, so that no other process holds a lease
+   * @param notices receives messages for the user, from any thread
    */
   public <L extends Ledger & LedgerReading> LedgerCalls(
       L ledger, boolean alone, StopToken stopToken, Consumer<String> notices) {
     this.ledger = ledger;
     this.reading = ledger;
     this.alone = alone;
-    // What is closed looks as if it could not be reached: whoever still asks would do so for ever.
+    // A closed ledger looks unreachable, so without this check a pending call would retry forever.
     this.retry = new RetryLoop(duration -> !closed && stopToken.pause(duration), notices);
     ledger.subscribe(
         new Ledger.Hints() {
@@ -50,17 +53,20 @@ public final class LedgerCalls implements AutoCloseable {
         });
   }
 
-  /** Makes something that takes these calls over; if that fails, they are closed. */
-  public <T> T handOver(Function<LedgerCalls, T> making) {
+  /**
+   * Creates an object that takes ownership of this connection. If that fails, the connection is
+   * closed.
+   */
+  public <T> T handOver(Function<LedgerCalls, T> factory) {
     try {
-      return making.apply(this);
+      return factory.apply(this);
     } catch (RuntimeException e) {
       close();
       throw e;
     }
   }
 
-  /** Sends a request until it is answered by other than {@link LedgerReply.Restarted}. */
+  /** Sends a request, and repeats it until the reply is not {@link LedgerReply.Restarted}. */
   public LedgerReply send(LedgerRequest request) {
     while (true) {
       LedgerReply reply = retry.insist(() -> attempt(request));
@@ -71,25 +77,30 @@ public final class LedgerCalls implements AutoCloseable {
     }
   }
 
-  /** Sends a request once, and notes a restart of Redis; a transient error without an answer. */
+  /**
+   * Sends a request once, and starts recovery if Redis has restarted. Throws a transient error if
+   * there is no reply.
+   */
   LedgerReply attempt(LedgerRequest request) {
     LedgerReply reply = await(ledger.send(request));
     if (reply instanceof LedgerReply.Restarted) {
       await(ledger.send(new LedgerRequest.Recover(alone)));
     }
-    // From the first answer on there may be workers: a later restart must let them settle.
+    // After the first reply there may be workers, so a later restart must give them time to
+    // reconnect.
     alone = false;
     return reply;
   }
 
-  /** Reads until there is an answer. */
+  /** Reads from the ledger, retrying after transient errors. */
   public <T> T read(Function<LedgerReading, T> question) {
     return retry.insist(() -> question.apply(reading));
   }
 
   /**
-   * An answer that survives a crash of Redis: {@code question} is asked again where the barrier is
-   * void, because it failed or the connection broke between answer and barrier.
+   * Returns an answer that a crash of Redis cannot undo. It calls {@code question} and then waits
+   * for the ledger's durability barrier. Both are repeated if the barrier fails or the connection
+   * breaks in between.
    */
   public <T> T durably(Supplier<T> question) {
     while (true) {
@@ -103,9 +114,13 @@ public final class LedgerCalls implements AutoCloseable {
     }
   }
 
-  /** False if a connection was lost since: the answer may be of a process that is gone. */
+  /**
+   * Waits for the durability barrier. Returns false if the connection has broken since the count
+   * {@code before} was read, because the answer may have come from a Redis process that has
+   * crashed.
+   */
   private boolean barrier(long before) {
-    // Asked before too: with the connection lost, there is nothing to insist on.
+    // Check first too, because retrying the barrier is pointless once the connection has broken.
     if (breaks.get() != before) {
       return false;
     }
@@ -120,17 +135,20 @@ public final class LedgerCalls implements AutoCloseable {
     return breaks.get() == before;
   }
 
-  /** How often the ledger's connection has been lost: each time, it may have lost what was said. */
+  /**
+   * Returns how many times the ledger connection has broken. Each time, Redis may have lost recent
+   * writes.
+   */
   public long breaks() {
     return breaks.get();
   }
 
-  /** How these calls wait and try again, and whom they tell of it. */
+  /** Returns the retry loop of these calls, with its stop token and its receiver of notices. */
   public RetryLoop retry() {
     return retry;
   }
 
-  /** Calls that have no answer yet end with a {@link StoppedException}. */
+  /** Closes the ledger connection. Pending calls end with a {@link StoppedException}. */
   @Override
   public void close() {
     if (!closed) {

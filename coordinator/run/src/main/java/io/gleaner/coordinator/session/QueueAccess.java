@@ -16,18 +16,24 @@ import io.gleaner.queue.redis.RedisQueue;
 import java.util.function.Consumer;
 
 /**
- * A coordinator's ways to a Job's queue: {@code admin} for one thread at a time, and what makes a
- * publisher for the Job of a uid.
+ * A coordinator's access to a Job's queue: its administration, for one thread at a time, and a
+ * factory for publishers.
  */
 public record QueueAccess(QueueAdmin admin, Publishers publishers) implements AutoCloseable {
-  /** Makes publishers. */
+  /** Creates publishers for the queue. */
   @FunctionalInterface
   public interface Publishers {
-    /** Without {@code awaitsRoom} a full queue does not wait for workers: perhaps none runs. */
+    /**
+     * Opens a publisher for the Job with this uid. If {@code awaitsRoom} is false, it does not wait
+     * for workers to drain a full queue, because there may be no workers.
+     */
     ItemPublisher open(String uid, boolean awaitsRoom);
   }
 
-  /** Access to the servers' queue, which connects when first used, under the name {@code id}. */
+  /**
+   * Returns access to a Job's queue. It connects on first use, and {@code id} names the connection
+   * on the server.
+   */
   public static QueueAccess to(
       Endpoints servers, JobName job, QueueType type, String id, Consumer<String> notices) {
     if (servers.brokerIsRedis()) {
@@ -47,15 +53,17 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
   }
 
   /**
-   * Makes the queue of a Job that is about to be opened, if the ledger does not know it yet:
-   * workers that wait for the Job turn to its queue as soon as it is open. A configuration error if
-   * there is one with messages: these and the Job's would be set aside by each other's workers.
+   * Creates the queue for a Job that is not in the ledger yet. This must precede opening the Job,
+   * because waiting workers then use the queue at once. Throws a configuration error if the queue
+   * already holds messages: they belong to another Job, and each Job's workers would set the
+   * other's messages aside.
    */
   public void createFor(JobName job, LedgerCalls calls) {
     if (calls.read(LedgerReading::summary).isPresent()) {
       return;
     }
-    // A wrong address is told at once; a server that has answered is waited for.
+    // The first connection is not retried, so a wrong address is reported at once. Later outages
+    // are waited out.
     admin.connect();
     if (calls.retry().insist(this::wasInUse) && calls.read(LedgerReading::summary).isEmpty()) {
       throw GleanerException.configuration(

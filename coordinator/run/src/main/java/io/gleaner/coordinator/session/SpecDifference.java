@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
 
-/** Tells in which parameters a Job that is there differs from the one that was asked for. */
+/**
+ * Compares an existing Job's parameters with the requested ones, and reports those that must not
+ * change.
+ */
 public final class SpecDifference {
   private static final Set<String> COMMAND =
       Set.of("command", "stdin", "columns", "style", "handler", "output");
@@ -24,7 +27,10 @@ public final class SpecDifference {
     check(job, old, asked, name -> newCommand && COMMAND.contains(name));
   }
 
-  /** Refuses another list of a Job, as a configuration error, only if the command differs. */
+  /**
+   * Throws a configuration error if an update of a Job's list would change its command. Other
+   * differences are allowed.
+   */
   public static void checkCommand(JobName job, LedgerSpec old, LedgerSpec asked) {
     check(job, old, asked, name -> !COMMAND.contains(name));
   }
@@ -52,7 +58,10 @@ public final class SpecDifference {
             .formatted(job, differences, hint));
   }
 
-  /** The members of the parameters, each as its JSON text; the whole text if it is no object. */
+  /**
+   * Returns the settings that are fixed for a Job: each parameter as JSON text, and the lease,
+   * speculation and chunk size. Parameters that are not a JSON object become one entry.
+   */
   private static Map<String, String> fixed(LedgerSpec spec) {
     Map<String, String> all = new LinkedHashMap<>();
     try {
@@ -61,7 +70,7 @@ public final class SpecDifference {
           .properties()
           .forEach(field -> all.put(field.getKey(), field.getValue().toString()));
     } catch (JsonProcessingException e) {
-      // Not ours; shown as it is.
+      // Another program wrote these parameters, so they are shown unparsed.
     }
     if (all.isEmpty()) {
       all.put("parameters", spec.parameters());

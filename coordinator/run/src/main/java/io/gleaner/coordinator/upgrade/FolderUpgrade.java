@@ -111,8 +111,8 @@ public record FolderUpgrade(StateFolder folder, String uid) {
   }
 
   /**
-   * The ledger has forgotten the held outputs, so they begin the Job's log of results. A frame has
-   * an index, the item behind its length, and the output.
+   * Copies the outputs that were held back to the start of the Job's result log, because the ledger
+   * no longer has them. A frame holds an index, the item's length, the item and the output.
    */
   private void convertHeldOutputs() throws IOException {
     try (FrameReader old = FrameReader.open(file("held"), HELD_TITLE)) {
@@ -203,7 +203,10 @@ public record FolderUpgrade(StateFolder folder, String uid) {
     return folder.file(kind + "-" + uid);
   }
 
-  /** An input that is fed item by item, so that an incomplete spool is not told of an end. */
+  /**
+   * An input that is fed one item at a time, so that the copy of an incomplete spool is not marked
+   * as complete.
+   */
   private static final class SingleItem implements ItemCursor {
     private @Nullable WorkItem item;
 

@@ -15,55 +15,73 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A namespace of a cluster. Every method throws a {@link GleanerException} whose sentence names the
- * cluster, what it refused, and what to do. All but {@link #look} wait for a cluster that is away
- * for now, unless it has never answered.
+ * A connection to one namespace of a Kubernetes cluster. On failure, every method throws a {@link
+ * GleanerException} that names the cluster, what it refused, and what to do. All methods except
+ * {@link #look} wait for a temporarily unreachable cluster, unless it has never answered.
  */
 public interface Cluster extends AutoCloseable {
-  /** What {@link #suspend} was answered with where the cluster knows no suspension. */
+  /**
+   * The notice to show when {@link #suspend} returns false because the cluster cannot suspend Jobs.
+   */
   String NO_SUSPENSION =
       "the cluster knows no spec.suspend (Kubernetes before 1.21): the Kubernetes Job's"
           + " parallelism is 0 until the job is resumed.";
 
-  /** Finds out, changing nothing, whether all of a Job that is not open yet would be accepted. */
+  /**
+   * Checks, without changing anything, that the cluster would accept the objects for a Job that is
+   * not open yet.
+   */
   void check(ClusterJob job);
 
-  /** Workers that it keeps running while this program watches, and what keeps them from working. */
+  /**
+   * Returns a pool of workers that the cluster runs while this process watches. Problems that keep
+   * them from working are reported to the listener.
+   */
   WorkerPool pool(ClusterJob job, WorkerListener listener);
 
-  /** Leaves a Job's workers to the cluster; false if the same are there already. */
+  /**
+   * Creates a Job's workers and leaves them to the cluster. Returns false if identical workers
+   * already exist.
+   */
   boolean submit(ClusterJob job);
 
-  /** What there is of the workers that a Job of this uid was left with. */
+  /** Returns the state of the workers that were submitted for the Job with this uid. */
   ClusterJobState look(JobName job, String uid);
 
   /**
-   * Has the workers of a Job of this uid stopped, or started again; nothing if there are none.
-   * False if the cluster knows no suspension, and was asked for no workers instead.
+   * Stops or restarts the workers of the Job with this uid, and does nothing if there are none.
+   * Returns false if the cluster cannot suspend Jobs, so that the parallelism was set to 0 instead.
    */
   boolean suspend(JobName job, String uid, boolean suspended);
 
-  /** What finds this cluster again, whatever the kubeconfig's current context is then. */
+  /**
+   * Returns an address that finds this cluster again, even if the kubeconfig's current context
+   * changes.
+   */
   ClusterAddress address();
 
   List<ClusterWorker> workers();
 
-  /** Lets go of the connections; the workers stay. */
+  /** Closes the connections. The workers keep running. */
   @Override
   void close();
 
   /**
-   * Which cluster, as kubectl's options name it. Null is the file of the environment or of a pod,
-   * the file's current context, and the context's namespace.
+   * Identifies a cluster as kubectl's options do.
+   *
+   * @param kubeconfig the configuration file, or null for that of the environment or of the current
+   *     pod
+   * @param context the context, or null for the file's current context
+   * @param namespace the namespace, or null for the context's namespace
    */
   record ClusterAddress(
       @Nullable Path kubeconfig, @Nullable String context, @Nullable String namespace) {
-    /** Writes it down with a Job, for later commands; it holds no secret. */
+    /** Saves this address in a Job's state folder for later commands. It contains no secrets. */
     public void noteIn(JobFiles files) {
       files.keepCluster(new JsonMapper().valueToTree(this).toString());
     }
 
-    /** That of a Job that was applied to a cluster from this machine. */
+    /** Returns the saved address, if the Job was applied to a cluster from this machine. */
     public static Optional<ClusterAddress> notedIn(JobFiles files) {
       Path file = files.cluster();
       try {
@@ -77,7 +95,9 @@ public interface Cluster extends AutoCloseable {
     }
   }
 
-  /** A worker in a cluster, by its pod's name; what is not known yet is null or empty. */
+  /**
+   * A worker in a cluster, named after its pod. Values that are not known yet are null or empty.
+   */
   record ClusterWorker(
       String name,
       String job,
@@ -89,14 +109,13 @@ public interface Cluster extends AutoCloseable {
       String node) {}
 
   /**
-   * What a cluster says of the Job that keeps a Job's workers running.
+   * The state of the Kubernetes Job that runs the workers of a Gleaner Job.
    *
-   * @param there whether there is one for this Job at all
-   * @param active how many workers it has that have not ended
-   * @param complete whether it starts none any more because one has succeeded
-   * @param failure why it starts none any more, as a reason of a Job's condition; empty while it
-   *     may
-   * @param stalled whether none works, and none will before a person has mended something
+   * @param there whether the Kubernetes Job exists
+   * @param active how many of its workers have not ended
+   * @param complete whether it starts no more workers because one has succeeded
+   * @param failure the reason of its failure condition, or empty if it has not failed
+   * @param stalled whether no worker is running, and none will until the user fixes a problem
    */
   record ClusterJobState(
       boolean there,
@@ -110,6 +129,9 @@ public interface Cluster extends AutoCloseable {
         new ClusterJobState(false, 0, false, false, Optional.empty(), List.of(), false);
   }
 
-  /** Something that keeps workers from working, and what to do; told once for each {@code key}. */
+  /**
+   * A problem that keeps workers from running, with advice for the user. It is reported once per
+   * {@code key}.
+   */
   record WorkerProblem(String key, String sentence) {}
 }

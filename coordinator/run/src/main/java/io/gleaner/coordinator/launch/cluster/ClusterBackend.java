@@ -41,7 +41,7 @@ public final class ClusterBackend implements WorkerBackend {
         .pool(wanted.apply(job.name()).withUid(job.uid()), listener);
   }
 
-  /** A cluster takes its own time to delete pods. */
+  /** Allows a minute, because a cluster can be slow to delete pods. */
   @Override
   public Duration stopOverhead() {
     return Duration.ofMinutes(1);

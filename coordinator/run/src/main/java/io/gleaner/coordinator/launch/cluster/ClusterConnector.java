@@ -16,24 +16,28 @@ import java.util.Map;
 import java.util.ServiceLoader;
 
 /**
- * What knows how to reach clusters of one kind; a service of {@link java.util.ServiceLoader}. It is
- * not on the class path: its client is large, and no other command is to pay for it.
+ * Connects to Kubernetes clusters. The implementation is loaded on demand through {@link
+ * java.util.ServiceLoader}. It is kept off the class path because its client library is large and
+ * would slow down every other command.
  */
 public interface ClusterConnector {
   /**
-   * Finds the cluster, and asks it nothing; a configuration error if there is none. What it does
-   * not answer for now is tried again by the loop.
+   * Finds the cluster's configuration without contacting it, or throws a configuration error if
+   * there is none. Later calls to the cluster use {@code retry} after transient errors.
    */
   Cluster connect(ClusterAddress address, RetryLoop retry);
 
-  /** That of this program's distribution; a configuration error if it is without one. */
-  // The loader is for the rest of the program: what it loaded is still to load more.
+  /**
+   * Loads the connector from this installation's {@code lib/kubernetes} folder, or throws a
+   * configuration error if it is missing.
+   */
+  // The class loader is never closed, because the client loads more classes later.
   @SuppressWarnings("resource")
   static ClusterConnector find(Map<String, String> env) {
     Path folder = Path.of(env.getOrDefault(WorkerProgram.HOME_VARIABLE, ""), "lib/kubernetes");
     ClassLoader loader =
         new URLClassLoader("kubernetes", jars(folder), ClusterConnector.class.getClassLoader());
-    // The client looks for its own parts by the thread's loader.
+    // The client finds its own components through the thread's context class loader.
     Thread.currentThread().setContextClassLoader(loader);
     return ServiceLoader.load(ClusterConnector.class, loader)
         .findFirst()

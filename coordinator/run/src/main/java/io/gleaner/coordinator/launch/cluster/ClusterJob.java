@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Job's workers, as a cluster is to run them: a Job with a work queue.
+ * Describes the Kubernetes Job that runs the workers of a Gleaner Job.
  *
- * @param uid the Job's uid in the ledger; empty before it is open
- * @param endpoints the servers as the cluster sees them; they hold passwords
- * @param backoffLimit how many may fail
- * @param activeDeadline when the Job has failed; null for never
+ * @param uid the Job's uid in the ledger, or empty before the Job is open
+ * @param endpoints the servers as seen from inside the cluster; they contain passwords
+ * @param backoffLimit how many workers may fail before the Job does
+ * @param activeDeadline how long the Job may run before it fails, or null for no limit
  */
 public record ClusterJob(
     JobName name,
@@ -23,25 +23,28 @@ public record ClusterJob(
     @Nullable Duration activeDeadline,
     WorkerPod pod,
     After after) {
-  /** The same Job once it is open. */
+  /** Returns a copy with the uid that the Job got when it was opened. */
   public ClusterJob withUid(String opened) {
     return new ClusterJob(
         name, opened, endpoints, parallelism, backoffLimit, activeDeadline, pod, after);
   }
 
-  /** Whether a Job that has ended stays in the cluster, and for how long; null for ever. */
+  /**
+   * Whether a finished Kubernetes Job is kept in the cluster, and for how long. A null {@code ttl}
+   * means no limit.
+   */
   public record After(boolean keep, @Nullable Duration ttl) {}
 
   /**
-   * What each worker of a cluster is.
+   * Describes the pod of each worker.
    *
    * @param image a container image whose entry point is Gleaner's worker
-   * @param pullSecret the Secret to pull the image with; null if it needs none
-   * @param cpu how much it asks for, as Kubernetes writes quantities; null for nothing, as the
-   *     memory, which is its limit too
-   * @param options the worker program's options; no secrets
-   * @param command the command for each item; empty for a Java handler
-   * @param template a pod template (JSON) on which all this is laid; null for an empty one
+   * @param pullSecret the Secret for pulling the image, or null if none is needed
+   * @param cpu the CPU request as a Kubernetes quantity, or null for none
+   * @param memory the memory request and limit as a Kubernetes quantity, or null for none
+   * @param options the options of the worker program; they must contain no secrets
+   * @param command the command for each item, or empty for a Java handler
+   * @param template a pod template in JSON to which these settings are applied, or null for none
    */
   public record WorkerPod(
       String image,

@@ -8,7 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A Job's servers as a cluster sees them: all but the address is as this program has it. */
+/**
+ * Derives the server URLs that pods use. Only the host, port and scheme may differ from the URLs
+ * that this process uses.
+ */
 public final class PodEndpoints {
   private static final Pattern ADDRESS =
       Pattern.compile(
@@ -20,8 +23,9 @@ public final class PodEndpoints {
   private PodEndpoints() {}
 
   /**
-   * The servers as seen from inside, by HOST[:PORT] or amqp(s)://HOST[:PORT]; empty if that is the
-   * same. A configuration error for what is no address, or means the pod itself.
+   * Returns the servers as seen from inside the cluster. {@code broker} and {@code ledger} have the
+   * form [SCHEME://]HOST[:PORT], or are empty if the outside address works there too. Throws a
+   * configuration error for a malformed address, or if pods would be left with a loopback address.
    */
   public static Endpoints inside(
       Endpoints outside, Optional<String> broker, Optional<String> ledger) {
@@ -48,8 +52,8 @@ public final class PodEndpoints {
                 + " rest are those of --%s.")
             .formatted(server, outside.getScheme(), server));
     String scheme = Optional.ofNullable(parts.group("scheme")).orElse(outside.getScheme());
-    int behind = outside.getScheme().length() + "://".length() + authority.length();
+    int authorityEnd = outside.getScheme().length() + "://".length() + authority.length();
     String seen = scheme + "://" + authority.substring(0, login) + parts.group("hosts");
-    return seen + outside.toString().substring(behind);
+    return seen + outside.toString().substring(authorityEnd);
   }
 }

@@ -4,22 +4,27 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a standstill that lasts from one that passes by itself. For one thread. */
+/** Distinguishes a lasting stall from a temporary one. Not thread-safe. */
 public final class ProgressDeadline {
-  /** How long a cluster may try to start workers in vain: a registry may be away for a moment. */
+  /**
+   * How long a cluster may fail to start workers before Gleaner gives up. It allows for a short
+   * outage of an image registry.
+   */
   public static final Duration STALLED = Duration.ofMinutes(10);
 
   private final Duration limit;
   private @Nullable Instant since;
 
-  /** Nothing stands still yet. */
   public ProgressDeadline(Duration limit) {
     this.limit = limit;
   }
 
-  /** Takes note whether it stands still; whether it did at every look for as long as the limit. */
-  public boolean exceeded(boolean standing, Instant now) {
-    since = !standing ? null : since == null ? now : since;
+  /**
+   * Records whether the work is stalled now. Returns true if it was stalled at every call for at
+   * least the time limit.
+   */
+  public boolean exceeded(boolean stalled, Instant now) {
+    since = !stalled ? null : since == null ? now : since;
     return since != null && !now.isBefore(since.plus(limit));
   }
 }

@@ -1,4 +1,7 @@
-/** The port to clusters, which keep workers running by themselves; found only when asked for. */
+/**
+ * The interface to Kubernetes clusters, which restart workers by themselves. Its implementation is
+ * loaded only when needed.
+ */
 @NullMarked
 package io.gleaner.coordinator.launch.cluster;
 

@@ -34,12 +34,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs workers on this machine, each with a log in {@code <id>.log}. */
 public final class ProcessLauncher implements WorkerLauncher {
-  private static final int LONGEST_HOST = 40;
+  private static final int MAX_HOST_LENGTH = 40;
   private static final long SECONDS_AFTER_KILL = 15;
-  private static final int LONGEST_LINE = 64 * 1024;
+  private static final int MAX_LINE_BYTES = 64 * 1024;
 
-  /** What was written before the end is in the pipe: reading it takes no longer than this. */
-  private static final Duration LAST_LINES = Duration.ofSeconds(2);
+  /**
+   * How long to wait for a worker's remaining output after it has exited. That output is already in
+   * the pipe, so this is ample.
+   */
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
   private final StartedWorker.Starter program;
   private final Path logs;
@@ -49,8 +52,8 @@ public final class ProcessLauncher implements WorkerLauncher {
   private final Map<String, WorkerProcess> workers = new ConcurrentHashMap<>();
 
   /**
-   * Has started nothing yet. Workers inherit the environment of this process; their ids begin with
-   * this host's name. Closing waits for {@code grace} between SIGTERM and SIGKILL.
+   * Creates a launcher without workers. Workers inherit this process's environment, and their ids
+   * begin with the host name. {@link #close} waits for {@code grace} between SIGTERM and SIGKILL.
    */
   public ProcessLauncher(
       StartedWorker.Starter program, Path logs, Duration grace, WorkerListener listener) {
@@ -61,18 +64,21 @@ public final class ProcessLauncher implements WorkerLauncher {
     this.listener = listener;
   }
 
-  /** Ids of workers, readable and unique: {@code host-1234-1-a0f3}. */
+  /** Returns a generator of readable, unique worker ids, such as {@code host-1234-1-a0f3}. */
   static Supplier<String> ids(String host, long pid) {
-    // Cleaned of what no file name or key should contain.
+    // Replace characters that are unsafe in a file name or a Redis key.
     String label = host.strip().split("\\.", 2)[0].replaceAll("[^A-Za-z0-9_-]", "_");
-    String bounded = label.substring(0, Math.min(label.length(), LONGEST_HOST));
+    String bounded = label.substring(0, Math.min(label.length(), MAX_HOST_LENGTH));
     String prefix = (bounded.isEmpty() ? "worker" : bounded) + "-" + pid;
     AtomicInteger count = new AtomicInteger();
     SecureRandom random = new SecureRandom();
     return () -> "%s-%s-%04x".formatted(prefix, count.incrementAndGet(), random.nextInt(1 << 16));
   }
 
-  /** How long workers may take to stop, at the most, whose handlers may take so long. */
+  /**
+   * Returns the maximum time that a worker needs to stop, given the maximum time that its handlers
+   * need.
+   */
   public static Duration grace(Duration handlers) {
     return handlers.plusMillis(1_300);
   }
@@ -106,23 +112,27 @@ public final class ProcessLauncher implements WorkerLauncher {
     workers.values().forEach(worker -> worker.process.kill());
   }
 
-  /** Stops all workers, kills after a while those still there, and returns when all is told. */
+  /**
+   * Stops all workers, kills those that outlast the grace period, and returns once their exits have
+   * been reported.
+   */
   @Override
   public void close() {
     List<WorkerProcess> left = List.copyOf(workers.values());
     left.forEach(worker -> worker.process.stop());
     CompletableFuture<@Nullable Void> ends =
         CompletableFuture.allOf(
-            left.stream().map(worker -> worker.told).toArray(CompletableFuture<?>[]::new));
+            left.stream().map(worker -> worker.exitReported).toArray(CompletableFuture<?>[]::new));
     boolean interrupted = false;
     try {
       ends.get(grace.toNanos(), TimeUnit.NANOSECONDS);
       return;
     } catch (InterruptedException e) {
-      // Whoever waits has lost patience. What was killed ends soon, so that wait is not cut short.
+      // An interrupt ends the grace period. Killed workers exit quickly, so the wait below is not
+      // cut short.
       interrupted = true;
     } catch (ExecutionException | TimeoutException e) {
-      // Some do not stop.
+      // Some workers did not stop in time, and are killed below.
     }
     left.forEach(worker -> worker.process.kill());
     ends.completeOnTimeout(null, SECONDS_AFTER_KILL, TimeUnit.SECONDS).join();
@@ -131,21 +141,25 @@ public final class ProcessLauncher implements WorkerLauncher {
     }
   }
 
-  /** One worker process, watched by two threads: one reads its standard error, one waits. */
+  /**
+   * One worker process, watched by two threads: one reads its standard error, and one waits for it
+   * to exit.
+   */
   private final class WorkerProcess {
     private final String id;
     private final StartedWorker process;
-    private final CompletableFuture<@Nullable Void> told = new CompletableFuture<>();
+    private final CompletableFuture<@Nullable Void> exitReported = new CompletableFuture<>();
     private final Path file;
     private final OutputStream log;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
-    private boolean missing;
+    private boolean logHasGap;
     private boolean ended;
 
     WorkerProcess(String id, WorkerOrder order) throws IOException {
       this.id = id;
       file = logs.resolve(id + ".log");
-      // Opened to append, by both: what one writes never lies over what the other wrote.
+      // Both this process and the worker open the log in append mode, so neither overwrites the
+      // other.
       log = DiskSpace.insist(file, () -> Files.newOutputStream(file, CREATE, APPEND));
       try {
         process = program.start(id, order, file);
@@ -163,9 +177,10 @@ public final class ProcessLauncher implements WorkerLauncher {
     private void awaitEnd(Thread reader) {
       try {
         int exitCode = process.waitFor();
-        // Whoever declares a worker dead kills its handlers first; only then its leases may go.
+        // Kill the worker's commands before reporting its exit, because that report allows its
+        // leases to be revoked.
         killOrphans();
-        reader.join(LAST_LINES.toMillis());
+        reader.join(DRAIN_TIMEOUT.toMillis());
         synchronized (this) {
           ended = true;
         }
@@ -176,24 +191,27 @@ public final class ProcessLauncher implements WorkerLauncher {
             "nobody interrupts this thread, which is this class' own", e);
       } finally {
         workers.remove(id);
-        told.complete(null);
+        exitReported.complete(null);
       }
     }
 
-    /** A worker that was killed cannot write itself how it ended. */
+    /** Appends the exit code to the worker's log, because a killed worker cannot do that itself. */
     private void logEnd(int exitCode) {
-      // The worker's last line may lack its end.
+      // Start with a newline, because the worker's last line may be incomplete.
       String sentence =
           "%ngleaner: %s ended with exit code %s at %s.%n".formatted(id, exitCode, Instant.now());
       try {
         Files.writeString(file, sentence, CREATE, APPEND);
       } catch (IOException e) {
-        // The exit code is told all the same.
+        // The listener still receives the exit code.
       }
     }
 
-    /** Who keeps the pipe open beyond its end, a daemon that it left, is not listened to. */
-    private synchronized void tell(String line) {
+    /**
+     * Passes a line to the listener, unless the worker has exited. A daemon that the worker left
+     * behind may keep writing to the pipe, and is ignored.
+     */
+    private synchronized void report(String line) {
       if (!ended) {
         listener.line(id, line);
       }
@@ -205,8 +223,9 @@ public final class ProcessLauncher implements WorkerLauncher {
           LeftoverProcesses.kill(id);
           return;
         } catch (GleanerException e) {
-          // Already waited for a while. As long as one of them lives, the worker has not ended.
-          tell(e.getMessage() + "; trying again");
+          // The failed call has already waited. The worker does not count as ended while one of its
+          // commands is alive.
+          report(e.getMessage() + "; trying again");
         }
       }
     }
@@ -215,13 +234,13 @@ public final class ProcessLauncher implements WorkerLauncher {
       try (log) {
         copy(process.output());
       } catch (IOException e) {
-        tell("(the log of this worker is not whole: " + e.getMessage() + ")");
+        report("(the log of this worker is not whole: " + e.getMessage() + ")");
       }
     }
 
     /**
-     * Reads standard error to its end: its bytes go to the log, its lines to the listener. A line
-     * longer than {@value #LONGEST_LINE} bytes is told in pieces.
+     * Reads standard error to its end, and copies it to the log and, line by line, to the listener.
+     * A line longer than {@value #MAX_LINE_BYTES} bytes is split.
      */
     private void copy(InputStream stderr) {
       byte[] buffer = new byte[8 * 1024];
@@ -229,8 +248,8 @@ public final class ProcessLauncher implements WorkerLauncher {
         for (int count = stderr.read(buffer); count >= 0; count = stderr.read(buffer)) {
           log(buffer, count);
           for (int i = 0; i < count; i++) {
-            if (buffer[i] == '\n' || line.size() == LONGEST_LINE) {
-              tellLine();
+            if (buffer[i] == '\n' || line.size() == MAX_LINE_BYTES) {
+              reportLine();
             }
             if (buffer[i] != '\n') {
               line.write(buffer[i]);
@@ -238,28 +257,32 @@ public final class ProcessLauncher implements WorkerLauncher {
           }
         }
       } catch (IOException e) {
-        // The pipe was closed under us, because somebody else kept it open after the worker's end.
+        // The pipe was closed during the read, because another process kept it open after the
+        // worker exited.
       }
       if (line.size() > 0) {
-        tellLine();
+        reportLine();
       }
     }
 
-    private void tellLine() {
-      tell(line.toString(StandardCharsets.UTF_8));
+    private void reportLine() {
+      report(line.toString(StandardCharsets.UTF_8));
       line.reset();
     }
 
-    /** A full disk must not stop the worker, which waits until its standard error is read. */
+    /**
+     * Writes to the log, and drops the bytes if that fails. A full disk must not block the worker,
+     * which waits until its standard error is read.
+     */
     private void log(byte[] bytes, int count) {
       try {
-        if (missing) {
+        if (logHasGap) {
           log.write("\n(Something is missing here.)\n".getBytes(StandardCharsets.UTF_8));
-          missing = false;
+          logHasGap = false;
         }
         log.write(bytes, 0, count);
       } catch (IOException e) {
-        missing = true;
+        logHasGap = true;
       }
     }
   }

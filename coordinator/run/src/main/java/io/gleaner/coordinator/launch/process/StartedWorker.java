@@ -5,22 +5,25 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 
-/** A worker that runs on this machine, in whatever way. */
+/** A worker that runs on this machine, as a separate process or inside this one. */
 public interface StartedWorker {
-  /** What it says, to its end. */
+  /** Returns the stream of the worker's messages, which for a process is its standard error. */
   InputStream output();
 
-  /** Waits for its end, and returns its exit code. */
+  /** Waits for the worker to exit, and returns its exit code. */
   int waitFor() throws InterruptedException;
 
-  /** Asks it to stop gracefully. */
+  /** Asks the worker to stop gracefully. */
   void stop();
 
   void kill();
 
   @FunctionalInterface
   interface Starter {
-    /** Starts one; {@code log} is for what it prints beside its output. */
+    /**
+     * Starts a worker. Whatever it prints outside {@link StartedWorker#output} is appended to
+     * {@code log}.
+     */
     StartedWorker start(String id, WorkerOrder order, Path log) throws IOException;
   }
 }

@@ -13,22 +13,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The worker program: what a command line begins with, before the worker's own arguments. */
+/**
+ * Starts workers as separate processes. {@code command} is the part of the command line before the
+ * worker's own arguments.
+ */
 public record WorkerProgram(List<String> command) implements StartedWorker.Starter {
-  /** The folder of the distribution, set by bin/gleaner. */
+  /** The environment variable that names Gleaner's installation folder. bin/gleaner sets it. */
   public static final String HOME_VARIABLE = "GLEANER_HOME";
 
   private static final String MAIN = "io.gleaner.worker.cli.WorkerMain";
   private static final String PERL =
       "use POSIX (); POSIX::setsid(); exec { $ARGV[0] } @ARGV or exit 127";
 
-  /** Not a session, but the program and what it starts ignore the terminal's signals. */
+  /**
+   * The fallback without setsid or perl. It creates no session, but makes the program and its
+   * children ignore the terminal's signals.
+   */
   private static final String SHELL = "trap '' INT QUIT; exec \"$@\"";
 
   /**
-   * The worker of the distribution that this program was started from, on the same Java, not by
-   * bin/gleaner, which would only find out the same things a second time. A configuration error if
-   * the environment names none, or it is not whole.
+   * Returns the worker program of the current installation, run with the current Java. It bypasses
+   * bin/gleaner, which would only repeat its checks. Throws a configuration error if the
+   * installation is unknown or incomplete.
    */
   public static WorkerProgram ofDistribution(Map<String, String> env) {
     String home = env.getOrDefault(HOME_VARIABLE, "");
@@ -42,13 +48,15 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
   }
 
   /**
-   * This Java with the flags and the archive of classes that a program of the distribution (worker
-   * or coordinator) is started with, and the user's options; a class path must follow.
+   * Returns the start of a command line for the current Java, with the installation's JVM flags,
+   * the class data archive of {@code program} ("worker" or "coordinator"), and the user's options.
+   * The caller must add a class path.
    */
   public static List<String> java(Map<String, String> env, String program) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // What bin/gleaner uses itself, and below what the user adds to it.
+    // These are the flags that bin/gleaner uses. The user's options come later, so they take
+    // precedence.
     command.addAll(words(env.getOrDefault("GLEANER_JAVA_FLAGS", "")));
     Path archive = Path.of(env.getOrDefault(HOME_VARIABLE, ""), "lib", program + ".jsa");
     if (Files.isRegularFile(archive)) {
@@ -59,12 +67,12 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
   }
 
   /**
-   * What the command line begins with of a program that has a session of its own, so that the
-   * terminal's Ctrl-C reaches only the coordinator: setsid, else perl, else a shell that ignores
-   * Ctrl-C. Each replaces itself by the program: pid and exit code are the program's own.
+   * Returns a command prefix that runs a program in its own session, so that Ctrl-C in the terminal
+   * reaches only the coordinator. It uses setsid, or else perl, or else a shell that ignores
+   * Ctrl-C. Each of them execs the program, so the pid and the exit code are the program's own.
    */
   public static List<String> ownSession(Map<String, String> env) {
-    // A child of the Java machine leads no process group, so that setsid does not fork.
+    // A child of the JVM is not a process group leader, so setsid does not fork.
     return Executables.onPath("setsid", env)
         .map(setsid -> List.of(setsid.toString()))
         .or(
@@ -75,8 +83,8 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
   }
 
   /**
-   * Starts it with a session of its own, and a pipe as its standard input that nothing is ever
-   * written to: when this process ends, however it does, the pipe does too, and the worker stops.
+   * Starts a worker in its own session. Its standard input is a pipe that is never written to. When
+   * this process ends for any reason, the pipe closes and the worker stops.
    */
   @Override
   public StartedWorker start(String id, WorkerOrder order, Path log) throws IOException {
@@ -84,7 +92,8 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
     words.addAll(order.command(command, id, true));
     ProcessBuilder builder =
         new ProcessBuilder(words).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    // A file that the coordinator was given may hold something else by now.
+    // Pass the addresses themselves, because the files that the coordinator read them from may have
+    // changed.
     builder.environment().remove(Endpoints.BROKER_FILE_VARIABLE);
     builder.environment().remove(Endpoints.LEDGER_FILE_VARIABLE);
     builder.environment().putAll(order.environment());
@@ -104,7 +113,7 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
 
     @Override
     public void stop() {
-      // Not Process.destroy(), which closes the streams too, and with them the last lines.
+      // Process.destroy() would also close the streams, and the worker's last lines would be lost.
       process.toHandle().destroy();
     }
 

@@ -1,4 +1,4 @@
-/** Workers as processes of this machine. */
+/** Runs workers as processes on this machine. */
 @NullMarked
 package io.gleaner.coordinator.launch.process;
 
