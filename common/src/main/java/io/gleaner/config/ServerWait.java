@@ -49,7 +49,8 @@ public final class ServerWait {
         }
         if (!notified) {
           notified = true;
-          notices.accept(e.getMessage() + " Waiting for it.");
+          String problem = String.valueOf(e.getMessage());
+          notices.accept(problem + (problem.endsWith(".") ? "" : ".") + " Waiting for it.");
         }
       }
     }

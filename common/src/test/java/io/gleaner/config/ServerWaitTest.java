@@ -22,6 +22,19 @@ class ServerWaitTest {
   }
 
   @Test
+  void aMessageWithoutAFullStopGetsOne() {
+    limited(LONG)
+        .connect(
+            () -> {
+              if (++tries == 1) {
+                throw GleanerException.unreachable("the connection broke", null);
+              }
+              return "connected";
+            });
+    assertThat(said).containsExactly("the connection broke. Waiting for it.");
+  }
+
+  @Test
   void withoutTimeThereIsOneTry() {
     assertThatThrownBy(() -> limited(Duration.ZERO).connect(() -> answerAt(2)))
         .isInstanceOf(GleanerException.class)
