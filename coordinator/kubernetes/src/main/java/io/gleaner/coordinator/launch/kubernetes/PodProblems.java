@@ -28,6 +28,7 @@ final class PodProblems {
   private static final Set<String> CONTAINER_ERRORS =
       Set.of("CreateContainerConfigError", "CreateContainerError", "RunContainerError");
   private static final int KILLED = 137;
+  private static final String CRASH_REPORT = "A fatal error has been detected by the Java Runtime";
 
   /**
    * Returns the current problems of the pods, and one for each message in {@code refusals} that
@@ -103,6 +104,9 @@ final class PodProblems {
     String detail = end.getMessage() == null ? "" : oneLine(end.getMessage());
     if (Objects.equals(end.getReason(), "OOMKilled")) {
       detail = "it ran out of memory (OOMKilled): raise --memory.";
+    } else if (detail.contains(CRASH_REPORT)) {
+      // The report is long, and its addresses would make each crash look like a new problem.
+      detail = "its Java runtime crashed. kubectl logs shows the report while the pod exists.";
     } else if (detail.isEmpty()) {
       detail = code == KILLED ? "it was killed." : "it left no message.";
     }

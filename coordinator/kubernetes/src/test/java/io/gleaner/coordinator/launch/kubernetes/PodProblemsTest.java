@@ -63,6 +63,14 @@ class PodProblemsTest {
   }
 
   @Test
+  void aCrashReportOfTheJavaRuntimeIsSummarized() {
+    String report = "# A fatal error has been detected by the Java Runtime Environment: pc=0x7f4d";
+    assertThat(sentence(ended(139, "Error", report)))
+        .contains("exit code 139: its Java runtime crashed.")
+        .doesNotContain("pc=");
+  }
+
+  @Test
   void anEvictedPodIsToldInItsNodesWords() {
     PodState pod =
         pod("{\"phase\": \"Failed\", \"reason\": \"Evicted\", \"message\": \"low on memory\"}");
