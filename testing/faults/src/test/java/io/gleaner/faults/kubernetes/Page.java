@@ -1,5 +1,7 @@
 package io.gleaner.faults.kubernetes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +17,10 @@ record Page(String name, List<String> blocks) {
     return new Page(name, BLOCK.matcher(text).results().map(found -> found.group(1)).toList());
   }
 
-  /** Returns the first block that contains these words. */
+  /** Returns the only block that contains these words. */
   String block(String words) {
-    return blocks.stream()
-        .filter(block -> block.contains(words))
-        .findFirst()
-        .orElseThrow(() -> new AssertionError("%s has no block with %s".formatted(name, words)));
+    List<String> found = blocks.stream().filter(block -> block.contains(words)).toList();
+    assertThat(found).as("the blocks of %s with '%s'", name, words).hasSize(1);
+    return found.get(0);
   }
 }

@@ -103,7 +103,7 @@ class PagesE2E {
                 + forwards
                 + page.block("export GLEANER_BROKER_FILE")
                 + page.block("gleaner run")
-                + page.block("gleaner apply"));
+                + page.block("gleaner wait thumbs"));
     assertThat(output).contains("busy with grace");
     assertGreetsEveryName("names.jsonl");
     assertGreetsEveryName("out.jsonl");

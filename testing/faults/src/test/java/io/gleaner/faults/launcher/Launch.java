@@ -54,7 +54,11 @@ final class Launch {
   }
 
   void interrupt() throws IOException {
-    new ProcessBuilder("kill", "-INT", String.valueOf(process.pid())).start();
+    signal("INT");
+  }
+
+  void signal(String name) throws IOException {
+    new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid())).start().onExit().join();
   }
 
   /** As {@code kill -9}: it can do nothing any more. */

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("kubernetes")
 @Timeout(1_800)
 class LauncherE2E {
+  /** The worker is process 1 of its pod, which ignores a SIGKILL from inside. */
+  private static final String CRASH_WORKER = "sleep 1; kill -SEGV $PPID; sleep 600";
+
   @TempDir private static Path folder;
   private static final List<Namespace> namespaces = new ArrayList<>();
 
@@ -137,8 +140,8 @@ class LauncherE2E {
 
   @Test
   void threeItemsThatKillTheirWorkersBecomeDeadLetters() throws Exception {
-    String options = "-p 2 -c 2 --tolerate-failed-items 3";
-    Launch run = runWithDeadlyItems("deadly", 20, "3|9|15", options);
+    String script = "case $1 in 3|9|15) %s;; esac; echo item $1".formatted(CRASH_WORKER);
+    Launch run = runScript("deadly", 20, "-p 2 -c 2 --tolerate-failed-items 3", script);
     assertThat(run.await()).as("%s", run.said()).isZero();
     List<String> healthy = new ArrayList<>(numbered(20));
     healthy.removeAll(List.of("item 3", "item 9", "item 15"));
@@ -149,9 +152,35 @@ class LauncherE2E {
 
   @Test
   void aKubernetesJobThatAnItemHasFailedIsCreatedAgain() throws Exception {
-    String options = "-p 1 -c 1 --backoff-limit 0 --tolerate-failed-items 1";
-    Launch run = runWithDeadlyItems("strict", 3, "2", options);
+    String script =
+        """
+        if [ $1 = 2 ]; then
+          if [ $GLEANER_ATTEMPT = 1 ]; then
+            echo waiting >&2
+            until [ -e /tmp/go ]; do sleep 0.2; done
+          fi
+          %s
+        fi
+        echo item $1
+        """
+            .formatted(CRASH_WORKER);
+    String options = "-p 1 -c 1 --backoff-limit 0 --max-attempts 2 --tolerate-failed-items 1";
+    Launch run = runScript("strict", 3, options, script);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(4))
+        .pollInterval(Duration.ofSeconds(1))
+        .ignoreExceptions()
+        .until(() -> namespace().kubectl("logs", "job/strict").contains("waiting"));
+    // The Job controller must see the death before the launcher can raise the limit.
+    run.signal("STOP");
+    try {
+      namespace().kubectl("exec", "job/strict", "--", "sh", "-c", "touch /tmp/go");
+      namespace().kubectl("wait", "job/strict", "--for=condition=Failed", "--timeout=2m");
+    } finally {
+      run.signal("CONT");
+    }
     assertThat(run.await()).as("%s", run.said()).isZero();
+    assertThat(run.said()).anyMatch(line -> line.contains("creating it again"));
     assertThat(run.printed()).containsExactlyInAnyOrder("item 1", "item 3");
     awaitNothingLeftOf("strict");
   }
@@ -219,12 +248,8 @@ class LauncherE2E {
     assertThat(rest.said()).anyMatch(line -> line.contains("complete: 120 items done"));
   }
 
-  /** The worker is process 1 of its pod and ignores a SIGKILL from inside, so it is crashed. */
-  private static Launch runWithDeadlyItems(String job, int items, String deadly, String options)
+  private static Launch runScript(String job, int items, String options, String script)
       throws IOException {
-    String script =
-        "case $1 in %s) sleep 0.2; kill -SEGV $PPID; sleep 600;; esac; echo item $1"
-            .formatted(deadly);
     List<String> words = List.of("--", "sh", "-c", script, "sh", "{}");
     return launch(job, items, Namespace.workerImage(), words, List.of(options.split(" ")));
   }
