@@ -49,7 +49,7 @@ class RedisOptionsTest {
     "redis://:secret@host/1/2, 'ends with /1/2, which is not a Redis database number'",
     "redis://:secret@host?durability=all, must be appendonly",
     "redis://:secret@host?durability=replicas:0, must be appendonly",
-    "redis://:secret@host?timeout=5s, none of cacertfile",
+    "redis://:secret@host?timeout=5s, The supported ones are cacertfile",
   })
   void anythingElseIsAConfigurationErrorThatShowsNoSecret(String uri, String why) {
     assertThatThrownBy(() -> parse(uri))

@@ -74,7 +74,7 @@ class BrokerAddressTest {
   void parametersOtherThanTheFilesForTlsAreRefused() {
     assertThatThrownBy(() -> BrokerAddress.parse(URI.create("amqps://u:secret@host?heartbeat=0")))
         .isInstanceOf(GleanerException.class)
-        .hasMessageContaining("none of cacertfile")
+        .hasMessageContaining("The supported ones are cacertfile")
         .hasMessageNotContaining("secret");
   }
 }

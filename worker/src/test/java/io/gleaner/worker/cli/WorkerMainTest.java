@@ -31,7 +31,7 @@ class WorkerMainTest {
         "--job j --concurrency 1001 -- true|--concurrency must be between 1 and 1000, not 1001.",
         "--job j --send-output -- true|--send-output needs --output",
         "--job j --send-output --output /a/{} -- true|--output must not begin with a slash",
-        "--job j --send-output --output {}.b --when-newer {} -- true|there the files of earlier runs",
+        "--job j --send-output --output {}.b --when-newer {} -- true|cannot see the files of earlier runs",
         "--job j --drain soon -- true|'soon' is not a duration",
         "--job j --grace 2 -- true|'2' is not a duration",
         "--job j --item-timeout 5x -- true|'5x' is not a duration",

@@ -49,7 +49,9 @@ class ParallelHabitsIT {
 
     assertThat(run(log + " --resume", "echo {}", "a b c d")).isZero();
     assertThat(out.toString(UTF_8)).isEmpty();
-    assertThat(err.toString(UTF_8)).contains("--resume").doesNotContain("the input was empty");
+    assertThat(err.toString(UTF_8))
+        .contains("skipping 4 items")
+        .doesNotContain("the input was empty");
   }
 
   @Test

@@ -86,6 +86,7 @@ class ResultOptionsTest {
     ItemOptions items =
         CommandLine.populateCommand(
             new ItemOptions(), "-a", folder.resolve("./out.jsonl").toString());
+    items.combine(List.of());
     assertThatThrownBy(() -> options("--results", file.toString()).check(items))
         .hasMessageContaining("would replace the items");
     options("--results", folder.resolve("other.csv").toString()).check(items);

@@ -606,7 +606,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gleaner
     app.kubernetes.io/part-of: gleaner
-  name: gleaner-nightly-66ck4ft5bb
+  name: gleaner-nightly-htfkkmm29d
   namespace: gleaner
 ---
 apiVersion: v1
@@ -699,12 +699,12 @@ spec:
               valueFrom:
                 configMapKeyRef:
                   key: worker-image
-                  name: gleaner-nightly-66ck4ft5bb
+                  name: gleaner-nightly-htfkkmm29d
             - name: PARALLELISM
               valueFrom:
                 configMapKeyRef:
                   key: parallelism
-                  name: gleaner-nightly-66ck4ft5bb
+                  name: gleaner-nightly-htfkkmm29d
             - name: NAMESPACE
               valueFrom:
                 fieldRef:
