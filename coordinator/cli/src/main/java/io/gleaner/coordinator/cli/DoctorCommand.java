@@ -56,8 +56,7 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
       names = "--management",
       paramLabel = "URL",
       description =
-          "Where RabbitMQ's management plugin answers, which knows policies. Default: port 15672 of"
-              + " the broker.")
+          "URL of RabbitMQ's management plugin, used to check queue policies. Default: port 15672 on the broker's host.")
   private @Nullable URI management;
 
   /** A Job that there is not, for what is tried out. */

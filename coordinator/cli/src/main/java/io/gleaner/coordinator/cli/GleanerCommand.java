@@ -72,7 +72,7 @@ final class GleanerCommand {
   /** The program {@code gleaner} starts the worker without coming here. */
   @Command(
       name = "worker",
-      description = "Take items of a job and run them. (gleaner worker --help)")
+      description = "Start a worker that processes a Job's items (see gleaner worker --help).")
   int worker() {
     context.say("The worker is a program of its own: start it as gleaner worker.");
     return ExitCode.USAGE.code();
@@ -80,7 +80,7 @@ final class GleanerCommand {
 
   @Command(
       name = "seal",
-      description = "Say that no more items will come.",
+      description = "Declare that a Job will get no more items, so that it can complete.",
       footer = "  gleaner seal thumbs --total 1000")
   void seal(
       @Mixin CommonOptions common,
@@ -88,7 +88,7 @@ final class GleanerCommand {
       @Option(
               names = "--total",
               paramLabel = "N",
-              description = "How many items there must be. Default: as many as were filled.")
+              description = "Expected number of items. Sealing fails if the Job has a different number. Default: the number published so far.")
           @Nullable Long total) {
     common.locator().use(job, servers -> seal(servers, total));
   }
@@ -111,7 +111,7 @@ final class GleanerCommand {
 
   @Command(
       name = "report",
-      description = "Write what there is to see of a job into one HTML file, to be kept or mailed.",
+      description = "Write a report on a Job to a self-contained HTML file.",
       footer = "  gleaner report thumbs -o report.html")
   void report(
       @Mixin CommonOptions common,
@@ -120,7 +120,7 @@ final class GleanerCommand {
               names = {"-o", "--output"},
               paramLabel = "FILE",
               required = true,
-              description = "The file to write. One that is there is replaced.")
+              description = "The HTML file to write. An existing file is replaced.")
           Path file) {
     common
         .locator()
@@ -178,7 +178,7 @@ final class GleanerCommand {
 
   @Command(
       name = "suspend",
-      description = "Stop a job's workers until it is resumed; of a cronjob, start no more jobs.",
+      description = "Stop a Job's workers until it is resumed, or stop a CronJob from starting new Jobs.",
       footer = {"  gleaner suspend thumbs", "  gleaner suspend job/pi"})
   void suspend(@Mixin Suspension suspension) {
     suspension.set(true);
@@ -186,7 +186,7 @@ final class GleanerCommand {
 
   @Command(
       name = "resume",
-      description = "Let a suspended job or cronjob go on.",
+      description = "Resume a suspended Job or CronJob.",
       footer = {"  gleaner resume thumbs", "  gleaner resume job/pi"})
   void resume(@Mixin Suspension suspension) {
     suspension.set(false);
@@ -198,13 +198,13 @@ final class GleanerCommand {
       footer = "  gleaner scale job/pi --parallelism 4")
   void scale(
       @Mixin CommonOptions common,
-      @Parameters(paramLabel = "TYPE/NAME", arity = "1..*", description = "The jobs.")
+      @Parameters(paramLabel = "TYPE/NAME", arity = "1..*", description = "The Jobs to scale.")
           List<String> words,
       @Option(
               names = {"--parallelism", "--replicas"},
               paramLabel = "N",
               required = true,
-              description = "So many workers, 0 or more.")
+              description = "Number of workers to run at once. 0 stops all workers.")
           int parallelism) {
     try (ControlPlane open = common.controlPlane()) {
       CommonOptions.require(parallelism >= 0, "--parallelism must not be negative.");
@@ -236,7 +236,7 @@ final class GleanerCommand {
     @Parameters(
         paramLabel = "NAME|TYPE/NAME",
         arity = "1..*",
-        description = "The job of a run or fill, or objects that were applied.")
+        description = "The name of a Job started by run or fill, or applied objects as TYPE/NAME.")
     private final List<String> words = new ArrayList<>();
 
     void set(boolean suspended) {

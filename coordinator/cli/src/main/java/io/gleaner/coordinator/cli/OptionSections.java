@@ -22,20 +22,24 @@ import java.util.function.Predicate;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The many options of {@code run} and {@code fill} in their help: under headings, by use. */
+/** Groups the options in the help of {@code run} and {@code fill} by task, common ones first. */
 final class OptionSections {
+  /** The options that most runs use, in the order in which the help lists them. */
+  private static final List<String> COMMON = List.of("--parallelism", "--items", "--null", "--job", "--shell", "--keep-order", "--tag", "--results", "--max-attempts", "--item-timeout", "--dry-run", "--ui");
+
   private final Help help;
-  private final List<OptionSpec> left;
+  private final List<OptionSpec> remaining;
 
   private OptionSections(Help help) {
     this.help = help;
-    this.left = new ArrayList<>(help.commandSpec().options());
-    left.removeIf(OptionSpec::hidden);
+    this.remaining = new ArrayList<>(help.commandSpec().options());
+    remaining.removeIf(OptionSpec::hidden);
   }
 
   static String render(Help help) {
     OptionSections sections = new OptionSections(help);
-    return sections.take(
+    return sections.takeCommon()
+        + sections.take(
             "The job",
             RunCommand.class,
             FillCommand.class,
@@ -46,13 +50,19 @@ final class OptionSections {
         + sections.take("Results", ResultOptions.class)
         + sections.take("Failures and limits", JobOptions.class)
         + sections.take(
-            "Watching",
+            "Monitoring and notifications",
             ProgressOptions.class,
             PageOptions.class,
             MetricsOptions.class,
             FillOptions.class)
         + sections.takeBackends()
-        + sections.list("Servers and help", sections.left);
+        + sections.list("Servers and help", sections.remaining);
+  }
+
+  private String takeCommon() {
+    List<OptionSpec> common = COMMON.stream().flatMap(name -> remaining.stream().filter(option -> List.of(option.names()).contains(name))).toList();
+    remaining.removeAll(common);
+    return list("Common options", common);
   }
 
   private String take(String heading, Class<?>... owners) {
@@ -60,8 +70,8 @@ final class OptionSections {
   }
 
   private String take(String heading, Predicate<OptionSpec> belongs) {
-    List<OptionSpec> taken = left.stream().filter(belongs).toList();
-    left.removeAll(taken);
+    List<OptionSpec> taken = remaining.stream().filter(belongs).toList();
+    remaining.removeAll(taken);
     return list(heading, taken);
   }
 
@@ -70,7 +80,7 @@ final class OptionSections {
     String prefix = Backends.class.getPackageName() + ".";
     StringBuilder text = new StringBuilder();
     for (String name :
-        left.stream().map(option -> owner(option).getPackageName()).distinct().toList()) {
+        remaining.stream().map(option -> owner(option).getPackageName()).distinct().toList()) {
       if (name.startsWith(prefix)) {
         String heading =
             Character.toUpperCase(name.charAt(prefix.length()))

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "dead-letters",
-    description = "List the items that failed for good, with their last error.",
+    description = "List the items that failed permanently, each with its last error.",
     footer = {"  gleaner dead-letters thumbs", "  gleaner dead-letters thumbs -o json"})
 public final class DeadLettersCommand extends CommonOptions implements Runnable {
   @Parameters(index = "0", paramLabel = "NAME", description = "The job's name.")
@@ -30,7 +30,7 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
-      description = "table or json (JSON Lines). Default: table.")
+      description = "Output format: table or json (JSON Lines). Default: table.")
   private Format format = Format.TABLE;
 
   /** The index to go on from, also with other servers. */

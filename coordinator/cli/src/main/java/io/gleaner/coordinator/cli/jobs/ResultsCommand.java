@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "results",
-    description = "Show all results of a job that there are, as often as asked.",
+    description = "Print a Job's results so far. You can print them any number of times.",
     footer = {
       "  gleaner results thumbs --tag",
       "  gleaner results thumbs --results out.jsonl --follow"
@@ -32,7 +32,7 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
   @Parameters(index = "0", paramLabel = "NAME", description = "The job's name.")
   private JobName job;
 
-  @Option(names = "--follow", description = "Go on until the job has ended.")
+  @Option(names = "--follow", description = "Keep printing new results until the Job ends.")
   private boolean follow;
 
   @Override

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "retry",
-    description = "Put items that failed for good back into the queue.",
+    description = "Put permanently failed items back in the queue.",
     footer = {"  gleaner retry thumbs", "  gleaner retry frames 17 42"})
 public final class RetryCommand extends CommonOptions implements Runnable {
 
@@ -22,13 +22,13 @@ public final class RetryCommand extends CommonOptions implements Runnable {
   @Parameters(
       index = "1..*",
       paramLabel = "NUMBER",
-      description = "Which items, as dead-letters numbers them. Default: all that failed.")
+      description = "Numbers of the items to retry, as shown by gleaner dead-letters. Default: all failed items.")
   private final List<Long> numbers = new ArrayList<>();
 
   @Option(
       names = "--queue-type",
       paramLabel = "TYPE",
-      description = "The type that the job was filled with. Default: quorum.")
+      description = "The RabbitMQ queue type that the Job was created with: quorum or classic. Default: quorum.")
   private QueueType type = QueueType.QUORUM;
 
   @Override

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "status",
-    description = "Show how far a job is and who works on it, or list the jobs of this machine.",
+    description = "Show a Job's progress and workers, or list the Jobs on this machine.",
     footer = {
       "  gleaner status",
       "  gleaner status thumbs",
@@ -51,7 +51,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
-      description = "table or json. Default: table.")
+      description = "Output format: table or json. Default: table.")
   private Format format = Format.TABLE;
 
   @Override

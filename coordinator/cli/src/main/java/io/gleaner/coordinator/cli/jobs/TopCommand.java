@@ -41,7 +41,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
   @Parameters(
       paramLabel = "NAME",
       arity = "0..1",
-      description = "The job's name. Without it, the one that runs on this machine.")
+      description = "The Job's name. Default: the only Job running on this machine.")
   private @Nullable JobName job;
 
   /** Whether it was applied: then a coordinator brings about what is written of it. */

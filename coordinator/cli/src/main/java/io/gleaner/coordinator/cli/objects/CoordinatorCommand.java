@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "coordinator",
-    description = "Run the Jobs and CronJobs that were applied, until interrupted.",
+    description = "Run applied Jobs and CronJobs, until interrupted.",
     footer = "  gleaner coordinator")
 public final class CoordinatorCommand extends CommonOptions implements Runnable {
   private static final Duration LONGEST_STOP = Duration.ofSeconds(4);

@@ -47,11 +47,10 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
       names = "--cascade",
       paramLabel = "HOW",
       description =
-          "What becomes of what belongs to an object: background (the object goes first),"
-              + " foreground (it goes last) or orphan (it stays). Default: background.")
+          "What happens to the objects that a deleted object owns: background (delete them afterwards), foreground (delete them first) or orphan (keep them). Default: background.")
   private Deletion.Policy cascade = Deletion.Policy.BACKGROUND;
 
-  @Option(names = "--force", description = "Delete a run's job although workers are registered.")
+  @Option(names = "--force", description = "Delete a Job started by run or fill even if it still has registered workers.")
   private boolean force;
 
   @Mixin private final SelectorOption selector = new SelectorOption();

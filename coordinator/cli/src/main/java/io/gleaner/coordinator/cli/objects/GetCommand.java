@@ -44,12 +44,12 @@ public final class GetCommand extends CommonOptions implements Runnable {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
-      description = "wide, json, yaml, name or jsonpath=TEMPLATE. Default: a table.")
+      description = "Output format: wide, json, yaml, name or jsonpath=TEMPLATE. Default: a table.")
   private String format = "";
 
   @Option(
       names = {"-w", "--watch"},
-      description = "Show changes as they come, until interrupted.")
+      description = "Keep printing changes until interrupted.")
   private boolean watch;
 
   @Option(
@@ -57,7 +57,7 @@ public final class GetCommand extends CommonOptions implements Runnable {
       description = "Print nothing and exit 0 if an object does not exist.")
   private boolean ignoreNotFound;
 
-  @Option(names = "--no-headers", description = "Leave out the table's first line.")
+  @Option(names = "--no-headers", description = "Omit the table's header line.")
   private boolean noHeaders;
 
   @Option(

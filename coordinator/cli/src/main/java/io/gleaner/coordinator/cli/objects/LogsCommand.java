@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "logs",
-    description = "Show what a worker wrote, or all workers of a job.",
+    description = "Print the output of one worker, or of all workers of a Job.",
     footer = {
       "  gleaner logs job/pi",
       "  gleaner logs -f pi-x7k2p",
@@ -49,13 +49,13 @@ public final class LogsCommand extends CommonOptions implements Runnable {
 
   @Option(
       names = {"-f", "--follow"},
-      description = "Go on until the workers have ended.")
+      description = "Keep printing new output until the workers exit.")
   private boolean follow;
 
   @Option(
       names = "--item",
       paramLabel = "N",
-      description = "Only the lines of this item: those that begin with [item N …].")
+      description = "Show only the output of item N: the lines that begin with [item N …].")
   private @Nullable Long item;
 
   @Option(

@@ -65,7 +65,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
   @Option(
       names = "--timeout",
       paramLabel = "D",
-      description = "Give up after so long, with exit 1.")
+      description = "Stop waiting after this duration, such as 10m, and exit with code 1. Default: no limit, or 30s with --for.")
   private @Nullable Duration timeout;
 
   private ExitCode verdict = ExitCode.COMPLETE;

@@ -323,14 +323,14 @@ public final class CutOptions {
         hidden = true)
     private @Nullable String delimiter;
 
-    @Option(names = "--jsonl", description = "Each line is a JSON text (JSON Lines).")
+    @Option(names = "--jsonl", description = "Read the input as JSON Lines: one JSON value per line.")
     private boolean jsonl;
 
     @Option(
         names = "--csv",
         paramLabel = "FILE",
         description =
-            "The rows of a table, CSV or with tabs; its first line names the columns: {name}.")
+            "Read items from a CSV or tab-separated file, one per row. The first line names the columns, which the command can use as {name}.")
     private @Nullable String csv;
   }
 

@@ -23,14 +23,13 @@ public final class FillOptions {
       names = "--on-end",
       paramLabel = "COMMAND",
       description =
-          "Run this in a shell when the job has ended, with its figures and the first failures as"
-              + " JSON on standard input; again until it exits with 0, for about ten minutes.")
+          "Run this shell command when the Job ends. It receives the Job's counts and first failures as JSON on standard input, and is retried for about ten minutes until it exits with 0.")
   private @Nullable String onEnd;
 
   @Option(
       names = "--on-end-url",
       paramLabel = "URL",
-      description = "The same as a POST to a web server, until that answers with 2xx.")
+      description = "POST the Job's counts and first failures as JSON to this URL when the Job ends. The request is retried for about ten minutes until the response is 2xx.")
   private @Nullable URI onEndUrl;
 
   public void check() {

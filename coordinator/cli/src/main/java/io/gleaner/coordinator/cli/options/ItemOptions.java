@@ -48,8 +48,7 @@ public final class ItemOptions {
       names = {"-a", "--items"},
       paramLabel = "FILE",
       description =
-          "Read the items from this file, one a line; - is standard input. Several files give all"
-              + " combinations of their lines. Default: -.")
+          "Read items from this file, one per line; - is standard input. Several files give all combinations of their lines. Default: standard input.")
   private List<String> files = new ArrayList<>();
 
   @Option(names = "--arg-file", paramLabel = "FILE", hidden = true)
@@ -65,14 +64,13 @@ public final class ItemOptions {
   @Option(
       names = "--update",
       description =
-          "The list of the job has changed since it was run: run what is new in it, and what had"
-              + " failed. What is done stays done.")
+          "Rerun a Job with a changed list of items: run new items and those that failed, and skip those that already succeeded.")
   public boolean update;
 
   @Option(
       names = "--key",
       paramLabel = "COLUMN",
-      description = "With --update: an item is known by this column alone, a name or a number.")
+      description = "With --update, identify each item by this column (a name or a number) instead of by its whole content.")
   public @Nullable KeyColumn key;
 
   /** The input, if it can be read again. */

@@ -18,61 +18,57 @@ public final class JobOptions {
       names = "--lease",
       paramLabel = "D",
       description =
-          "How long a worker's items stay its own without a heartbeat; a dead worker's items are"
-              + " taken over after it. Default: 15s.")
+          "How long a worker may go without a heartbeat before its items are given to other workers. Default: 15s.")
   private @Nullable Duration lease;
 
   @Option(
       names = "--max-attempts",
       paramLabel = "N",
-      description = "How often an item is tried at most. Default: 3.")
+      description = "Maximum number of attempts per item, including the first. Default: 3.")
   @Nullable Integer maxAttempts;
 
   @Option(
       names = "--retry-delay",
       paramLabel = "D",
-      description = "The delay before the second attempt; it doubles. Default: 1s.")
+      description = "Delay before an item's first retry. It doubles with each further retry. Default: 1s.")
   private @Nullable Duration retryDelay;
 
   @Option(
       names = "--max-retry-delay",
       paramLabel = "D",
-      description = "The longest delay. Default: 1m, or the retry delay where that is longer.")
+      description = "Maximum delay between retries. Default: 1m, or --retry-delay if that is longer.")
   private @Nullable Duration maxRetryDelay;
 
   @Option(
       names = "--on-exit",
       paramLabel = "CODES=ACTION",
       description =
-          "What a command's exit code means: Count (try again), FailIndex (fail the item at once),"
-              + " Ignore (try again, not counted), Wait:D (the same, and nothing of the job starts"
-              + " for that time) or FailJob. As in 75=Wait:30s, 2,64-78=FailIndex, or !1,2=FailJob"
-              + " for all but these. Given several times, the first that matches decides.")
+          "Choose what happens when the command exits with one of these codes. ACTION is Count (retry; the default), FailIndex (fail the item without retrying), Ignore (retry without counting the attempt), Wait:D (like Ignore, and start no items for duration D) or FailJob (fail the whole Job). Examples: 75=Wait:30s, 2,64-78=FailIndex, or !1,2=FailJob for all codes except 1 and 2. May be repeated; the first matching rule applies.")
   private List<String> onExit = List.of();
 
   @Option(
       names = "--rate",
       paramLabel = "N/s",
       description =
-          "Start at most so many attempts a second (or /m, /h), all workers together, evenly.")
+          "Start at most N attempts per second (N/s), minute (N/m) or hour (N/h), evenly spaced across all workers. Default: no limit.")
   @Nullable String rate;
 
   @Option(
       names = "--max-failed-items",
       paramLabel = "N",
-      description = "End the job at once when more items than this have failed for good.")
+      description = "Fail the Job immediately when more than N items have failed permanently. Default: no limit.")
   @Nullable Long maxFailedItems;
 
   @Option(
       names = "--tolerate-failed-items",
       paramLabel = "N",
-      description = "The job is complete although so many items failed for good. Default: 0.")
+      description = "Treat the Job as successful if at most N items failed permanently. Default: 0.")
   private @Nullable Long tolerateFailedItems;
 
   @Option(
       names = "--active-deadline",
       paramLabel = "D",
-      description = "The job fails so long after it was opened.")
+      description = "Fail the Job if it is still running after this duration, such as 2h. Default: no limit.")
   public @Nullable Duration activeDeadline;
 
   @Option(
@@ -80,29 +76,26 @@ public final class JobOptions {
       paramLabel = "BYTES",
       converter = Converters.OfSize.class,
       description =
-          "Workers take no more items while so much output waits to be collected. Default: 64MiB.")
+          "Workers stop taking items while this much output is waiting to be collected. Default: 64MiB.")
   private @Nullable Long maxWaitingResults;
 
   @Option(
       names = "--speculate",
       description =
-          "When workers idle at the end, start the longest-running items a second time elsewhere."
-              + " The first outcome counts and the other attempt is killed: for handlers that may"
-              + " run twice at once. It needs --max-attempts of 2 or more: each start is an attempt.")
+          "When workers are idle near the end of the Job, start a second attempt at the longest-running items. The first to finish counts, and the other is killed. Use this only if an item can safely run twice at once. Requires --max-attempts of 2 or more.")
   public boolean speculate;
 
   @Option(
       names = "--chunk",
       paramLabel = "N",
       description =
-          "How many items share a message while they end within a second together: 0, 8, 16, up to"
-              + " 512. Default: 32 where run starts a command for each, else 512.")
+          "Maximum number of items in one queue message: 0 (no batching), 8, 16, and so on up to 512. Items are batched only while a batch finishes within a second. Default: 32 when run starts a command for each item, otherwise 512.")
   private @Nullable Integer chunk;
 
   @Option(
       names = "--queue-type",
       paramLabel = "TYPE",
-      description = "quorum or classic, on RabbitMQ. Default: quorum.")
+      description = "RabbitMQ queue type: quorum or classic. Default: quorum.")
   public QueueType queueType = QueueType.QUORUM;
 
   /** The time between two starts unless {@code --rate} is given; 0 for none. */

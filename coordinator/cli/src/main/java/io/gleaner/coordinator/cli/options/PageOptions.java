@@ -19,14 +19,14 @@ import picocli.CommandLine.Option;
 public final class PageOptions {
   @Option(
       names = "--ui",
-      description = "Serve a page to watch it in a browser, and print its link.")
+      description = "Serve a web page that shows live progress, and print its URL.")
   private boolean wanted;
 
   @Option(
       names = "--ui-address",
       paramLabel = "HOST:PORT",
       description =
-          "Where the page is served. Default: 127.0.0.1, port 4577 or the next one that is free.")
+          "Address on which to serve the --ui page. Default: 127.0.0.1, on port 4577 or the next free port.")
   private @Nullable String address;
 
   public boolean wanted() {

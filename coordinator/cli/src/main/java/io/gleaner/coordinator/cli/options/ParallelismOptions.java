@@ -20,16 +20,14 @@ public final class ParallelismOptions {
       paramLabel = "N",
       converter = PlainNumber.class,
       description =
-          "How many items run at once. Default: one for each processor. With -c K and in a cluster:"
-              + " how many workers, each with K items at once.")
+          "Number of items to run at once. With -c K or in a cluster, this is the number of workers instead, and each runs K items at once. Default: the number of processors.")
   private @Nullable Integer parallelism;
 
   @Option(
       names = "-j",
       paramLabel = "N",
       description =
-          "Like -p, and also takes a share of the processors (50%%), a difference from their number"
-              + " (+1, -1), or 0 for up to "
+          "Like -p, but also accepts a percentage of the processors (50%%), an offset from their number (+1, -1), or 0 for up to "
               + JobsOption.UNLIMITED_SLOTS
               + " items at once.")
   private @Nullable String jobs;
@@ -45,7 +43,7 @@ public final class ParallelismOptions {
       names = "--backoff-limit",
       paramLabel = "N",
       description =
-          "How many workers may fail before the job does, not counting those that an item kills. Default: ${DEFAULT-VALUE}.")
+          "Fail the Job when more than N worker processes have failed. Crashes caused by an item do not count. Default: ${DEFAULT-VALUE}.")
   private int backoffLimit = JobSpec.DEFAULT_BACKOFF_LIMIT;
 
   /** Not as Java has it, for which +1 is 1: for GNU parallel it is one more than processors. */

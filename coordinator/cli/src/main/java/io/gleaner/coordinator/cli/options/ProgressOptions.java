@@ -21,8 +21,7 @@ public final class ProgressOptions {
       paramLabel = "FORMAT",
       preprocessor = OptionalFormat.class,
       description =
-          "How progress is told on standard error: line, or json, an object a second for programs."
-              + " Default: line.")
+          "Format of the progress shown on standard error: line, or json (one object per second). Default: line.")
   private ProgressFormat format = ProgressFormat.LINE;
 
   /** Lets --progress stand alone, as in GNU parallel, without taking the command for its value. */

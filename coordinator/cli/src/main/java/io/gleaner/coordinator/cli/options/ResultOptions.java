@@ -27,8 +27,7 @@ public final class ResultOptions {
       names = "--results",
       paramLabel = "FILE",
       description =
-          "Write results to a file, not to standard output: a table if its name ends in .csv or"
-              + " .tsv, else JSON Lines.")
+          "Write results to this file instead of standard output: a table if its name ends in .csv or .tsv, otherwise JSON Lines.")
   private @Nullable Path results;
 
   @Option(
@@ -43,13 +42,13 @@ public final class ResultOptions {
       description = "Print results in the order of the input.")
   boolean keepOrder;
 
-  @Option(names = "--tag", description = "Put the item and a tab before each line of its output.")
+  @Option(names = "--tag", description = "Prefix each output line with its item and a tab.")
   private boolean tag;
 
   @Option(
       names = "--joblog",
       paramLabel = "FILE",
-      description = "Write a log of ended items, in GNU parallel's columns.")
+      description = "Log each finished item to this file, in GNU parallel's joblog format.")
   @Nullable Path jobLog;
 
   // ParallelOptions sets these.

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "fill",
-    description = "Publish a job's items, and say that no more will come.",
+    description = "Publish a Job's items to the queue and seal the Job, without starting workers.",
     footer = {
       "  gleaner fill --job thumbs --items names.txt",
       "  find . -name '*.png' -print0 | gleaner fill --job thumbs -0",
@@ -48,20 +48,19 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   @Option(names = "--job", required = true, paramLabel = "NAME", description = "The job's name.")
   private JobName job;
 
-  @Option(names = "--no-seal", description = "More items will come: do not seal the job.")
+  @Option(names = "--no-seal", description = "Leave the Job unsealed, so that more items can be added later.")
   private boolean noSeal;
 
   @Option(
       names = "--missing",
       description =
-          "Publish all again that is not done, as after the queue was purged; a copy does no harm.")
+          "Publish all unfinished items again, for example after the queue was purged. Duplicate messages are harmless.")
   private boolean missing;
 
   @Option(
       names = "--follow",
       description =
-          "Stay until the job has ended: show progress and results; exit 0 if it is complete, 3 if"
-              + " it failed. Workers are started elsewhere.")
+          "Show progress and results until the Job ends, then exit with 0 if it completed or 3 if it failed. You must start the workers separately.")
   private boolean follow;
 
   @Mixin private final FillOptions options = new FillOptions();
@@ -71,7 +70,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
       paramLabel = "::: ITEM",
       arity = "0..*",
       description =
-          "Items instead of lines, as gleaner run takes them; :::: FILE has a file's lines.")
+          "Items given as arguments, as in gleaner run. Use :::: FILE to read them from a file.")
   private final List<String> sweep = new ArrayList<>();
 
   @Override

@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "run",
     sortOptions = false,
-    description = "Run a command for each item, on many workers, until all is done.",
+    description = "Run a command for each item in a list, in parallel, and retry items that fail.",
     footer = {
       "  ls *.png | gleaner run -p 4 -- convert {} {.}.jpg",
       "  find . -name '*.log' -print0 | gleaner run -0 -p 8 --tag -- wc -l",
@@ -65,7 +65,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   @Option(
       names = "--job",
       paramLabel = "NAME",
-      description = "The job's name: an interrupted run resumes by it. Default: a new one.")
+      description = "Name of the Job. Repeat the command with the same name to resume an interrupted run. Default: a generated name.")
   private @Nullable JobName job;
 
   @Mixin private final ParallelismOptions parallelism = new ParallelismOptions();
@@ -73,10 +73,10 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   @Option(
       names = "--new-command",
       description =
-          "Resume the job with another command, or in another folder: what is done stays done.")
+          "Allow the Job to resume with a different command or working directory. Finished items are not run again.")
   private boolean newCommand;
 
-  @Option(names = "--dry-run", description = "Only print what would run, one item a line.")
+  @Option(names = "--dry-run", description = "Print the command for each item, one per line, without running anything.")
   private boolean dryRun;
 
   @Mixin private final FillOptions options = new FillOptions();

@@ -15,19 +15,19 @@ final class ClusterAddressOptions {
   @Option(
       names = {"-n", "--namespace"},
       paramLabel = "NAME",
-      description = "The namespace, with --on kubernetes. Default: that of the context.")
+      description = "Kubernetes namespace, for --on kubernetes. Default: the namespace of the kubeconfig context.")
   private @Nullable String namespace;
 
   @Option(
       names = "--context",
       paramLabel = "NAME",
-      description = "The context of the kubeconfig. Default: the current one.")
+      description = "The kubeconfig context to use. Default: the current context.")
   private @Nullable String context;
 
   @Option(
       names = "--kubeconfig",
       paramLabel = "FILE",
-      description = "The kubeconfig. Default: $KUBECONFIG, or ~/.kube/config.")
+      description = "Path of the kubeconfig file. Default: $KUBECONFIG, or ~/.kube/config.")
   private @Nullable Path kubeconfig;
 
   boolean isGiven() {

@@ -28,7 +28,7 @@ public final class ClusterOptions {
       names = "--on",
       paramLabel = "PLACE",
       description =
-          "Where workers run: processes (of this machine) or kubernetes. Default: processes.")
+          "Where the workers run: processes (on this machine) or kubernetes. Default: processes.")
   private WorkerPlace place = WorkerPlace.PROCESSES;
 
   @Mixin private final ClusterAddressOptions address = new ClusterAddressOptions();

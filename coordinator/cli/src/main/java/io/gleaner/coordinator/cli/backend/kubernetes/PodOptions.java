@@ -26,54 +26,53 @@ final class PodOptions {
   @Option(
       names = "--image",
       paramLabel = "IMAGE",
-      description = "The workers' container image, made on Gleaner's worker image.")
+      description = "Container image for the workers. It must be based on Gleaner's worker image.")
   private @Nullable String image;
 
   @Option(
       names = "--image-pull-policy",
       paramLabel = "POLICY",
-      description = "Always, IfNotPresent or Never. Default: ${DEFAULT-VALUE}.")
+      description = "When Kubernetes pulls the image: Always, IfNotPresent or Never. Default: ${DEFAULT-VALUE}.")
   private String pullPolicy = "IfNotPresent";
 
   @Option(
       names = "--image-pull-secret",
       paramLabel = "NAME",
-      description = "The Secret that the image is pulled with.")
+      description = "Name of the Secret that holds the credentials for pulling the image.")
   private @Nullable String pullSecret;
 
   @Option(
       names = "--cpu",
       paramLabel = "QUANTITY",
-      description = "How much CPU each pod asks for, as 500m.")
+      description = "CPU request of each pod, such as 500m (half a core).")
   private @Nullable String cpu;
 
   @Option(
       names = "--memory",
       paramLabel = "QUANTITY",
-      description = "How much memory each pod asks for and may use at most, as 512Mi.")
+      description = "Memory request and limit of each pod, such as 512Mi.")
   private @Nullable String memory;
 
   @Option(
       names = "--cluster-broker",
       paramLabel = "ADDRESS",
       description =
-          "The broker's address as pods see it, HOST[:PORT], where it is another. User and password"
-              + " are those of --broker. Default: $GLEANER_CLUSTER_BROKER.")
+          "HOST[:PORT] at which pods reach the broker, if it differs from --broker. The user and password still come from --broker. Default: $GLEANER_CLUSTER_BROKER.")
   private @Nullable String clusterBroker;
 
   @Option(
       names = "--cluster-ledger",
       paramLabel = "ADDRESS",
-      description = "The same for the ledger. Default: $GLEANER_CLUSTER_LEDGER.")
+      description = "HOST[:PORT] at which pods reach the ledger, if it differs from --ledger. Default: $GLEANER_CLUSTER_LEDGER.")
   private @Nullable String clusterLedger;
 
-  @Option(names = "--keep", description = "Leave the Kubernetes Job there when it has ended.")
+  @Option(names = "--keep", description = "Do not delete the Kubernetes Job when it ends.")
   private boolean keep;
 
   @Option(
       names = "--ttl",
       paramLabel = "D",
-      description = "Leave it to the cluster to delete the Kubernetes Job, so long after its end.")
+      description = "Let the cluster delete the Kubernetes Job this long after it ends, such as 1h.")
   private @Nullable Duration ttl;
 
   String image() {
