@@ -10,14 +10,18 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What programs need of the machine that they run on. */
+/**
+ * Checks that this machine has the limits, disk space and class archive that Gleaner needs.
+ */
 public final class Machine {
   private static final long FEW = 1_024;
   private static final long LITTLE_ROOM_BYTES = 1L << 30;
 
   private Machine() {}
 
-  /** The limits of this process, which those that it starts inherit; none where nobody tells. */
+  /**
+   * Reports low limits on open files and processes. Reports nothing if the system does not show its limits.
+   */
   public static List<Finding> limits() {
     try {
       return limits(Files.readString(Path.of("/proc/self/limits")));
@@ -44,7 +48,9 @@ public final class Machine {
                     "ulimit -%s 4096, or more in /etc/security/limits.conf".formatted(option)));
   }
 
-  /** Whether there is room in a folder that is there. */
+  /**
+   * Reports if an existing folder has little free space.
+   */
   public static List<Finding> room(Path folder) {
     try {
       return room(folder, Files.getFileStore(folder).getUsableSpace());
@@ -63,7 +69,9 @@ public final class Machine {
                 "make room, or set XDG_STATE_HOME to another disk"));
   }
 
-  /** Whether this Java reads the program's classes from an archive. */
+  /**
+   * Reports if this JVM starts without a class data sharing archive.
+   */
   public static List<Finding> java(Map<String, String> env) {
     Path home = Path.of(env.getOrDefault(WorkerProgram.HOME_VARIABLE, ""));
     boolean made =

@@ -20,31 +20,38 @@ import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The policies of a RabbitMQ. AMQP does not tell them; the management plugin does, to a user with
- * the tag policymaker or administrator.
+ * Reads the policies of a RabbitMQ from its management plugin, since AMQP does not expose them. The user needs the tag policymaker or administrator.
  */
 public final class QueuePolicies {
-  /** The settings that always take items out of a queue. */
+  /**
+   * The settings that always remove items from a queue.
+   */
   private static final List<String> LOSING = List.of("message-ttl", "expires", "delivery-limit");
 
-  /** The settings that do so unless the queue rejects what does not fit. */
+  /**
+   * The settings that remove items from a queue, unless its overflow behavior is reject-publish.
+   */
   private static final List<String> LENGTH_LIMITS = List.of("max-length", "max-length-bytes");
 
-  /** What policies can be for, but for our queues, which are quorum queues. */
+  /**
+   * The values of {@code apply-to} that do not cover Gleaner's quorum queues.
+   */
   private static final Set<String> OTHERS = Set.of("exchanges", "classic_queues", "streams");
 
-  private static final int PATIENCE_MILLIS = 5_000;
+  private static final int TIMEOUT_MILLIS = 5_000;
 
   private final URI broker;
   private final Authority authority;
   private final String virtualHost;
   private final URI management;
 
-  /** Asks nothing yet. The plugin is at its usual port if {@code management} is null. */
+  /**
+   * Creates a client without connecting. If {@code management} is null, the plugin's default port is used.
+   */
   public QueuePolicies(URI broker, @Nullable URI management) {
     this.broker = broker;
     Authority given = Authority.parse(broker.getRawAuthority(), 5672).orElseThrow();
-    // As it is where AMQP is spoken.
+    // A URI without a user means guest, as it does for AMQP connections.
     this.authority = given.user() == null ? new Authority("guest", "guest", given.hosts()) : given;
     String path = broker.getRawPath().replaceFirst("^/", "");
     this.virtualHost = path.isEmpty() ? "%2F" : path;
@@ -66,7 +73,9 @@ public final class QueuePolicies {
    */
   public record Effects(List<Finding> problems, List<String> limits) {}
 
-  /** Asks the plugin about a queue; throws, with the reason, if it does not tell. */
+  /**
+   * Asks the plugin which policies apply to a queue. Throws if it does not answer.
+   */
   public Effects effectsOn(String queue) throws IOException {
     return effects(
         queue, ask("policies"), ask("operator-policies"), Authority.decoded(virtualHost));
@@ -79,8 +88,8 @@ public final class QueuePolicies {
     if (connection instanceof HttpsURLConnection secure && !files.isEmpty()) {
       secure.setSSLSocketFactory(files.context("The broker").getSocketFactory());
     }
-    connection.setConnectTimeout(PATIENCE_MILLIS);
-    connection.setReadTimeout(PATIENCE_MILLIS);
+    connection.setConnectTimeout(TIMEOUT_MILLIS);
+    connection.setReadTimeout(TIMEOUT_MILLIS);
     connection.setRequestProperty("Authorization", authority.basic());
     if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
       throw new IOException("it answered " + connection.getResponseCode());
@@ -140,7 +149,9 @@ public final class QueuePolicies {
     return policy.path("definition").path(name);
   }
 
-  /** Of all that match, the one with the highest priority applies. */
+  /**
+   * Returns the policy that applies to a queue: the matching one with the highest priority.
+   */
   private static JsonNode applying(String queue, JsonNode policies) {
     return policies
         .valueStream()

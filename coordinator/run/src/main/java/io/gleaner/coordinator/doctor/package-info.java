@@ -1,4 +1,6 @@
-/** What a machine and its servers must be like for Jobs to run well, and what to change. */
+/**
+ * Checks a machine and its servers for settings that harm Jobs, and says what to change.
+ */
 @NullMarked
 package io.gleaner.coordinator.doctor;
 

@@ -33,23 +33,33 @@ final class JobLog implements ResultSink {
 
   private static final Pattern LINE = Pattern.compile("[0-9]+\t[^\t]+\t[0-9]+\\.[0-9]{3}\t");
 
-  /** No line begins so. */
+  /**
+   * A prefix that no line has.
+   */
   private static final String NOTHING = "\0";
 
   private final AppendChannel lines;
   private final Function<ItemResult, Bytes> commands;
   private final boolean parallelExitValues;
 
-  /** Whether a line of this Job's was found: else the log is another one's, to be replaced. */
+  /**
+   * Whether a line of this Job has been found. Without one, the log belongs to another Job and is replaced.
+   */
   private boolean ours;
 
-  /** What earlier runs have written; null behind it. */
+  /**
+   * The reader of the lines that earlier runs wrote, or null once all are read.
+   */
   private @Nullable LineReader earlier;
 
-  /** The first columns of the lines that were there, where they are not compared one by one. */
+  /**
+   * The leading columns of all existing lines, if {@link #keepAll} was called.
+   */
   private @Nullable Set<String> listed;
 
-  /** Opens or creates a log of items' command lines, which then has to {@link #goOn}. */
+  /**
+   * Opens or creates a job log. Call {@link #goOn} or {@link #keepAll} next.
+   */
   JobLog(Path file, Function<ItemResult, Bytes> commands, boolean parallelExitValues) {
     this.lines = new AppendChannel(file);
     this.commands = commands;
@@ -58,8 +68,8 @@ final class JobLog implements ResultSink {
   }
 
   /**
-   * Goes on behind what earlier runs have written, once it was shown all outcomes of the Job so
-   * far; a configuration error, if the file is no job log, or was changed.
+   * Continues after the lines of earlier runs. Throws a configuration error if the file is not a job log, or was edited.
+   * @param outcomes passes all of the Job's results so far to this log
    */
   void goOn(Runnable outcomes) {
     if (!isThere(HEADER)) {
@@ -100,7 +110,9 @@ final class JobLog implements ResultSink {
     }
   }
 
-  /** Whether there is another line of an earlier run, which then must begin so. */
+  /**
+   * Returns whether an earlier run wrote the next line, and checks that the line has the expected prefix.
+   */
   private boolean isThere(String beginning) {
     LineReader found = earlier;
     if (found == null) {
@@ -141,7 +153,9 @@ final class JobLog implements ResultSink {
     return Bytes.latin1(Bytes.utf8(identity(outcome) + figures).latin1() + text + "\n").array();
   }
 
-  /** The first columns, which no two outcomes have in common. */
+  /**
+   * Returns the leading columns of a result's line, which are unique to that result.
+   */
   static String identity(ItemResult outcome) {
     String runtime = seconds(outcome.durationMillis());
     String padded = " ".repeat(Math.max(0, 10 - runtime.length())) + runtime;

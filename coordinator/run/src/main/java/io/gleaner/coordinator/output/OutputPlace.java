@@ -22,17 +22,13 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What standard output has of a Job's results already, as a small note beside them says. For one
- * thread.
- *
- * <p>A terminal has all that was shown on any. Of a file behind {@code >} or {@code >>} the note
- * says before and after each output how long it is and what is in it. So the next run knows whether
- * it is still that file, or one that the shell has emptied, and looks what a run that was killed
- * has written behind that length. Others may write to it too, as {@code >out 2>&1} does. Of a pipe
- * nothing is known: it has a new reader each time.
+ * Records which of a Job's results standard output already has, in a small note in the state folder. Not thread-safe.
+ * <p>For a terminal, a result counts as shown once any terminal has shown it. For a file behind {@code >} or {@code >>}, the note records the file's length and a checksum before and after each write. From these the next run can tell whether the shell has emptied the file, and how much a killed run wrote. Other writers may share the file, as with {@code >out 2>&1}. Nothing is recorded for a pipe, which has a new reader each time.
  */
 public final class OutputPlace implements AutoCloseable {
-  /** A place that nothing is known of. */
+  /**
+   * A destination for which nothing is recorded, such as a pipe.
+   */
   public static final OutputPlace UNKNOWN = new OutputPlace();
 
   private static final int NOTE_BYTES = 6 * Long.BYTES;
@@ -44,12 +40,14 @@ public final class OutputPlace implements AutoCloseable {
   private final @Nullable FileChannel writer;
   private Shown shown = Shown.NOTHING;
 
-  /** Up to where the file was found to have what would be written; -1 once it is known. */
+  /**
+   * The offset up to which the file matches what a killed run was writing, or -1 if there is nothing to compare.
+   */
   private long compared = -1;
 
   private boolean writing;
 
-  // Where we wrote on when we looked last, and the checksum of what is before that.
+  // The write position at the last check, and the checksum of the bytes just before it.
   private long length;
   private long tail;
 
@@ -68,7 +66,7 @@ public final class OutputPlace implements AutoCloseable {
     this.writer = writer;
     ByteBuffer last = ByteBuffer.allocate(NOTE_BYTES);
     if (note.read(last, 0) < NOTE_BYTES) {
-      // There is none: nothing was shown.
+      // There is no note, so nothing has been shown.
       last = ByteBuffer.allocate(NOTE_BYTES);
     }
     last.clear();
@@ -84,10 +82,9 @@ public final class OutputPlace implements AutoCloseable {
   }
 
   /**
-   * What our standard output leads to.
-   *
-   * @param notes the file for the note of a place, by a name for that
-   * @param again whether a terminal is to show once more what it has shown
+   * Returns the record for this process's standard output.
+   * @param notes gives the path of the note with a given name
+   * @param again whether a terminal should show results that it has shown before
    */
   public static OutputPlace ofStandardOutput(Function<String, Path> notes, boolean again) {
     Path output = Path.of("/dev/fd/1");
@@ -100,7 +97,7 @@ public final class OutputPlace implements AutoCloseable {
       }
       return !again && Terminal.isStandardOutput() ? terminal(notes.apply("terminal")) : UNKNOWN;
     } catch (IOException e) {
-      // Nothing can be known of a file that we may only write to.
+      // A file that cannot be read cannot be compared with the note.
       return UNKNOWN;
     }
   }
@@ -109,12 +106,16 @@ public final class OutputPlace implements AutoCloseable {
     return new OutputPlace(note, null, null);
   }
 
-  /** A file that standard output was redirected to: where it can be read, and who writes it. */
+  /**
+   * Returns the record for a file that standard output is redirected to. It is read at {@code path} and written through {@code writer}.
+   */
   static OutputPlace file(Path path, FileChannel writer, Path note) throws IOException {
     return new OutputPlace(note, FileChannel.open(path, StandardOpenOption.READ), writer);
   }
 
-  /** Whether it is a file that has something, but is not known to have any results. */
+  /**
+   * Returns whether the destination is a non-empty file that is not known to hold any results.
+   */
   public boolean hasOther() {
     return length > 0 && compared < 0 && shown.equals(Shown.NOTHING);
   }
@@ -123,7 +124,9 @@ public final class OutputPlace implements AutoCloseable {
     return shown;
   }
 
-  /** Says that output is about to be written; how many of its bytes a killed run has written. */
+  /**
+   * Records that this output is about to be written. Returns how many of its bytes a killed run has already written.
+   */
   int begin(byte[] output) {
     if (file == null) {
       return 0;
@@ -134,7 +137,7 @@ public final class OutputPlace implements AutoCloseable {
         int there = common(file, output);
         compared = there == output.length ? compared + there : -1;
         if (there > 0) {
-          // The note still says where this began.
+          // The note keeps the offset at which the interrupted write began.
           return there;
         }
       }
@@ -145,14 +148,16 @@ public final class OutputPlace implements AutoCloseable {
     }
   }
 
-  /** How many of the bytes the file has where the comparison has come to. */
+  /**
+   * Returns how many leading bytes of the output the file already has at the offset {@link #compared}.
+   */
   private int common(FileChannel place, byte[] output) throws IOException {
     byte[] found = Channels.newInputStream(place.position(compared)).readNBytes(output.length);
     int same = Arrays.mismatch(found, output);
     if (same < 0 || same == found.length) {
       return found.length;
     }
-    // Others have written behind our last line, and may have begun theirs as our next one begins.
+    // Another writer's line may begin like ours, so only whole matching lines count.
     while (same > 0 && output[same - 1] != '\n') {
       same--;
     }
@@ -167,7 +172,7 @@ public final class OutputPlace implements AutoCloseable {
     writing = false;
     try {
       look();
-      // At once: a run with another order, or with tags, would not know the last output again.
+      // The note is written now, because a later run with another order or with tags could not recognize the last output.
       if (file == null || isAllKnown(file)) {
         write();
       }
@@ -176,14 +181,15 @@ public final class OutputPlace implements AutoCloseable {
     }
   }
 
-  /** Not after an output that was not written whole, nor before all that is there was compared. */
+  /**
+   * Returns false after an incomplete write, and until all of a killed run's output has been compared.
+   */
   private boolean isAllKnown(FileChannel place) throws IOException {
     return !writing && (compared < 0 || compared == place.size());
   }
 
   /**
-   * Whether the file still has what we wrote last. Behind {@code >>} we go on without it, as logs
-   * are rotated so; behind {@code >} that would leave a gap of zeros, so the next run writes all.
+   * Returns whether the file still ends with what was written last. With {@code >>} writing continues regardless, since logs are rotated that way. With {@code >} it would leave a gap of zeros, so this throws and the next run writes everything.
    */
   private boolean look() throws IOException {
     if (file == null || writer == null) {
@@ -201,7 +207,9 @@ public final class OutputPlace implements AutoCloseable {
     return whole;
   }
 
-  /** Writes the note anew in one go: a kill leaves the old one or the new one. */
+  /**
+   * Replaces the note with a single write, so that a kill leaves either the old or the new one.
+   */
   private void write() throws IOException {
     FileChannel to = Objects.requireNonNull(note);
     Shown has = look() ? shown : Shown.NOTHING;
@@ -219,7 +227,9 @@ public final class OutputPlace implements AutoCloseable {
     return checksum.getValue();
   }
 
-  /** Says that this run writes no more. */
+  /**
+   * Records that this run has finished writing.
+   */
   @Override
   public void close() {
     try (FileChannel small = note;
@@ -233,9 +243,10 @@ public final class OutputPlace implements AutoCloseable {
   }
 
   /**
-   * Which outcomes of a {@link ResultLog} were shown at a place: all that lie before {@code all},
-   * and of those before {@code seen} the ones of items below {@code next}, as when they are shown
-   * in the order of the input.
+   * The results of a {@link ResultLog} that a destination has been given.
+   * @param all every result before this byte offset has been shown
+   * @param next when printing in input order, the index of the next item to print
+   * @param seen before this byte offset, every result with an index below {@code next} has been shown
    */
   public record Shown(long all, long next, long seen) {
     public static final Shown NOTHING = new Shown(0, 0, 0);

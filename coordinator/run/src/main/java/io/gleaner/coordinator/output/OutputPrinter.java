@@ -13,11 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Writes items' outputs to standard output, each whole and byte for byte: a missing last newline
- * stays missing, as with GNU parallel. Small ones are written together.
+ * Writes each item's output to standard output, whole and unchanged. As with GNU parallel, a missing final newline is not added. Small outputs are buffered.
  */
 public final class OutputPrinter implements AutoCloseable {
-  private static final int TOGETHER_BYTES = 1 << 16;
+  private static final int BUFFER_BYTES = 1 << 16;
   private static final Pattern LINE = Pattern.compile("[^\n]++\n?|\n");
 
   private final OutputStream out;
@@ -28,10 +27,9 @@ public final class OutputPrinter implements AutoCloseable {
   private Shown shown;
 
   /**
-   * Prints to a stream that reports errors, so not to {@code System.out}, which hides them.
-   *
-   * @param tag put the item and a tab before each line, as {@code parallel --tag} does
-   * @param place what the stream leads to; closed with this
+   * Creates a printer. The stream must throw on errors, which {@code System.out} does not.
+   * @param tag whether to put the item and a tab before each line, as {@code parallel --tag} does
+   * @param place the record of what the stream has been given; this printer closes it
    */
   public OutputPrinter(OutputStream out, boolean tag, Screen screen, OutputPlace place) {
     this.out = out;
@@ -45,13 +43,15 @@ public final class OutputPrinter implements AutoCloseable {
     return shown;
   }
 
-  /** Prints an item's output, at the latest with the next flush: then {@code now} is shown. */
+  /**
+   * Prints an item's output, at the latest at the next flush. {@code now} says which results have been shown once it is written.
+   */
   public void print(Bytes item, Bytes output, Shown now) {
     byte[] bytes = (tag ? tagged(name(item), output) : output).array();
-    if (waiting.size() + bytes.length > TOGETHER_BYTES) {
+    if (waiting.size() + bytes.length > BUFFER_BYTES) {
       flush();
     }
-    if (bytes.length > TOGETHER_BYTES) {
+    if (bytes.length > BUFFER_BYTES) {
       write(bytes);
       shown = now;
       flush();
@@ -61,12 +61,16 @@ public final class OutputPrinter implements AutoCloseable {
     }
   }
 
-  /** Says that more is shown, without any output. */
+  /**
+   * Advances the record of shown results without printing anything.
+   */
   void pass(Shown now) {
     shown = now;
   }
 
-  /** Writes what waits, all of it, before it returns. */
+  /**
+   * Writes all buffered output.
+   */
   public void flush() {
     if (waiting.size() > 0) {
       write(waiting.toByteArray());
@@ -94,13 +98,15 @@ public final class OutputPrinter implements AutoCloseable {
     }
   }
 
-  /** The values of a combination with a space between them, as GNU parallel has it. */
+  /**
+   * Returns an item's label for {@code --tag}. The values of a combination are joined by spaces, as in GNU parallel.
+   */
   public static Bytes name(Bytes item) {
     if (item.size() == 0 || item.array()[0] != '[') {
       return item;
     }
     Columns columns = Columns.of(item);
-    // Another array is somebody's own JSON.
+    // An array that Gleaner did not build is the user's own JSON, and stays as it is.
     return columns.item().equals(item)
         ? Bytes.latin1(String.join(" ", columns.values().stream().map(Bytes::latin1).toList()))
         : item;
@@ -112,13 +118,17 @@ public final class OutputPrinter implements AutoCloseable {
     return Bytes.latin1(LINE.matcher(output.latin1()).replaceAll(tag + "$0"));
   }
 
-  /** Writes nothing more, not even what waits. */
+  /**
+   * Closes the record, and discards any buffered output.
+   */
   @Override
   public void close() {
     place.close();
   }
 
-  /** Nobody reads our standard output any more, as behind {@code head}: the run is to stop. */
+  /**
+   * The reader of standard output has gone, as {@code head} does, so the run should stop.
+   */
   public static final class OutputClosedException extends GleanerException {
     private static final long serialVersionUID = 1L;
 
@@ -127,19 +137,27 @@ public final class OutputPrinter implements AutoCloseable {
     }
   }
 
-  /** What stands in the way of printing: a progress line on the same terminal. */
+  /**
+   * A terminal on which a progress line must be removed while output is printed.
+   */
   @FunctionalInterface
   public interface Screen {
-    /** Nothing stands in the way. */
+    /**
+     * A screen without a progress line.
+     */
     Screen NONE = Output::write;
 
     @FunctionalInterface
     interface Output {
-      /** Prints it, from the start of an empty line; returns whether it ended with a newline. */
+      /**
+       * Writes the output from the start of an empty line, and returns whether it ended with a newline.
+       */
       boolean write() throws IOException;
     }
 
-    /** Makes room, lets the output be written, and puts back what was there. */
+    /**
+     * Erases the progress line, writes the output, and draws the line again.
+     */
     void makeRoomFor(Output output) throws IOException;
   }
 }

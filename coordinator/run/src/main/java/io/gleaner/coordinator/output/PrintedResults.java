@@ -9,13 +9,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /**
- * Prints the outputs of a log's outcomes, those of failed items too, in the order in which they
- * ended or in that of the input. In the order of the input an output waits until every item of a
- * lower index has ended and is printed; failed and silent items hold nobody up. A place gets only
- * the newest outcome of an item, and a newer one that comes later.
+ * Prints the outputs in a log, including those of failed items, in the order of completion or of the input. In input order, an output waits until all items with a lower index have ended. Superseded failures are not printed.
  */
 final class PrintedResults implements AutoCloseable {
-  /** In the place of an offset: shown by an earlier run, as it ended. */
+  /**
+   * Stands in for the offset of a result that an earlier run has already printed out of order.
+   */
   private static final long SHOWN = -2;
 
   private final ResultLog log;
@@ -28,7 +27,9 @@ final class PrintedResults implements AutoCloseable {
   private long at;
   private boolean closed;
 
-  /** Takes over the printer, but not the log; nothing before {@code from} is wanted here. */
+  /**
+   * Prints the results from the byte offset {@code from} on. Closing this closes the printer, but not the log.
+   */
   PrintedResults(ResultLog log, OutputPrinter printer, boolean keepOrder, long from) {
     this.log = log;
     this.printer = printer;
@@ -36,7 +37,7 @@ final class PrintedResults implements AutoCloseable {
     Shown before = printer.shown();
     long next = Math.max(before.next(), log.firstUnprinted());
     this.shown = new Shown(Math.max(before.all(), from), next, before.seen());
-    // For the order of the input all is read again, to see which items wait.
+    // In input order, the log is read again from the start to find the results that are waiting.
     this.at = keepOrder ? from : shown.all();
   }
 
@@ -45,7 +46,9 @@ final class PrintedResults implements AutoCloseable {
     text = other;
   }
 
-  /** Prints what is new; at the end also all that waits for others, in order, over the gaps. */
+  /**
+   * Prints new results. If the Job is {@code over}, it also prints those that wait for items which never ended.
+   */
   void update(boolean over) {
     printing.lock();
     try {
@@ -75,7 +78,7 @@ final class PrintedResults implements AutoCloseable {
     long index = entry.outcome().index();
     long first = log.earlier().count();
     if (index >= first && shown.next() < first) {
-      // Of the earlier lists no more will come.
+      // No more results of earlier lists will follow.
       releaseBelow(first);
       shown = new Shown(shown.all(), first, shown.seen());
     }
@@ -120,8 +123,7 @@ final class PrintedResults implements AutoCloseable {
 
   @Override
   public void close() {
-    // Where a reader stands still, the thread that prints to it cannot be waited for. The place
-    // then finds out by itself what was written, as after a kill.
+    // The printing thread may be blocked by a stalled reader, so it is not waited for. The next run then finds out what was written, as it does after a kill.
     if (printing.tryLock()) {
       try {
         closed = true;

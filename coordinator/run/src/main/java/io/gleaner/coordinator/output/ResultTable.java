@@ -35,18 +35,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest outcomes of a {@link ResultLog} as a table for spreadsheets and data frames: one row
- * an item that has ended, in the order of the input. It is CSV (RFC 4180, but lines end as on Unix)
- * in UTF-8, or has tabs for commas where its name ends in {@code .tsv}.
- *
- * <p>Its columns are {@code number}, {@code status}, {@code exitCode}, {@code seconds} and {@code
- * error}, then what the item consists of, then the output, with columns of its own if it is JSON.
- * As they are known only when all outcomes are, the table is written at the end.
- *
+ * Writes the current results of a {@link ResultLog} as a table, with one row for each ended item in the order of the input. The format is CSV (RFC 4180 with Unix line ends) in UTF-8, or tab-separated if the name ends in {@code .tsv}.
+ * <p>The columns are {@code number}, {@code status}, {@code exitCode}, {@code seconds} and {@code error}, then the item's columns, then the output, which is split into columns if it is a JSON object. The columns depend on all results, so the table is written at the end.
  * <p>Cells that a spreadsheet would run as formulas are escaped, unless raw cells are asked for.
  */
 public final class ResultTable {
-  /** A table begins with them: so one of an earlier run is known from a file of something else. */
+  /**
+   * The first columns of every table. They also identify an existing file as a table of results.
+   */
   private static final List<String> FIRST =
       List.of("number", "status", "exitCode", "seconds", "error");
 
@@ -72,7 +68,9 @@ public final class ResultTable {
     this.notices = notices;
   }
 
-  /** Returns the file that is replaced: a symbolic link stays one. */
+  /**
+   * Returns the file to replace. A symbolic link is followed, so that it stays a link.
+   */
   private static Path target(Path file) {
     return Files.exists(file) ? real(file) : file.toAbsolutePath();
   }
@@ -89,7 +87,9 @@ public final class ResultTable {
     }
   }
 
-  /** Whether a file is to be a table: whether its name ends in .csv or .tsv. */
+  /**
+   * Returns whether a file's name ends in .csv or .tsv.
+   */
   public static boolean isMeantBy(Path file) {
     return Set.of("csv", "tsv").contains(ending(file));
   }
@@ -100,8 +100,7 @@ public final class ResultTable {
   }
 
   /**
-   * Refuses, as a configuration error, a place where no table can be written, and a file that is
-   * anything but a table of an earlier run: that one is replaced.
+   * Throws a configuration error if the table cannot be written there, or would replace a file that is not a table of results.
    */
   public static void check(Path file) {
     check(target(file), separator(file));
@@ -144,7 +143,9 @@ public final class ResultTable {
     }
   }
 
-  /** Writes all that there is, whole or not at all, and tells what it had to alter. */
+  /**
+   * Writes the table atomically, and reports any cells that it had to alter.
+   */
   void write(ResultLog log) {
     try {
       check(file, separator);
@@ -160,7 +161,9 @@ public final class ResultTable {
     }
   }
 
-  /** Readers see the old table or the new one; what a kill leaves is written over next time. */
+  /**
+   * Writes a temporary file and renames it, so that readers see either the old or the new table.
+   */
   private Rows replace(ResultLog log) {
     Path draft = file.resolveSibling("." + file.getFileName() + ".gleaner");
     try (AppendChannel out = new AppendChannel(draft)) {
@@ -182,7 +185,9 @@ public final class ResultTable {
     }
   }
 
-  /** What was private stays so. Some file systems know no permissions, and refuse to set any. */
+  /**
+   * Gives the new table the old one's permissions. They are set only if they differ, because some file systems refuse the call.
+   */
   private void keepPermissions(Path draft) throws IOException {
     Set<PosixFilePermission> before = Files.getPosixFilePermissions(file);
     if (!Files.getPosixFilePermissions(draft).equals(before)) {
@@ -225,7 +230,9 @@ public final class ResultTable {
         });
   }
 
-  /** Writes rows, and counts what is altered on the way. */
+  /**
+   * Writes rows, and counts the cells that it alters.
+   */
   private final class Rows {
     private final Consumer<byte[]> out;
     private final boolean raw;
@@ -272,12 +279,13 @@ public final class ResultTable {
   }
 
   /**
-   * The columns that have the items, or their outputs: one with the text, or where every text has
-   * {@link Columns} of its own, these. All texts are seen first; then there are names and cells.
+   * Works out the table columns for the items or for the outputs: their own {@link Columns} if every text has some, and otherwise one column with the text. Call {@link #see} for all texts before asking for names or cells.
    */
   private static final class Cells {
-    /** With more, the names are data: a table would be mostly empty, and of any size. */
-    private static final int MOST = 1_000;
+    /**
+     * The maximum number of columns. With more, the keys are probably data, and the table would be huge and mostly empty.
+     */
+    private static final int MAX_COUNT = 1_000;
 
     private final String name;
     private final boolean output;
@@ -285,13 +293,17 @@ public final class ResultTable {
     private boolean split = true;
     private boolean texts;
 
-    /** Of outputs only objects have columns of their own: printed lists differ in their length. */
+    /**
+     * Creates the columns. Outputs are split only if they are objects, because printed arrays vary in length.
+     */
     Cells(String name, boolean output) {
       this.name = name;
       this.output = output;
     }
 
-    /** Takes a text into account. If it {@code matters} and cannot be split, none is. */
+    /**
+     * Takes a text into account. If it {@code matters} and cannot be split, no text is split.
+     */
     void see(Bytes text, boolean matters) {
       if (!split || text.size() == 0) {
         return;
@@ -299,13 +311,15 @@ public final class ResultTable {
       Map<String, String> own = split(text);
       texts |= own == null;
       members.addAll(own == null ? Set.of() : own.keySet());
-      if ((own == null && matters) || members.size() > MOST) {
+      if ((own == null && matters) || members.size() > MAX_COUNT) {
         split = false;
         members.clear();
       }
     }
 
-    /** A text's own columns; null if it has none. */
+    /**
+     * Returns a text's columns by name, or null if it has none.
+     */
     private @Nullable Map<String, String> split(Bytes text) {
       Columns columns = Columns.of(text);
       List<String> names = columns.names();
@@ -324,14 +338,18 @@ public final class ResultTable {
       return texts || members.isEmpty();
     }
 
-    /** Takes the name of the column with texts, if there is one: it always means that. */
+    /**
+     * Reserves the name of the column for unsplit texts, if there is one, so that no key can take it.
+     */
     void claimName(Set<String> taken) {
       if (hasTexts()) {
         taken.add(name);
       }
     }
 
-    /** Those of the columns. A taken one begins with what it is about, as {@code output.number}. */
+    /**
+     * Returns the column names. A name that is already taken gets a prefix, as in {@code output.number}.
+     */
     List<String> names(Set<String> taken) {
       List<String> names = new ArrayList<>();
       for (String member : members) {
@@ -360,7 +378,9 @@ public final class ResultTable {
       return cells;
     }
 
-    /** Readers of tables stumble over NUL characters. */
+    /**
+     * Converts bytes to a cell. NUL characters are replaced, because many CSV readers reject them.
+     */
     private static String cell(Bytes text) {
       return text.textOrLatin1().replace('\0', '\uFFFD');
     }

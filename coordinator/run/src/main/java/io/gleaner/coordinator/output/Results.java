@@ -13,13 +13,14 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was collected of a Job on this machine, and the places that show it. One thread collects,
- * another may print: a reader who is slow does not hold up the collecting.
+ * A Job's collected results on this machine, and the destinations that show them. One thread collects and another may print, so a slow reader does not hold up collecting.
  */
 public final class Results implements AutoCloseable {
   private final ResultLog log;
 
-  /** Where the ledger's first index and number are in the log. */
+  /**
+   * The index, and the number, in the log that correspond to 0 in the current ledger.
+   */
   private final long first;
 
   private final List<Copy> copies = new ArrayList<>();
@@ -29,23 +30,26 @@ public final class Results implements AutoCloseable {
   private Consumer<ItemResult> listener = outcome -> {};
   private long recalled;
 
-  /** What a log has, and what will be added to it: any place can be shown all of them. */
+  /**
+   * Wraps a log, which has no destinations yet. Closing this closes the log.
+   */
   public Results(ResultLog log) {
     this.log = log;
     this.first = log.earlier().count();
     this.recalled = log.earlier().bytes();
   }
 
-  /** Has another log get what it has not. */
+  /**
+   * Keeps another file of JSON Lines up to date with the log.
+   */
   public void copyTo(Path file) {
     ResultLog copy = log.copy(file);
-    // What is there already need not be read.
+    // The results of earlier lists are skipped if the copy has them already.
     copies.add(new Copy(copy, copy.next() < first ? 0 : log.earlier().bytes()));
   }
 
   /**
-   * Has a log in GNU parallel's columns, with items' command lines, get what it has not; a
-   * configuration error, if the file holds anything else.
+   * Keeps a job log in GNU parallel's format up to date. Throws a configuration error if the file holds anything else.
    */
   public void listIn(Path file, Function<ItemResult, Bytes> command, boolean parallelExitValues) {
     JobLog list = new JobLog(file, command, parallelExitValues);
@@ -70,91 +74,121 @@ public final class Results implements AutoCloseable {
     list.readExistingLines();
   }
 
-  /** Has a file replaced by a table of all when this is closed, if it was brought up to date. */
+  /**
+   * Writes a table of all results on closing, provided that {@link #refresh} has been called.
+   */
   public void tabulateIn(ResultTable file) {
     file.announceReplacement(log);
     table = file;
   }
 
   /**
-   * Has outputs printed, if {@code whole} also what earlier lists have shown; closes the printer.
+   * Prints the outputs with this printer, which is closed at the end. With {@code whole}, outputs that runs of earlier lists have printed are printed again.
    */
   public void printTo(OutputPrinter printer, boolean keepOrder, boolean whole) {
     printed = new PrintedResults(log, printer, keepOrder, whole ? 0 : log.earlier().shown());
   }
 
-  /** Has each outcome rewritten before it is printed; to be called after {@link #printTo}. */
+  /**
+   * Sets what is printed for each result. Call it after {@link #printTo}.
+   */
   public void printAs(Function<ItemResult, Bytes> text) {
     if (printed != null) {
       printed.printAs(text);
     }
   }
 
-  /** Has one more hear of each outcome that comes from the ledger, on the thread that collects. */
+  /**
+   * Adds a listener for each newly collected result. It is called on the collecting thread.
+   */
   public void tell(Consumer<ItemResult> who) {
     listener = listener.andThen(who);
   }
 
-  /** Tells of all outcomes of this Job that are kept, in their order; of each only once. */
+  /**
+   * Passes this Job's stored results to the consumer in order, continuing after those of the previous call.
+   */
   public void recall(Consumer<ItemResult> who) {
     recalled = log.read(recalled, entry -> who.accept(entry.outcome().moved(-first)));
   }
 
-  /** Where all of them are kept, by the indexes that they have there. */
+  /**
+   * Returns the log. Its indexes also count the items of earlier lists.
+   */
   public ResultLog log() {
     return log;
   }
 
-  /** How much there is by now. */
+  /**
+   * Returns the readable length of the log, in bytes.
+   */
   public long bytes() {
     return log.end();
   }
 
-  /** The number of the next outcome that is wanted from the ledger. */
+  /**
+   * Returns the number of the next result to fetch from the ledger.
+   */
   public long next() {
     return Math.max(0, log.next() - first);
   }
 
-  /** Takes an outcome from the ledger. */
+  /**
+   * Adds a result that was fetched from the ledger.
+   */
   public void add(ItemResult outcome) {
     log.accept(outcome.moved(first));
     listener.accept(outcome);
   }
 
-  /** Makes all durable, in the files that the person named too: then the ledger may forget it. */
+  /**
+   * Makes all results durable, also in the user's files. After that the ledger may discard them.
+   */
   public void sync() {
     log.sync();
     refresh();
   }
 
-  /** Whether outcomes can be added: not while another process does so. */
+  /**
+   * Tries to become the log's writer, and returns false while another process is.
+   */
   public boolean claim() {
     return log.claim();
   }
 
-  /** Sees what another process has added. */
+  /**
+   * Reads what another process has added, and updates the user's files.
+   */
   public void refresh() {
     log.refresh();
     current = true;
     copies.forEach(Copy::update);
   }
 
-  /** Whether there are failures that count, so that {@link #putBack} may be needed. */
+  /**
+   * Returns whether any item's newest result is a failure, so that {@link #putBack} may be needed.
+   */
   public boolean hasFailures() {
     return log.hasFailures();
   }
 
-  /** Says which items were put back after they had failed: their failures do not count any more. */
+  /**
+   * Marks which failed items are being retried, so that their failures no longer count.
+   */
   public void putBack(LongPredicate items) {
     log.putBack(index -> index >= first && items.test(index - first));
   }
 
-  /** Whether anything is printed. */
+  /**
+   * Returns whether outputs are printed.
+   */
   public boolean prints() {
     return printed != null;
   }
 
-  /** Prints what is new; all the rest, over gaps in the order too, if the Job is {@code over}. */
+  /**
+   * Prints new results. If the Job is {@code over}, it also prints those that wait for items which never ended.
+   */
   public void print(boolean over) {
     if (printed != null) {
       printed.update(over);
@@ -187,7 +221,7 @@ public final class Results implements AutoCloseable {
               at,
               entry -> {
                 file.accept(entry.outcome());
-                // One by one: what failed in the middle goes on there, and repeats nothing.
+                // The offset advances with each entry, so that a retry after a failed write repeats nothing.
                 at = entry.end();
               });
       file.sync();

@@ -22,11 +22,15 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The picture of a Job for browsers: as JSON, and as one file, which can be mailed. */
+/**
+ * Renders a Job's snapshot for browsers: as JSON for the live page, or as one self-contained HTML file.
+ */
 public final class HtmlReport {
   private HtmlReport() {}
 
-  /** An HTML document, which asks no server for anything. */
+  /**
+   * Returns an HTML document that loads nothing from any server.
+   */
   public static String of(JobPicture picture) {
     String style = file("uplot/uPlot.min.css") + file("page.css");
     String library = "/*\n" + file("uplot/LICENSE") + "*/\n" + file("uplot/uPlot.iife.min.js");
@@ -34,7 +38,7 @@ public final class HtmlReport {
     String data =
         json(new OfJob(picture, List.of(), true), "")
             .toString()
-            // Outputs may hold anything: nothing of them may end the element.
+            // Item text is untrusted, and must not be able to close the script element.
             .replace("<", "\\u003c");
     String policy =
         "default-src 'none'; img-src data:; style-src %s; script-src %s %s"
@@ -57,7 +61,9 @@ public final class HtmlReport {
     return "'sha256-" + Base64.getEncoder().encodeToString(hash) + "'";
   }
 
-  /** As {@code picture.js} reads it, without the failed items if {@code known} is their version. */
+  /**
+   * Returns the JSON that {@code picture.js} reads. Failed items are left out if the browser already has their version {@code known}.
+   */
   static ObjectNode json(OfJob sight, String known) {
     JobPicture picture = sight.picture();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -94,7 +100,9 @@ public final class HtmlReport {
     }
   }
 
-  /** There can be thousands of blocks: each is an array, its times count from {@code lanesFrom}. */
+  /**
+   * Adds the timeline. There can be thousands of blocks, so each is a compact array with times relative to {@code lanesFrom}.
+   */
   private static void lanes(List<Lane> lanes, ObjectNode json) {
     Stream<Block> blocks = lanes.stream().flatMap(lane -> lane.blocks().stream());
     long from = blocks.mapToLong(Block::from).min().orElse(0);
@@ -120,7 +128,7 @@ public final class HtmlReport {
       block.outrun(),
       block.running() ? 1 : 0
     };
-    // Of one item that was done the other fields need not be said.
+    // A single successful attempt needs only the first three fields.
     boolean usual = block.done() == 1 && !block.running() && block.wrong() == 0;
     return usual ? Arrays.copyOf(all, 3) : all;
   }

@@ -27,17 +27,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves the page. Its files are for everybody; what it shows and does is for who sends the key,
- * which a browser does only for the page itself, never for another site.
+ * Serves the web page. Its static files are public. Its data and actions require the key, which a browser sends only for the page itself and never for another site.
  */
 public final class PageServer implements AutoCloseable {
-  /** The port, and if another program has it one of those behind it. */
+  /**
+   * The default port. If it is in use, the following ports are tried.
+   */
   public static final int PORT = 4577;
 
-  private static final int MOST_PORTS = 50;
-  private static final int MOST_BODY = 10_000;
-  private static final Duration STILL_THERE = Duration.ofSeconds(3);
-  private static final Duration LAST_LOOK = Duration.ofMillis(2_500);
+  private static final int MAX_PORTS = 50;
+  private static final int MAX_BODY_BYTES = 10_000;
+  private static final Duration VIEWER_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration FINAL_VIEW_TIMEOUT = Duration.ofMillis(2_500);
 
   private static final Map<String, String> TYPES =
       Map.of(
@@ -55,8 +56,10 @@ public final class PageServer implements AutoCloseable {
   private final String key;
   private final Watched watched;
 
-  /** The browsers that have not seen the last picture, and when each is taken for gone. */
-  private final Map<String, StopSignal> lookers = new ConcurrentHashMap<>();
+  /**
+   * The browsers that have not received the final snapshot, each with a timer after which it counts as gone.
+   */
+  private final Map<String, StopSignal> viewers = new ConcurrentHashMap<>();
 
   private PageServer(HttpServer server, String key, Watched watched) {
     this.server = server;
@@ -65,8 +68,7 @@ public final class PageServer implements AutoCloseable {
   }
 
   /**
-   * Serves from now on whoever sends the key: at an address, with port 0 at {@link #PORT} or the
-   * next one that is free. A configuration error, if it cannot listen there.
+   * Starts serving at an address. Port 0 means {@link #PORT} or the next free one. Throws a configuration error if it cannot listen there.
    */
   public static PageServer start(InetSocketAddress address, String key, Watched watched) {
     PageServer made = new PageServer(listen(address), key, watched);
@@ -78,7 +80,7 @@ public final class PageServer implements AutoCloseable {
 
   private static HttpServer listen(InetSocketAddress address) {
     int first = address.getPort() == 0 ? PORT : address.getPort();
-    int last = address.getPort() == 0 ? PORT + MOST_PORTS : first;
+    int last = address.getPort() == 0 ? PORT + MAX_PORTS : first;
     for (int port = first; ; port++) {
       try {
         return MetricsServer.listen(new InetSocketAddress(address.getAddress(), port));
@@ -92,10 +94,12 @@ public final class PageServer implements AutoCloseable {
     }
   }
 
-  /** What a person opens; the key is in it. */
+  /**
+   * Returns the URL for the user to open, which contains the key.
+   */
   public String link() {
     InetSocketAddress address = server.getAddress();
-    // To a browser on this machine, every address is this one.
+    // A server that listens on all addresses can be reached as localhost.
     boolean any = address.getAddress().isAnyLocalAddress();
     String host = any ? "localhost" : address.getAddress().getHostAddress();
     return "http://%s/#key=%s".formatted(new Authority.Host(host, address.getPort()), key);
@@ -119,7 +123,7 @@ public final class PageServer implements AutoCloseable {
         refuse(exchange, 404, "There is nothing at " + path + ".");
       }
     } catch (IOException e) {
-      // The browser has gone.
+      // The browser has closed the connection.
       return;
     }
   }
@@ -141,20 +145,20 @@ public final class PageServer implements AutoCloseable {
     }
   }
 
-  private void note(String looker, boolean last) {
-    lookers.values().removeIf(StopSignal::requested);
+  private void note(String viewer, boolean last) {
+    viewers.values().removeIf(StopSignal::requested);
     if (last) {
-      lookers.remove(looker);
+      viewers.remove(viewer);
     } else {
-      lookers.put(looker, new StopSignal(STILL_THERE));
+      viewers.put(viewer, new StopSignal(VIEWER_TIMEOUT));
     }
   }
 
   private void act(HttpExchange exchange) throws IOException {
     try (InputStream in = exchange.getRequestBody()) {
-      JsonNode wish = JSON.readTree(in.readNBytes(MOST_BODY));
-      String action = wish.path("action").asText();
-      String said = watched.act(wish.path("at").asText(), action, wish.path("count").asInt(-1));
+      JsonNode request = JSON.readTree(in.readNBytes(MAX_BODY_BYTES));
+      String action = request.path("action").asText();
+      String said = watched.act(request.path("at").asText(), action, request.path("count").asInt(-1));
       boolean gone = action.equals("delete");
       answer(exchange, 200, JSON.createObjectNode().put("said", said).put("gone", gone));
     } catch (JsonProcessingException e) {
@@ -164,7 +168,9 @@ public final class PageServer implements AutoCloseable {
     }
   }
 
-  /** What the query says of something; empty if it says nothing. */
+  /**
+   * Returns the value of a query parameter, or an empty string if it is missing.
+   */
   private static String asked(HttpExchange exchange, String name) {
     String query = "&" + exchange.getRequestURI().getRawQuery();
     Matcher found = Pattern.compile("&" + name + "=([^&]*)").matcher(query);
@@ -194,12 +200,14 @@ public final class PageServer implements AutoCloseable {
     exchange.getResponseBody().write(content);
   }
 
-  /** Waits until every browser that looks has the last picture; not for long, nor for others. */
+  /**
+   * Waits briefly until every open browser has received the final snapshot.
+   */
   public void awaitLastLook() {
-    StopSignal patience = new StopSignal(LAST_LOOK);
+    StopSignal patience = new StopSignal(FINAL_VIEW_TIMEOUT);
     do {
-      lookers.values().removeIf(StopSignal::requested);
-    } while (!lookers.isEmpty() && patience.pause(Duration.ofMillis(20)));
+      viewers.values().removeIf(StopSignal::requested);
+    } while (!viewers.isEmpty() && patience.pause(Duration.ofMillis(20)));
   }
 
   @Override

@@ -4,39 +4,39 @@ import io.gleaner.coordinator.picture.JobPicture;
 import java.util.List;
 
 /**
- * What a {@link PageServer} shows, and what its buttons do. Called by several threads, and may wait
- * for servers.
+ * Supplies what a {@link PageServer} shows, and performs the actions of its buttons. Methods are called by several threads, and may wait for servers.
  */
 public interface Watched {
   /**
-   * What there is to see now, where the reader looks {@code at}: as this has named it, empty at
-   * first.
-   *
-   * @throws io.gleaner.failure.GleanerException if it is gone, or cannot be told now
+   * Returns the current view.
+   * @param at the location of a {@link Row} that the user has opened, or empty for the start page
+   * @throws io.gleaner.failure.GleanerException if the object is gone or cannot be read now
    */
   Sight look(String at);
 
   /**
-   * Does what a button says; {@code count} is how many workers there are to be, for {@code scale}.
-   *
-   * @return what came of it, as a sentence; empty if that can be seen
-   * @throws io.gleaner.failure.GleanerException why it cannot be done
+   * Performs a button's action. {@code count} is the wanted number of workers for {@code scale}.
+   * @return a sentence about the outcome, or an empty string if the page will show it anyway
+   * @throws io.gleaner.failure.GleanerException if the action is not possible
    */
   String act(String at, String action, int count);
 
   sealed interface Sight {}
 
   /**
-   * A Job with items, and what can be done with it: suspend, resume, retry, scale, stop, delete. No
-   * picture comes after the {@code last}.
+   * The view of a Job with items. The actions are among suspend, resume, retry, scale, stop and delete. {@code last} marks the final snapshot.
    */
   record OfJob(JobPicture picture, List<String> actions, boolean last) implements Sight {}
 
-  /** What can only be told in words; the status is one word. */
+  /**
+   * The view of an object that is shown only as text. The status is a single word.
+   */
   record InWords(String name, String status, String text, List<String> actions) implements Sight {}
 
   record Everything(List<Row> objects) implements Sight {}
 
-  /** An object in the list, to be seen {@code at} that, with the heads of its cells in capitals. */
+  /**
+   * An object in the list. {@code at} is its location for {@link #look}, and {@code columns} are the upper-case headings of its cells.
+   */
   record Row(String kind, String name, String at, List<String> columns, List<String> cells) {}
 }

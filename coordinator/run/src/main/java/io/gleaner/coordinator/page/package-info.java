@@ -1,4 +1,6 @@
-/** What people see in a browser: a live page, and a report that is one file. */
+/**
+ * The live web page, and the HTML report that is a single file.
+ */
 @NullMarked
 package io.gleaner.coordinator.page;
 

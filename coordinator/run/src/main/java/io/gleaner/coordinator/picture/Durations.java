@@ -5,15 +5,21 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** How long items took: a count for each span of time, some 20 of them between 1 s and 10 s. */
+/**
+ * A histogram of how long items took, with 20 buckets for each power of ten.
+ */
 public final class Durations {
-  /** Where spans begin in each power of ten, in hundredths. */
+  /**
+   * The lower bounds of the buckets within one power of ten, in hundredths.
+   */
   private static final int[] STEPS = {
     100, 112, 125, 140, 160, 180, 200, 225, 250, 280, 320, 360, 400, 450, 500, 560, 630, 710, 800,
     900
   };
 
-  /** For fewer spans, and ever fewer. */
+  /**
+   * Alternatives to {@link #STEPS} with fewer and fewer buckets, for display.
+   */
   private static final int[][] COARSER_STEPS = {
     {100, 125, 160, 200, 250, 320, 400, 500, 630, 800},
     {100, 160, 250, 400, 630},
@@ -21,10 +27,12 @@ public final class Durations {
     {100}
   };
 
-  private static final int FEWEST_SPANS = 6;
-  private static final int MOST_SPANS = 24;
+  private static final int MIN_SPANS = 6;
+  private static final int MAX_SPANS = 24;
 
-  /** Where each span begins, in milliseconds; the last one has all that is longer. */
+  /**
+   * The lower bound of each bucket, in milliseconds. The last bucket has no upper bound.
+   */
   private static final long[] BOUNDS = bounds(STEPS);
 
   private final long[] counts = new long[BOUNDS.length];
@@ -49,7 +57,9 @@ public final class Durations {
         : new Spread(count, sum / count, quantile(0.5), quantile(0.95), longest, fittingSpans());
   }
 
-  /** The span that such a share of all items did not exceed; to a few percent. */
+  /**
+   * Returns the duration that this fraction of the items did not exceed, accurate to a few percent.
+   */
   private long quantile(double share) {
     double rank = share * count;
     long before = 0;
@@ -64,10 +74,12 @@ public final class Durations {
     return longest;
   }
 
-  /** The finest division with not too many spans, from the shortest to the longest. */
+  /**
+   * Returns the finest buckets that cover the shortest to the longest duration without being too many.
+   */
   private List<Span> fittingSpans() {
-    // Few items in many spans would show only chance.
-    double most = Math.min(MOST_SPANS, FEWEST_SPANS + Math.cbrt((double) count));
+    // With few items, many buckets would show only noise.
+    double most = Math.min(MAX_SPANS, MIN_SPANS + Math.cbrt((double) count));
     List<Span> spans = spans(BOUNDS);
     for (int i = 0; spans.size() > most && i < COARSER_STEPS.length; i++) {
       spans = spans(bounds(COARSER_STEPS[i]));
@@ -91,7 +103,9 @@ public final class Durations {
     return spans;
   }
 
-  /** 0, and each step in each power of ten, up to 28 years; in milliseconds. */
+  /**
+   * Returns the bucket bounds in milliseconds: 0, and then each step in each power of ten, up to 28 years.
+   */
   private static long[] bounds(int[] steps) {
     return LongStream.concat(
             LongStream.of(0),
@@ -102,16 +116,17 @@ public final class Durations {
   }
 
   /**
-   * How long items took, those that failed too; all times in milliseconds.
-   *
-   * @param count how many items that were; with 0 nothing else is known
-   * @param median half of them were no longer, to a few percent
-   * @param p95 95 of 100 were no longer, to a few percent
-   * @param spans how many took how long, from the shortest to the longest without a gap
+   * Statistics of how long items took, including failed ones. All times are in milliseconds.
+   * @param count the number of items; if it is 0, the other values are meaningless
+   * @param median the median, accurate to a few percent
+   * @param p95 the 95th percentile, accurate to a few percent
+   * @param spans the histogram's buckets, from the shortest to the longest duration
    */
   public record Spread(
       long count, long mean, long median, long p95, long longest, List<Span> spans) {}
 
-  /** So many items took from {@code from} to less than {@code to} milliseconds. */
+  /**
+   * A bucket: {@code count} items took at least {@code from} and less than {@code to} milliseconds.
+   */
   public record Span(long from, long to, long count) {}
 }

@@ -9,11 +9,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Items that failed for good: the first of them by their indexes, and how many others. */
+/**
+ * The first of a Job's dead letters, in the order of their indexes, and the number of the others.
+ */
 public record FailedItems(List<FailedItem> items, long others) {
   public static final FailedItems NONE = new FailedItems(List.of(), 0);
 
-  /** Those of the items that ended in the same way, the most frequent one first. */
+  /**
+   * Groups the items by exit code, with the largest group first.
+   */
   public List<Group> groups() {
     return items.stream().collect(Collectors.groupingBy(FailedItem::exitCode)).values().stream()
         .map(Group::of)
@@ -22,9 +26,13 @@ public record FailedItems(List<FailedItem> items, long others) {
         .toList();
   }
 
-  /** Items whose last attempt ended with the same exit code; −1 where there was none. */
+  /**
+   * The items whose last attempt ended with the same exit code, which is -1 if there was none.
+   */
   public record Group(int exitCode, int count, String lastLine) {
-    /** With what the item that failed last said last. */
+    /**
+     * Creates a group that shows the last error line of its most recent failure.
+     */
     private static Group of(List<FailedItem> items) {
       FailedItem last = Collections.max(items, Comparator.comparingLong(FailedItem::endedAt));
       return new Group(last.exitCode(), items.size(), last.lastLine());
@@ -32,12 +40,11 @@ public record FailedItems(List<FailedItem> items, long others) {
   }
 
   /**
-   * One of them, with what its last attempt ended with.
-   *
-   * @param item the beginning of the item itself, as a line
-   * @param exitCode −1 where there was none
+   * A dead letter, and how its last attempt ended.
+   * @param item the beginning of the item, as one line
+   * @param exitCode the exit code, or -1 if there was none
    * @param errorTail the end of its standard error
-   * @param endedAt when it failed, in milliseconds since 1970; 0 if that is not known
+   * @param endedAt when it failed, in milliseconds since the epoch, or 0 if that is unknown
    */
   public record FailedItem(
       long index,
@@ -49,7 +56,9 @@ public record FailedItems(List<FailedItem> items, long others) {
       long endedAt) {
     private static final int LONGEST = 200;
 
-    /** What is shown of a dead letter; it may be large, and is not kept. */
+    /**
+     * Keeps only what is displayed of a dead letter, whose item may be large.
+     */
     public static FailedItem of(NumberedDeadLetter numbered) {
       DeadLetter letter = numbered.letter();
       return new FailedItem(
@@ -62,7 +71,9 @@ public record FailedItems(List<FailedItem> items, long others) {
           letter.failures().stream().mapToLong(FailedAttempt::endedAtMillis).max().orElse(0));
     }
 
-    /** The last line that it wrote to standard error, else the sentence. */
+    /**
+     * Returns the last line of the item's standard error, or the error message if it printed nothing.
+     */
     public String lastLine() {
       String last = OneLine.last(errorTail, LONGEST);
       return last.isEmpty() ? OneLine.of(error, LONGEST) : last;

@@ -9,8 +9,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * What the outcomes of a Job tell over time. It takes each in once, in the order in which they were
- * collected, and the same little memory for any number of them. For several threads.
+ * Accumulates statistics from a Job's results, in bounded memory. Pass it each result once, in the order of collection. It is thread-safe.
  */
 public final class JobHistory implements Consumer<ItemResult> {
   private final Durations durations = new Durations();
@@ -20,7 +19,7 @@ public final class JobHistory implements Consumer<ItemResult> {
   @Override
   public synchronized void accept(ItemResult outcome) {
     if (outcome.durationMillis() > 0 || outcome.done()) {
-      // Else no handler decided it: it was lost with its last worker.
+      // A failure without a duration was lost with its worker, so it says nothing about run times.
       durations.add(outcome.durationMillis());
     }
     ends.add(outcome.startedAt() + outcome.durationMillis(), outcome.done());
@@ -40,25 +39,28 @@ public final class JobHistory implements Consumer<ItemResult> {
   }
 
   /**
-   * How many items were done and failed in each stretch of time.
-   *
-   * @param from where the first one begins, in milliseconds since 1970
-   * @param width how long each is, in milliseconds
+   * The numbers of items that were done and that failed in consecutive intervals of time.
+   * @param from the start of the first interval, in milliseconds since the epoch
+   * @param width the length of each interval, in milliseconds
    */
   public record Course(long from, long width, List<Integer> done, List<Integer> failed) {}
 
-  /** When items ended: counts for equal stretches of time, twice as long if there are too many. */
+  /**
+   * Counts ended items in equal intervals of time, whose length doubles whenever there are too many.
+   */
   static final class EndTimes {
-    private static final int MOST = 300;
+    private static final int MAX_COUNT = 300;
 
     private long width = 100;
 
-    /** How many were done and failed in a stretch, by its number from 1970 on. */
+    /**
+     * The counts of done and of failed items, by the interval's number since the epoch.
+     */
     private TreeMap<Long, int[]> ended = new TreeMap<>();
 
     void add(long endedAt, boolean well) {
       ended.computeIfAbsent(endedAt / width, first -> new int[2])[well ? 0 : 1]++;
-      while (ended.lastKey() - ended.firstKey() >= MOST) {
+      while (ended.lastKey() - ended.firstKey() >= MAX_COUNT) {
         TreeMap<Long, int[]> wider = new TreeMap<>();
         ended.forEach(
             (at, some) ->

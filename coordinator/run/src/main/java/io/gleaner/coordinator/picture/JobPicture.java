@@ -11,15 +11,12 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /**
- * All that there is to see of a Job at one moment. Times are in milliseconds.
- *
- * @param total how many items there are, once that is known
- * @param elapsed since the Job was opened, up to its end if it has one; empty where nobody knows
- *     when that was
- * @param perSecond how many items end in a second, if that is known yet
- * @param left a forecast of when the last item will have ended; empty without a rate or a total,
- *     and when only stragglers are left
- * @param workers the registered workers, by their ids
+ * Everything that the page, the report and the terminal show of a Job at one moment. Times are in milliseconds.
+ * @param total the number of items, once it is known
+ * @param elapsed the time from the Job's creation until now, or until its end; empty if the end time is unknown
+ * @param perSecond how many items end per second, once that is known
+ * @param left the estimated time until the last item ends; empty without a rate or a total, and when only stragglers are left
+ * @param workers the registered workers, ordered by id
  */
 public record JobPicture(
     JobSummary job,
@@ -32,22 +29,23 @@ public record JobPicture(
     Spread durations,
     Course course,
     List<Lane> lanes) {
-  /** With fewer items in the time that the rate is over, chance has too much of a say in it. */
+  /**
+   * Below this many items per second, the measured rate is too noisy to use.
+   */
   private static final double ENOUGH_PER_SECOND = 0.5;
 
   /**
-   * Draws the picture.
-   *
-   * @param total how many items there will be, where that is known before the ledger is told
-   * @param ofLate how many items ended in a second of late, if that is known
-   * @param history what the outcomes so far tell; without any, what follows from them is missing
+   * Combines the ledger's state with the history of results.
+   * @param total the number of items, if it is known before the Job is sealed
+   * @param recentRate how many items per second ended recently, if that is known
+   * @param history the statistics of the results so far, which may be empty
    */
   public static JobPicture of(
       JobSummary job,
       OptionalLong total,
       List<ItemInHand> inHand,
       FailedItems failed,
-      OptionalDouble ofLate,
+      OptionalDouble recentRate,
       JobHistory history) {
     Spread durations = history.spread();
     Course course = history.course();
@@ -63,7 +61,7 @@ public record JobPicture(
     OptionalDouble perSecond =
         over
             ? OptionalDouble.empty()
-            : rate(job.running() - slow, ofLate, durations.mean(), job.spec().stepMicros());
+            : rate(job.running() - slow, recentRate, durations.mean(), job.spec().stepMicros());
     return new JobPicture(
         job,
         all,
@@ -78,16 +76,17 @@ public record JobPicture(
   }
 
   /**
-   * Of long items too few end to be counted: then their mean says how many do, unless the Job's
-   * rate lets fewer start.
+   * Returns the measured rate. If too few items end to measure it, the rate is estimated from their mean duration, and capped by the Job's rate limit.
    */
-  private static OptionalDouble rate(long running, OptionalDouble ofLate, long mean, long step) {
-    return ofLate.orElse(0) < ENOUGH_PER_SECOND && mean > 0 && running > 0
+  private static OptionalDouble rate(long running, OptionalDouble recentRate, long mean, long step) {
+    return recentRate.orElse(0) < ENOUGH_PER_SECOND && mean > 0 && running > 0
         ? OptionalDouble.of(Math.min(running * 1_000.0 / mean, 1_000_000.0 / Math.max(1, step)))
-        : ofLate;
+        : recentRate;
   }
 
-  /** When a straggler ends nobody knows. */
+  /**
+   * Estimates the remaining time. There is no estimate when only stragglers are left.
+   */
   private static OptionalLong left(JobSummary job, long open, long slow, OptionalDouble perSecond) {
     return open > slow && perSecond.orElse(0) > 0 && !job.view().suspended()
         ? OptionalLong.of(Math.round(open * 1_000.0 / perSecond.getAsDouble()))

@@ -4,18 +4,21 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 
-/** The moving average of how fast a count grows, over the last half minute. For one thread. */
+/**
+ * Measures how fast a count has grown over the last 30 seconds. Not thread-safe.
+ */
 public final class RateMeter {
   private static final long WINDOW_MILLIS = 30_000;
   private static final long STEP_MILLIS = 250;
   private static final long SHORTEST_MILLIS = 500;
 
-  /** Counts by their times. */
+  /**
+   * The recorded counts, by their time in milliseconds.
+   */
   private final TreeMap<Long, Long> counts = new TreeMap<>();
 
   /**
-   * Takes a count in, at a time of a clock that never goes back; returns by how much it grows in a
-   * second, unless there is too little to go by.
+   * Records a count at a time of a monotonic clock. Returns its growth per second, or nothing during the first half second.
    */
   public OptionalDouble update(long nowMillis, long count) {
     while (counts.size() > 1 && nowMillis - counts.firstKey() > WINDOW_MILLIS) {
@@ -29,7 +32,7 @@ public final class RateMeter {
     if (millis < SHORTEST_MILLIS) {
       return OptionalDouble.empty();
     }
-    // A retry takes items back: no rate is below none.
+    // A retry lowers the count, but the rate must not be negative.
     return OptionalDouble.of(Math.max(0, count - first.getValue()) * 1000.0 / millis);
   }
 }

@@ -9,28 +9,35 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who worked on what and when. Each attempt is a block in a lane of its worker; when there are too
- * many, short ones that are neighbours become one block with their counts.
+ * Records which worker ran which item and when. Each attempt is a block in one of its worker's lanes. When there are too many blocks, short neighbors are merged.
  */
 public final class Timeline {
-  private static final int MOST_BLOCKS = 12_000;
-  private static final int MOST_LANES = 1_000;
-  private static final int MOST_OF_A_WORKER = 64;
+  private static final int MAX_BLOCKS = 12_000;
+  private static final int MAX_LANES = 1_000;
+  private static final int MAX_LANES_PER_WORKER = 64;
 
-  /** Starts are told by another clock than durations: what overlaps by less has run in turn. */
+  /**
+   * Blocks that overlap by less than this ran one after the other. Start times and durations come from different clocks.
+   */
   private static final long INEXACT_MILLIS = 20;
 
-  /** By so much an item that runs may have been granted before the one before it has ended. */
+  /**
+   * How many milliseconds before its predecessor ended a running item may have been granted.
+   */
   private static final long GRANTED_AHEAD = 500;
 
-  /** Who has no lane of their own. */
+  /**
+   * The id under which workers share a lane once the limit on lanes is reached.
+   */
   private static final String OTHERS = "";
 
   private final Map<String, List<List<Block>>> workers = new LinkedHashMap<>();
   private int lanes;
   private int blocks;
 
-  /** What is shorter together, gaps included, becomes one block. */
+  /**
+   * Neighboring blocks are merged if together, gaps included, they last at most this many milliseconds.
+   */
   private long resolution = 1;
 
   void add(ItemResult outcome) {
@@ -53,14 +60,16 @@ public final class Timeline {
   }
 
   private void add(String worker, Block block) {
-    put(laneFor(lanes < MOST_LANES || workers.containsKey(worker) ? worker : OTHERS, block), block);
-    while (blocks > MOST_BLOCKS) {
+    put(laneFor(lanes < MAX_LANES || workers.containsKey(worker) ? worker : OTHERS, block), block);
+    while (blocks > MAX_BLOCKS) {
       resolution *= 2;
       workers.values().forEach(all -> all.forEach(this::merge));
     }
   }
 
-  /** The one that was free for the shortest time: that slot has taken it. If need be a new one. */
+  /**
+   * Returns the worker's lane that became free most recently, as that slot probably ran the block. Adds a lane if none was free.
+   */
   private List<Block> laneFor(String worker, Block block) {
     List<List<Block>> own = workers.getOrDefault(worker, List.of());
     long inexact = Math.max(INEXACT_MILLIS, resolution);
@@ -78,14 +87,16 @@ public final class Timeline {
     if (best != null) {
       return best;
     }
-    if (!own.isEmpty() && (own.size() == MOST_OF_A_WORKER || lanes >= MOST_LANES)) {
+    if (!own.isEmpty() && (own.size() == MAX_LANES_PER_WORKER || lanes >= MAX_LANES)) {
       return own.get(0);
     }
     lanes++;
     return addLane(workers, worker);
   }
 
-  /** Behind all that began no later; nearly always the end. */
+  /**
+   * Returns the position at which a block keeps the lane sorted by start time. It is nearly always the end.
+   */
   private static int placeOf(List<Block> lane, Block block) {
     int place = lane.size();
     while (place > 0 && lane.get(place - 1).from() > block.from()) {
@@ -117,7 +128,9 @@ public final class Timeline {
     all.forEach(block -> put(lane, block));
   }
 
-  /** The lanes of each worker together; what it runs now stands behind what has ended. */
+  /**
+   * Returns all lanes, grouped by worker, with the running items appended to the finished ones.
+   */
   List<Lane> lanes(List<WorkerAtWork> atWork, long now) {
     Map<String, List<List<Block>>> shown = new LinkedHashMap<>();
     workers.forEach((worker, own) -> own.forEach(lane -> addLane(shown, worker).addAll(lane)));
@@ -129,7 +142,9 @@ public final class Timeline {
     return all;
   }
 
-  /** Puts it behind what ended last before it began, as its slot has it. */
+  /**
+   * Appends a running item to the lane that became free last before the item started.
+   */
   private static void run(
       Map<String, List<List<Block>>> shown, String worker, WorkerAtWork.Running item, long now) {
     long began = now - item.millis();
@@ -153,23 +168,21 @@ public final class Timeline {
   }
 
   /**
-   * What a worker did one after the other: as many lanes as it had items at once. Without an id it
-   * is the lane that all workers share for which there was no room.
+   * Attempts that a worker ran one after the other. A worker has one lane for each item that it ran at once. An empty worker id marks the lane shared by workers that got none of their own.
    */
   public record Lane(String worker, List<Block> blocks) {}
 
   /**
-   * An attempt; or several short ones that lie close together, none of which is left out.
-   *
-   * @param from when the first one began, in milliseconds since 1970
-   * @param to when the last one ended, or now where it runs
-   * @param busy how long they took together, in milliseconds
-   * @param index the item's; of several, that of the last one which went wrong, else of the last
-   * @param done attempts that got their item done, or run now
-   * @param retried attempts that failed, and another one came after them
-   * @param failed attempts with which their item failed for good
-   * @param lost attempts that ended with their worker: another one took the item over
-   * @param outrun attempts whose item was done first by another one beside them
+   * One attempt, or several short attempts that lie close together.
+   * @param from when the first attempt began, in milliseconds since the epoch
+   * @param to when the last attempt ended, or the current time if it is running
+   * @param busy the sum of their durations, in milliseconds
+   * @param index the item's index; for several attempts, that of the last unsuccessful one, or else of the last one
+   * @param done how many attempts succeeded or are running
+   * @param retried how many attempts failed and were followed by another
+   * @param failed how many attempts made their item a dead letter
+   * @param lost how many attempts were lost with their worker
+   * @param outrun how many attempts were stopped because a concurrent attempt finished the item first
    */
   public record Block(
       long from,
@@ -182,7 +195,9 @@ public final class Timeline {
       int lost,
       int outrun,
       boolean running) {
-    /** How many attempts got nothing done. */
+    /**
+     * Returns how many of the attempts did not succeed.
+     */
     public int wrong() {
       return retried + failed + lost + outrun;
     }

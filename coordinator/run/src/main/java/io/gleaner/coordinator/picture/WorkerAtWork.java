@@ -11,19 +11,17 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A worker and what it does, the longest first, as the page reads it. One is {@code silent} that
- * was not heard of for so long that its leases have ended.
+ * A worker and its running items, with the longest-running first. It is {@code silent} if it has sent no heartbeat for a whole lease.
  */
 public record WorkerAtWork(
     String id, String host, long pid, String state, boolean silent, List<Running> items) {
   /**
-   * An item that runs, or a {@link Chunk} of so many short ones, for so many milliseconds.
-   *
-   * @param index of the item, or of the first one
-   * @param name how it begins; empty where its worker has not said so yet, or runs short ones
-   * @param backup whether it is a second attempt, beside one that still runs
-   * @param times how many times the median of all items that is; 0 where there is none
-   * @param slow whether it has run for long, as items of this Job go
+   * A running item, or a running {@link Chunk} of {@code count} short items.
+   * @param index the index of the item, or of the chunk's first item
+   * @param name the beginning of the item; empty for a chunk, and until the worker has reported it
+   * @param backup whether this is a second attempt beside one that still runs
+   * @param times the running time as a multiple of the median duration, or 0 if there is none
+   * @param slow whether the item has run unusually long for this Job
    */
   public record Running(
       long index,
@@ -34,7 +32,9 @@ public record WorkerAtWork(
       long millis,
       double times,
       boolean slow) {
-    /** With fewer items there is no telling what is usual. */
+    /**
+     * The number of ended items needed before any item is called slow.
+     */
     private static final int ENOUGH = 5;
 
     private static final int LONG = 3;
@@ -70,7 +70,7 @@ public record WorkerAtWork(
               WorkerInfo info = worker.info();
               List<Running> items =
                   byWorker.getOrDefault(info.id(), List.of()).stream()
-                      // Of what was taken ahead, the others still wait.
+                      // A worker may hold more items than it has slots. The rest are still waiting.
                       .limit(Math.max(1, info.slots()))
                       .map(held -> Running.of(held, info, job, durations))
                       .toList();

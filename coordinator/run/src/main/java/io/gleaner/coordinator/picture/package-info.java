@@ -1,6 +1,5 @@
 /**
- * The one picture of a Job that page, report and terminal show: pure values, derived from what the
- * ledger says and from the outcomes that were collected, in bounded memory.
+ * The snapshot of a Job that the page, the report and the terminal all show. It consists of pure values, derived in bounded memory from the ledger and the collected results.
  */
 @NullMarked
 package io.gleaner.coordinator.picture;

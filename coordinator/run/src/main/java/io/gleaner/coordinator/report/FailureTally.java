@@ -12,10 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
-/** Names the first items that fail for good on the screen, and counts all by what went wrong. */
+/**
+ * Reports the first few items that fail permanently, and counts all of them by cause.
+ */
 public final class FailureTally implements Consumer<ItemResult> {
   private static final int NAMED = 10;
-  private static final int MOST_CAUSES = 1_000;
+  private static final int MAX_CAUSES = 1_000;
   private static final int LONGEST_CAUSE = 80;
   private static final int CAUSES_SHOWN = 4;
 
@@ -24,7 +26,9 @@ public final class FailureTally implements Consumer<ItemResult> {
   private final Map<String, Long> causes = new LinkedHashMap<>();
   private long count;
 
-  /** Knows of no failure yet; {@code errorTail} gives the end of an item's standard error. */
+  /**
+   * Creates an empty tally. {@code errorTail} returns the end of an item's standard error, by index.
+   */
   public FailureTally(Consumer<String> say, LongFunction<String> errorTail) {
     this.say = say;
     this.errorTail = errorTail;
@@ -48,14 +52,14 @@ public final class FailureTally implements Consumer<ItemResult> {
       say.accept("more items fail; from here on they are only counted.");
     }
     String cause = OneLine.of(error, LONGEST_CAUSE);
-    if (causes.size() < MOST_CAUSES || causes.containsKey(cause)) {
+    if (causes.size() < MAX_CAUSES || causes.containsKey(cause)) {
       causes.merge(cause, 1L, Long::sum);
     }
   }
 
   /**
-   * What went wrong how often, the most frequent first, where so many items have failed for good,
-   * those of earlier runs too; empty where nothing did.
+   * Returns a sentence with the most frequent causes, or nothing if no item failed in this run.
+   * @param failed the number of failed items, including those of earlier runs
    */
   public Optional<String> summary(long failed) {
     List<Map.Entry<String, Long>> shown =

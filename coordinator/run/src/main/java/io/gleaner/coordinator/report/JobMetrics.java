@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Jobs as Prometheus sees them. Each look is compared with the ones before. */
+/**
+ * Renders the metrics of Jobs for Prometheus. It remembers earlier scrapes, to work out waiting times.
+ */
 public final class JobMetrics {
   private final Map<String, WaitingTime> waiting = new HashMap<>();
 
@@ -20,7 +22,9 @@ public final class JobMetrics {
     return MetricFamily.text(families(), "job_name", byName);
   }
 
-  /** Made when asked for: most runs never are. */
+  /**
+   * Builds the metric families on demand, because most runs are never scraped.
+   */
   private List<MetricFamily<JobSummary>> families() {
     return List.of(
         new MetricFamily<>(
@@ -62,13 +66,14 @@ public final class JobMetrics {
   }
 
   /**
-   * How long a Job's next item has waited. The ledger does not keep when an item came; but items
-   * start in their order, so it is enough to know when there were how many of them.
+   * Estimates how long a Job's next item has waited. The ledger does not record when an item arrived, but items start in order, so it is enough to know when the Job had how many items.
    */
   private static final class WaitingTime {
-    private static final int MOST = 1_000;
+    private static final int MAX_COUNT = 1_000;
 
-    /** By how many items there were: when the last of them came, at the latest. */
+    /**
+     * Maps a number of items to the estimated time at which the last of them arrived.
+     */
     private final TreeMap<Long, Long> filled = new TreeMap<>();
 
     private long lookedAt;
@@ -77,12 +82,12 @@ public final class JobMetrics {
       long since = lookedAt == 0 ? job.openedAt() : lookedAt;
       lookedAt = job.now();
       if (filled.isEmpty() || filled.lastKey() < job.filled()) {
-        // Where there are too many, the later ones count as long as the one before.
-        long at = filled.size() < MOST ? since : filled.pollLastEntry().getValue();
+        // When the map is full, new items take over the time of its last entry.
+        long at = filled.size() < MAX_COUNT ? since : filled.pollLastEntry().getValue();
         filled.put(job.filled(), at);
       }
       long started = job.done() + job.failed() + job.running();
-      // The last one stays: items may be put back.
+      // The last entry is kept, because failed items may be retried.
       filled.headMap(Math.min(started + 1, filled.lastKey())).clear();
       Map.Entry<Long, Long> next = filled.higherEntry(started);
       return next == null ? 0 : (job.now() - next.getValue()) / 1_000.0;

@@ -14,20 +14,23 @@ import java.util.List;
 import java.util.Locale;
 import org.jline.utils.AttributedString;
 
-/** A Job as a terminal shows it, line by line. Pure. */
+/**
+ * Formats a Job's state as lines for a terminal. It does no I/O.
+ */
 public final class JobScreen {
-  private static final int MOST_GROUPS = 4;
+  private static final int MAX_GROUPS = 4;
   private static final int WIDEST_WORKER = 32;
   private static final int WIDEST_ITEM = 32;
 
-  /** Figures, the line with the keys, and an empty one before it. */
+  /**
+   * The number of lines around the details: the bar, the figures, an empty line and the key hints.
+   */
   private static final int FRAME = 4;
 
   private JobScreen() {}
 
   /**
-   * The lines, from top to bottom, with {@code last} there: as many as fit, and none that is too
-   * long. What runs longest comes first, so that nothing is missed where workers are many.
+   * Returns the lines of a screen of this size, with {@code last} at the bottom. The items that have run longest come first, so they stay visible when there are many workers.
    */
   public static List<String> lines(JobPicture picture, int width, int height, String last) {
     List<String> lines = new ArrayList<>(List.of(bar(picture, width), figures(picture)));
@@ -40,7 +43,9 @@ public final class JobScreen {
         .toList();
   }
 
-  /** What runs and what has failed, each behind an empty line; so many lines at most. */
+  /**
+   * Returns at most {@code height} lines on running and failed items. Each section follows an empty line.
+   */
   public static List<String> details(JobPicture picture, int height) {
     List<String> failed = failed(picture.failed());
     int room = height - (failed.isEmpty() ? 0 : failed.size() + 1);
@@ -55,7 +60,9 @@ public final class JobScreen {
     return lines;
   }
 
-  /** In a terminal's columns: a Chinese character or an emoji takes two, an accent none. */
+  /**
+   * Returns a text's width in terminal columns. A Chinese character or an emoji takes two, and an accent none.
+   */
   private static int size(String text) {
     return new AttributedString(text).columnLength();
   }
@@ -68,7 +75,9 @@ public final class JobScreen {
     return text + " ".repeat(Math.max(0, columns - size(text)));
   }
 
-  /** Foreign text in so many columns, and an ellipsis if there was more. */
+  /**
+   * Returns untrusted text as one line of about this width, with an ellipsis if it was cut.
+   */
   private static String shortened(String text, int columns) {
     String line = OneLine.of(text, columns);
     return size(line) > columns + 1 ? beginning(line, columns) + "…" : line;
@@ -162,7 +171,7 @@ public final class JobScreen {
 
   private static List<String> failed(FailedItems failed) {
     List<String> lines = new ArrayList<>();
-    for (Group group : failed.groups().stream().limit(MOST_GROUPS).toList()) {
+    for (Group group : failed.groups().stream().limit(MAX_GROUPS).toList()) {
       String code = group.exitCode() < 0 ? "-" : String.valueOf(group.exitCode());
       lines.add("%6s  %4s  %s".formatted(Texts.number(group.count()), code, group.lastLine()));
     }

@@ -15,9 +15,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows progress on standard error: on a terminal as one line rewritten in place, elsewhere as
- * plain lines, the seldomer the longer it takes, and only when something changed. Draws when it is
- * told of something, has no thread of its own, and is safe for several.
+ * Shows progress on standard error. A terminal gets one line that is redrawn in place. Anything else gets plain lines, only after a change and less often as the run gets longer. It is thread-safe and has no thread of its own.
  */
 public final class Progress implements Screen {
   private static final long REDRAW_MILLIS = 100;
@@ -30,7 +28,9 @@ public final class Progress implements Screen {
 
   private static final String ERASE_BELOW = "\u001b[J";
 
-  /** Lines that are not wrapped, and back up: what others write is never erased with them. */
+  /**
+   * Prints lines below the cursor without wrapping, and moves the cursor back up.
+   */
   private static final String BELOW = "\u001b[?7l\n%s\u001b[?7h\u001b[%sA\r";
 
   private final PrintStream err;
@@ -42,8 +42,10 @@ public final class Progress implements Screen {
   private String below = "";
   private @Nullable Object plain;
 
-  /** What a program has not been told yet, for it wants the last figures too; null if it has. */
-  private @Nullable String untold;
+  /**
+   * The newest JSON line if it has not been printed yet, or null. It is printed at the end, so that a program gets the final figures.
+   */
+  private @Nullable String pendingJson;
 
   private boolean json;
   private long beganAtMillis = -1;
@@ -52,8 +54,9 @@ public final class Progress implements Screen {
   private boolean ended;
 
   /**
-   * Shows nothing yet. {@code columns} is the width of {@code err} where that is a terminal, asked
-   * before each drawing; the clock never goes back.
+   * Creates a display that shows nothing yet.
+   * @param columns returns the terminal's width, and is asked before each redraw
+   * @param nowMillis a monotonic clock
    */
   public Progress(PrintStream err, boolean terminal, IntSupplier columns, LongSupplier nowMillis) {
     this.err = err;
@@ -62,7 +65,9 @@ public final class Progress implements Screen {
     this.nowMillis = nowMillis;
   }
 
-  /** The same for a program: an object a second on a line of its own, if something has changed. */
+  /**
+   * Returns a display for programs, which prints one JSON line a second if anything has changed.
+   */
   public Progress asJson() {
     Progress told = new Progress(err, false, columns, nowMillis);
     told.json = true;
@@ -70,8 +75,7 @@ public final class Progress implements Screen {
   }
 
   /**
-   * Takes in how far the Job is, and the total once it is known; shows it if it is time to. To be
-   * called a few times a second.
+   * Updates the display if it is due. Call this a few times a second, with the total once it is known.
    */
   public synchronized void update(JobSummary job, OptionalLong total) {
     String state =
@@ -88,7 +92,9 @@ public final class Progress implements Screen {
                 : ProgressLine.format(job, total, perSecond, width, terminal));
   }
 
-  /** The same, but while a resumed run has {@code checked} so many items of its input, that. */
+  /**
+   * Updates the display like the other overload, but shows how many items were {@code checked} while a resumed run compares its input.
+   */
   public synchronized void update(JobSummary job, OptionalLong total, OptionalLong checked) {
     if (json || checked.isEmpty()) {
       update(job, total);
@@ -100,7 +106,9 @@ public final class Progress implements Screen {
     }
   }
 
-  /** The same while a Job is only filled: how many items are published. */
+  /**
+   * Shows how many items are published, for a command that only fills a Job.
+   */
   public synchronized void filling(long published) {
     show(
         published,
@@ -111,12 +119,16 @@ public final class Progress implements Screen {
                 : ProgressLine.filling(published, perSecond, width));
   }
 
-  /** Whether its line is rewritten in place. */
+  /**
+   * Returns whether the progress line is redrawn in place.
+   */
   public boolean isOnTerminal() {
     return terminal;
   }
 
-  /** Has these lines stand below it from now on. */
+  /**
+   * Sets the lines that are shown below the progress line.
+   */
   public synchronized void details(List<String> lines) {
     String next = lines.isEmpty() ? "" : BELOW.formatted(String.join("\n", lines), lines.size());
     if (!next.equals(below)) {
@@ -135,24 +147,26 @@ public final class Progress implements Screen {
     }
     boolean changed = !state.equals(plain);
     if (json) {
-      untold = changed ? line.apply(perSecond, PLAIN_WIDTH) : null;
+      pendingJson = changed ? line.apply(perSecond, PLAIN_WIDTH) : null;
     }
     if (ended || now < nextAtMillis || !(terminal || changed)) {
       return;
     }
     if (terminal) {
-      // The last column stays free: some terminals go to the next line when it is written.
+      // The last column stays empty, because some terminals wrap when it is written.
       draw(line.apply(perSecond, columns.getAsInt() - 1));
     } else {
-      err.println(json ? untold : "gleaner: " + line.apply(perSecond, PLAIN_WIDTH));
+      err.println(json ? pendingJson : "gleaner: " + line.apply(perSecond, PLAIN_WIDTH));
       plain = state;
-      untold = null;
+      pendingJson = null;
     }
     nextAtMillis =
         now + (terminal ? REDRAW_MILLIS : json ? JSON_MILLIS : plainPause(now - beganAtMillis));
   }
 
-  /** A run of hours leaves a log that can be read: a tenth of the time so far, within limits. */
+  /**
+   * Returns the pause between plain lines: a tenth of the time so far, within limits. This keeps the log of a long run short.
+   */
   private static long plainPause(long soFarMillis) {
     return Math.max(PLAIN_MILLIS, Math.min(soFarMillis / 10, LONGEST_PLAIN_MILLIS));
   }
@@ -166,7 +180,9 @@ public final class Progress implements Screen {
     }
   }
 
-  /** A result without a last newline stays readable: the progress line goes below it. */
+  /**
+   * Moves to a new line if the last output lacked a newline, so that the progress line does not overwrite it.
+   */
   private void startLine() {
     if (!atLineStart) {
       err.print('\n');
@@ -174,7 +190,9 @@ public final class Progress implements Screen {
     }
   }
 
-  /** Prints results on the same terminal; if the results go elsewhere, nothing need make room. */
+  /**
+   * Erases the progress line while results are printed to the same terminal.
+   */
   @Override
   public synchronized void makeRoomFor(Output output) throws IOException {
     erase();
@@ -182,7 +200,9 @@ public final class Progress implements Screen {
     restore();
   }
 
-  /** For results that go into a pipe, which come out a moment later, perhaps on this terminal. */
+  /**
+   * Returns the screen for results that go into a pipe, whose reader may print them on this terminal a moment later.
+   */
   public Screen pipe() {
     return output -> {
       synchronized (this) {
@@ -213,7 +233,9 @@ public final class Progress implements Screen {
     }
   }
 
-  /** Prints a sentence for the person, above the progress line; of one line or more. */
+  /**
+   * Prints a message for the user above the progress line, prefixed with the program's name.
+   */
   public void tell(String sentence) {
     println("gleaner: " + sentence);
   }
@@ -226,12 +248,14 @@ public final class Progress implements Screen {
     restore();
   }
 
-  /** Takes the progress line away for good, before the summary. */
+  /**
+   * Removes the progress line permanently. Call this before printing the summary.
+   */
   public synchronized void end() {
     ended = true;
-    if (untold != null) {
-      err.println(untold);
-      untold = null;
+    if (pendingJson != null) {
+      err.println(pendingJson);
+      pendingJson = null;
     }
     erase();
     drawn = "";

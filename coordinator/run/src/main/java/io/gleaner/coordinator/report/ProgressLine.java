@@ -10,12 +10,16 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/** One line on how far a Job is. Pure. */
+/**
+ * Formats the one line that shows a Job's progress. It does no I/O.
+ */
 final class ProgressLine {
   private static final int BAR_WIDTH = 20;
   private static final double LONGEST_ETA_SECONDS = 100 * 86_400.0;
 
-  /** Without a newline, of at most so many characters: what matters least is left out. */
+  /**
+   * Returns the line, without a newline. The least important parts are dropped until it fits the width.
+   */
   static String format(
       JobSummary job, OptionalLong total, OptionalDouble perSecond, int width, boolean bar) {
     double rate = perSecond.orElse(0);
@@ -31,7 +35,7 @@ final class ProgressLine {
       parts.add(new Part(3, " ", "(" + Texts.percent(job.done(), all) + " %)"));
     } else {
       parts.add(new Part(0, "", done + " done"));
-      // What a resumed run reads again has ended already.
+      // A resumed run may have more ended items than it has read again so far.
       long soFar = Math.max(job.filled(), ended);
       parts.add(new Part(2, " ", "of " + Texts.number(soFar) + " so far"));
     }
@@ -56,7 +60,9 @@ final class ProgressLine {
     return fitted(parts, width);
   }
 
-  /** The same for a program; the total is null until it is known. */
+  /**
+   * Returns the progress as a JSON object. The total is null until it is known.
+   */
   static String json(JobSummary job, OptionalLong total, OptionalDouble perSecond) {
     return String.format(
         Locale.US,
@@ -99,6 +105,8 @@ final class ProgressLine {
     return line.toString();
   }
 
-  /** A part of the line; the higher its rank, the sooner it is left out. */
+  /**
+   * A part of the line. Parts with a higher rank are dropped first.
+   */
   private record Part(int rank, String separator, String text) {}
 }

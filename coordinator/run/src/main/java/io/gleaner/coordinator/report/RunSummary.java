@@ -5,11 +5,15 @@ import io.gleaner.ledger.JobSummary;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The last word of a run. */
+/**
+ * Formats the summary that is printed at the end of a run.
+ */
 public final class RunSummary {
   private RunSummary() {}
 
-  /** How the Job stands, and how fast this run was, after {@code endedBefore} items; a sentence. */
+  /**
+   * Returns a sentence with the Job's outcome and this run's speed. {@code endedBefore} items had ended before the run began.
+   */
   public static String of(JobSummary end, long endedBefore, long durationMillis) {
     if (end.total() == 0) {
       return verdict(end) + ": the input was empty, there was nothing to do.";
@@ -38,7 +42,9 @@ public final class RunSummary {
     return verdict(end) + ": " + String.join(", ", figures) + ".";
   }
 
-  /** A reason is given where the figures do not say it. */
+  /**
+   * Returns the outcome in words, with the reason for a failure unless failed items explain it.
+   */
   private static String verdict(JobSummary job) {
     String reason = job.view().reason();
     return switch (job.view().phase()) {

@@ -10,23 +10,24 @@ import java.nio.file.Path;
 import java.util.BitSet;
 
 /**
- * What a {@link ResultLog} has from the Jobs that had this one's name before, and whose list this
- * one has in another version. In the log indexes and numbers go on behind theirs; in each ledger
- * they begin at 0.
- *
- * @param uid of the Job that the log was begun for: every line has it
- * @param count where this Job's indexes and numbers begin in the log
- * @param bytes how long the log was
- * @param shown up to where it was printed by runs that came to their end
- * @param standing which of the earlier items are done and in the present list, by index
+ * Describes the part of a {@link ResultLog} that earlier Jobs of the same name wrote, before {@code --update} replaced their list. Each ledger counts indexes and numbers from 0, while the log continues after those of the earlier Jobs.
+ * @param uid the uid of the Job that began the log, which every line carries
+ * @param count the first index, and the first number, that belong to the current Job in the log
+ * @param bytes the length of the log when the current Job began
+ * @param shown the byte offset up to which runs that reached their end have printed the log
+ * @param standing the indexes of the earlier items that are done and still in the current list
  */
 public record EarlierResults(String uid, long count, long bytes, long shown, BitSet standing) {
-  /** Those of a Job that is the first of its name. */
+  /**
+   * Returns the value for a Job that has no predecessor.
+   */
   public static EarlierResults none(String uid) {
     return new EarlierResults(uid, 0, 0, 0, new BitSet());
   }
 
-  /** Reads what {@link #json} has written to a file; if there is none, there are no results. */
+  /**
+   * Reads a file written from {@link #json}. A missing file means that there are no earlier results.
+   */
   public static EarlierResults read(Path file, String uid) {
     if (!Files.exists(file)) {
       return none(uid);
@@ -44,7 +45,9 @@ public record EarlierResults(String uid, long count, long bytes, long shown, Bit
     }
   }
 
-  /** All of it as one JSON text. */
+  /**
+   * Returns this value as JSON, for {@link #read}.
+   */
   public String json() {
     ObjectNode json = new JsonMapper().createObjectNode().put("uid", uid).put("count", count);
     json.put("bytes", bytes).put("shown", shown).put("standing", standing.toByteArray());
@@ -55,7 +58,9 @@ public record EarlierResults(String uid, long count, long bytes, long shown, Bit
     return index < count;
   }
 
-  /** Whether an outcome in the log is of the present list, as far as they know. */
+  /**
+   * Returns whether the result with this index belongs to an item of the current list.
+   */
   boolean stands(long index) {
     return !has(index) || standing.get(Math.toIntExact(index));
   }

@@ -4,14 +4,20 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
 
-/** An offset in a file for some of a Job's items. Eight bytes each if dense. */
+/**
+ * Maps item indexes to offsets in a file. Where indexes are dense, each takes eight bytes.
+ */
 public final class ItemOffsets {
-  /** The others have none. */
+  /**
+   * The value for an item that has no offset.
+   */
   public static final long NONE = -1;
 
   private static final int PAGE = 512;
 
-  /** Counted from 1. In the last place of a page: how many of it are not 0. */
+  /**
+   * Pages of offsets, each stored plus 1 so that 0 means none. The last element of a page counts its entries.
+   */
   private final Map<Long, long[]> pages = new HashMap<>();
 
   public long get(long index) {
@@ -19,7 +25,9 @@ public final class ItemOffsets {
     return page == null ? NONE : page[(int) (index % PAGE)] - 1;
   }
 
-  /** Puts an offset in the place of the one before, which is returned. */
+  /**
+   * Sets an item's offset, or removes it with {@link #NONE}, and returns the previous one.
+   */
   public long put(long index, long offset) {
     if (offset == NONE && !pages.containsKey(index / PAGE)) {
       return NONE;
@@ -39,7 +47,9 @@ public final class ItemOffsets {
     return pages.isEmpty();
   }
 
-  /** Shows every item that has an offset, ascending; the one that is shown may be changed. */
+  /**
+   * Visits each index that has an offset, in ascending order. The visitor may change the current entry.
+   */
   public void forEach(LongConsumer item) {
     for (long number : pages.keySet().stream().sorted().toList()) {
       for (long index = number * PAGE; index < (number + 1) * PAGE; index++) {

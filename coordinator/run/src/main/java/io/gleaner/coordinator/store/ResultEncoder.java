@@ -10,13 +10,14 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the lines that {@link ResultLine} reads. By hand, without a generator or a text in
- * between: one thread writes all results. Not thread-safe.
+ * Writes the lines that {@link ResultLine} reads. It builds the bytes directly, without a JSON generator, because a single thread writes all results. Not thread-safe.
  */
 final class ResultEncoder {
   private static final byte[] DONE = utf8(",\"status\":\"done\"");
 
-  /** With room to become "retried" in its place. */
+  /**
+   * The status of a failure, padded so that "retried" can overwrite it in place.
+   */
   private static final byte[] FAILED = utf8(",\"status\":\"failed\" ");
 
   private static final byte[] ATTEMPT = utf8(",\"attempt\":");
@@ -25,13 +26,19 @@ final class ResultEncoder {
   private static final byte[] OUTPUT = utf8(",\"output\":");
   private static final byte[] END = utf8("}\n");
 
-  /** So much more than a string's quotes is round bytes in base64. */
+  /**
+   * The number of bytes that the base64 wrapper adds to a JSON string.
+   */
   private static final int BASE64_BEGINNING = "{\"base64\":}".length();
 
-  /** Kept free behind what is put, for a number or a quote. */
+  /**
+   * The number of bytes kept free at the end of the buffer, enough for a number or a quote.
+   */
   private static final int SPARE = 32;
 
-  /** How a byte is written in a string; null if as itself. */
+  /**
+   * The JSON escape sequence for each byte value, or null if the byte needs none.
+   */
   private static final byte[][] ESCAPES = new byte[256][];
 
   static {
@@ -48,13 +55,17 @@ final class ResultEncoder {
   private byte[] line = {};
   private int size;
 
-  /** Neither a uid nor a Job's name has anything to be escaped. */
+  /**
+   * Creates an encoder. A Job's name and uid never contain characters that need escaping.
+   */
   ResultEncoder(String job, String uid) {
     beforeNumber = utf8(",\"uid\":\"" + uid + "\",\"number\":");
     beforeItem = utf8(",\"job\":\"" + job + "\",\"item\":");
   }
 
-  /** Appends the line of an outcome, with its newline. */
+  /**
+   * Appends the line for a result, including its newline.
+   */
   void append(ItemResult outcome, AppendChannel out) {
     size = 0;
     put(ResultLine.BEGINNING).number(outcome.index());
@@ -79,7 +90,9 @@ final class ResultEncoder {
     out.append(line, size);
   }
 
-  /** The same for all results of a chunk. */
+  /**
+   * Returns the encoded worker field. It is cached, because consecutive results often share a worker.
+   */
   private byte[] beforeExitCode(String id) {
     if (!id.equals(worker)) {
       worker = id;
@@ -102,9 +115,7 @@ final class ResultEncoder {
   }
 
   /**
-   * Puts a string; gives up with false on what is not UTF-8, or has too many control characters for
-   * a text of {@code length} bytes. Each takes six bytes here. Those that texts have are not
-   * counted, so that a text stays one: they end lines and columns, and begin colors.
+   * Writes the bytes as a JSON string. Returns false if they are not UTF-8, or have so many control characters, at six bytes each, that base64 would be shorter for {@code length} bytes. Line ends, tabs and color codes are not counted, so ordinary text stays text.
    */
   private boolean text(Bytes text, long length) {
     byte[] all = text.array();
@@ -119,7 +130,7 @@ final class ResultEncoder {
       if (ESCAPES[b & 0xff] != null) {
         colors += b == '\033' ? 1 : 0;
         controls += "\n\r\t\033\"\\".indexOf(b) < 0 ? 1 : 0;
-        // No color takes less than three bytes.
+        // A color code has at least three bytes, so more escapes than that mean binary data.
         if (3 * colors > length || 5 * controls > length / 3 + BASE64_BEGINNING) {
           return false;
         }
@@ -132,7 +143,9 @@ final class ResultEncoder {
     return bits >= 0 || text.isUtf8();
   }
 
-  /** How many bytes are ASCII and stand for themselves; a loop without calls is quicker. */
+  /**
+   * Returns how many leading bytes are ASCII and need no escaping. This tight loop is the fast path.
+   */
   private static int plainBeginning(byte[] text) {
     int at = 0;
     for (byte b : text) {
@@ -161,7 +174,9 @@ final class ResultEncoder {
     return Bytes.utf8(text).array();
   }
 
-  /** How a failed item's line begins once a newer one follows: to be written over it. */
+  /**
+   * Returns the bytes that overwrite the start of a failure's line once the item has a newer result.
+   */
   static byte[] retried(long index) {
     return utf8("{\"index\":" + index + ",\"status\":\"retried\"");
   }

@@ -19,11 +19,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line of a {@link ResultLog}, as far as it is read when the log is opened. Its status is "done",
- * "failed", or "retried", once a newer outcome of an item that failed follows.
+ * The leading fields of a line in a {@link ResultLog}, which are all that opening the log reads. The status is "done", "failed", or "retried" for a failure that a newer result has superseded.
  */
 record ResultLine(String uid, long index, long number, String status) {
-  /** How every line begins: what is read without the rest comes first. */
+  /**
+   * The bytes with which every line begins.
+   */
   static final byte[] BEGINNING = "{\"index\":".getBytes(StandardCharsets.US_ASCII);
 
   private static final Set<String> STATUSES = Set.of("done", "failed", "retried");
@@ -34,7 +35,9 @@ record ResultLine(String uid, long index, long number, String status) {
               StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
           .build();
 
-  /** Whether nobody has chosen the name of a line's Job. */
+  /**
+   * Returns whether the line belongs to a Job with a generated name.
+   */
   static boolean isUnnamed(byte[] line) {
     try {
       return new JobName(Trees.JSON.readTree(line).path("job").asText()).isUnchosen();
@@ -43,7 +46,9 @@ record ResultLine(String uid, long index, long number, String status) {
     }
   }
 
-  /** Reads the beginning of a line; null if it does not begin as ours do. */
+  /**
+   * Parses the leading fields of a line. Returns null if the line is not a result.
+   */
   static @Nullable ResultLine parse(byte[] head) {
     try (JsonParser json = JSON.createParser(head)) {
       json.nextToken();
@@ -62,7 +67,9 @@ record ResultLine(String uid, long index, long number, String status) {
     return name.equals(json.nextFieldName()) && json.nextToken() == type;
   }
 
-  /** The item in a line, without a look at what comes behind it. */
+  /**
+   * Returns the item of a line, without parsing the fields after it.
+   */
   static Bytes item(byte[] line) throws IOException {
     try (JsonParser json = JSON.createParser(line)) {
       json.nextToken();
@@ -70,7 +77,9 @@ record ResultLine(String uid, long index, long number, String status) {
     }
   }
 
-  /** Whether a line is a whole JSON object, so that only its newline is missing. */
+  /**
+   * Returns whether the bytes are a complete JSON object.
+   */
   static boolean isWhole(byte[] line) {
     try {
       return Trees.JSON
@@ -112,7 +121,9 @@ record ResultLine(String uid, long index, long number, String status) {
     }
   }
 
-  /** Goes on to a field's value: they are read in the order in which they are written. */
+  /**
+   * Advances the parser to the value of the named field. Fields must be read in the order in which they are written.
+   */
   private static JsonParser at(String name, JsonParser json) throws IOException {
     while (json.nextValue() != null) {
       if (name.equals(json.currentName())) {
@@ -132,7 +143,9 @@ record ResultLine(String uid, long index, long number, String status) {
     return Bytes.wrap(bytes);
   }
 
-  /** For what is rare: a mapper is slow to be made, and to read. */
+  /**
+   * Holds the JSON mapper, which is slow to create and needed only in rare cases.
+   */
   static final class Trees {
     static final JsonMapper JSON = new JsonMapper(ResultLine.JSON.copy());
   }

@@ -20,14 +20,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcomes of a Job that were collected, in the order of their numbers. Every place that shows
- * results gets them from here, when it likes and as often as it likes. One process writes it,
- * others may read along. One thread adds, one syncs, another may read.
- *
- * <p>It is a file of JSON Lines, as {@code --results} asks for, with the fields that the user's
- * documentation has. When an item that failed was put back and ends again, its new line is
- * appended, and the old one's status becomes "retried": so every item counts once. The next list of
- * the Job begins with that, and goes on in the log.
+ * The file that holds a Job's collected results, in the order of their numbers. Everything that shows results reads them from here. One process writes the file, and others may follow it. One thread may add results while another syncs and others read.
+ * <p>The format is the documented JSON Lines of {@code --results}. When a failed item is retried and ends again, its new line is appended and the old line's status becomes "retried", so that every item counts once. {@code --update} marks all failures in the same way, and continues the same log.
  */
 public final class ResultLog implements ResultSink {
   private final Path file;
@@ -35,7 +29,9 @@ public final class ResultLog implements ResultSink {
   private final EarlierResults earlier;
   private final ResultEncoder encoder;
 
-  /** Where the newest outcomes of items begin that are failures. */
+  /**
+   * For each item whose newest result is a failure, the offset of that result's line.
+   */
   private final ItemOffsets failures = new ItemOffsets();
 
   private final RecentEntries recent = new RecentEntries();
@@ -51,7 +47,9 @@ public final class ResultLog implements ResultSink {
   private long next;
   private long end;
 
-  /** One that knows so many outcomes of earlier lists, in so many bytes, without reading them. */
+  /**
+   * Creates a log that skips the first {@code known} results, which fill {@code bytes} bytes.
+   */
   private ResultLog(Path file, String job, EarlierResults earlier, long known, long bytes) {
     this.file = file;
     this.job = job;
@@ -63,11 +61,8 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Opens or creates a Job's log to add to it; a last outcome that was not written whole is cut
-   * off.
-   *
-   * @throws GleanerException configuration, if the file holds anything but this Job's results;
-   *     transient, if another process writes it
+   * Opens or creates a Job's log for writing. An incomplete last line is removed.
+   * @throws GleanerException a configuration error if the file holds anything but this Job's results, or a transient one if another process is writing it
    */
   public static ResultLog open(Path file, String job, EarlierResults earlier) {
     return new ResultLog(file, job, earlier, earlier.count(), earlier.bytes()).opened();
@@ -83,14 +78,18 @@ public final class ResultLog implements ResultSink {
     }
   }
 
-  /** Reads along with whoever writes the log; it need not be there yet. */
+  /**
+   * Opens a log for reading while another process may write it. The file need not exist yet.
+   */
   public static ResultLog follow(Path file, String job, EarlierResults earlier) {
     ResultLog log = new ResultLog(file, job, earlier, earlier.count(), earlier.bytes());
     log.refresh();
     return log;
   }
 
-  /** One that has the results of another run is replaced, unless somebody has named that one. */
+  /**
+   * Opens another file as a copy of this log. If it holds the results of a different Job without a chosen name, it is emptied first.
+   */
   public ResultLog copy(Path to) {
     try (AppendChannel there = new AppendChannel(to)) {
       LineReader first = there.lines(0);
@@ -146,13 +145,15 @@ public final class ResultLog implements ResultSink {
     written = opened;
     LineReader rest = note(opened.channel());
     if (end < opened.length()) {
-      mend(opened, rest);
+      repairLastLine(opened, rest);
     }
     sync();
   }
 
-  /** Decides on a last line without its newline: an editor may have taken only that away. */
-  private void mend(AppendChannel opened, LineReader rest) {
+  /**
+   * Repairs a last line without a newline: a complete one gets its newline back, and a partial one is removed.
+   */
+  private void repairLastLine(AppendChannel opened, LineReader rest) {
     if (ResultLine.isWhole(rest.line())) {
       note(rest);
       opened.append(new byte[] {'\n'});
@@ -163,7 +164,9 @@ public final class ResultLog implements ResultSink {
     }
   }
 
-  /** Becomes its writer if nobody else is; whether it is now. */
+  /**
+   * Becomes the log's writer if no other process is. Returns whether this process is the writer now.
+   */
   public synchronized boolean claim() {
     try {
       if (written == null) {
@@ -178,7 +181,9 @@ public final class ResultLog implements ResultSink {
     }
   }
 
-  /** Sees what another process has added since. */
+  /**
+   * Reads the lines that another process has added since the last call.
+   */
   public synchronized void refresh() {
     try {
       if (written == null && followed == null && Files.exists(file)) {
@@ -202,7 +207,9 @@ public final class ResultLog implements ResultSink {
     return FileChannel.open(file, StandardOpenOption.READ);
   }
 
-  /** Takes note of the lines from {@link #end} on; returns the reader behind the last one. */
+  /**
+   * Records the complete lines from {@link #end} on, and returns the reader positioned after the last one.
+   */
   private LineReader note(FileChannel channel) {
     LineReader reader = new LineReader(file, channel, end);
     while (reader.next() && !reader.hasZeros()) {
@@ -226,7 +233,7 @@ public final class ResultLog implements ResultSink {
 
   private void note(long offset, String status, long index, long number) {
     long failure = status.equals("failed") ? offset : ItemOffsets.NONE;
-    // Whatever had failed was put back with the next list.
+    // Every failure from an earlier list was retried by the update, so it is superseded.
     long superseded = earlier.has(index) ? failure : failures.put(index, failure);
     if (superseded != ItemOffsets.NONE && written != null) {
       written.overwrite(superseded, ResultEncoder.retried(index));
@@ -254,8 +261,7 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Adds an outcome, to be made durable by {@link #sync}, if its item is still in the list. One
-   * that is done has one result, also where a ledger that was spoilt had it run again.
+   * Adds a result, which {@link #sync} makes durable. It is ignored if its item has left the list, or is already done and ran again only because the ledger lost data.
    */
   @Override
   public synchronized void accept(ItemResult outcome) {
@@ -272,7 +278,7 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Makes everything added so far durable; only then it can be read. More may be added meanwhile.
+   * Makes all added results durable, and thereby readable. Results may be added during the call.
    */
   @Override
   public void sync() {
@@ -299,8 +305,7 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Shows outcomes in the order of their numbers, those that a newer one has superseded too: from
-   * the beginning, 0, or where an entry ends. Returns where the last one ends.
+   * Passes each result from an offset on to the reader, including superseded ones, and returns the offset after the last. The offset must be 0 or the end of an entry.
    */
   public long read(long from, Consumer<Entry> reader) {
     long to;
@@ -320,7 +325,9 @@ public final class ResultLog implements ResultSink {
     return parse(at, to, reader);
   }
 
-  /** Reads like {@link #read}, but stops at the first entry that ends {@code bytes} or more on. */
+  /**
+   * Reads like {@link #read}, but stops after the entry that reaches {@code bytes} bytes past the offset.
+   */
   long readSome(long from, int bytes, Consumer<Entry> reader) {
     return parse(from, Math.min(end(), from + bytes), reader);
   }
@@ -336,7 +343,9 @@ public final class ResultLog implements ResultSink {
     return some.end();
   }
 
-  /** The outcome that lies at an offset; for the thread that reads. */
+  /**
+   * Returns the result at a byte offset. Only one thread may call this method.
+   */
   public ItemResult at(long offset) {
     if (anywhere == null) {
       anywhere = reader(offset);
@@ -353,7 +362,7 @@ public final class ResultLog implements ResultSink {
 
   private Entry entry(LineReader reader) {
     try {
-      // Not while a line is written over.
+      // The lock keeps a status from being overwritten while its line is read.
       synchronized (this) {
         if (!reader.next()) {
           throw new IOException("no outcome at byte " + reader.offset());
@@ -365,12 +374,16 @@ public final class ResultLog implements ResultSink {
     }
   }
 
-  /** Where that ends which can be read now. */
+  /**
+   * Returns the byte offset up to which the log can be read.
+   */
   public synchronized long end() {
     return end;
   }
 
-  /** Whether no newer outcome of the item has come since, and none will; and it is in the list. */
+  /**
+   * Returns whether an entry is its item's current result: it is not superseded, the item is not being retried, and the item is still in the list.
+   */
   public synchronized boolean isNewest(Entry entry) {
     long index = entry.outcome().index();
     return earlier.stands(index)
@@ -378,14 +391,17 @@ public final class ResultLog implements ResultSink {
             || (failures.get(index) == entry.offset() && !putBack.get(Math.toIntExact(index))));
   }
 
-  /** What there is of earlier lists. */
+  /**
+   * Returns the description of the results that earlier Jobs of this name left in the log.
+   */
   public EarlierResults earlier() {
     return earlier;
   }
 
   /**
-   * What all of this is to the next Job of the name, in whose list the {@code standing} items are
-   * done; a run that came to its end has printed it up to the byte {@code shown}.
+   * Describes this log for the next Job of the same name.
+   * @param shown the byte offset up to which a run that reached its end has printed the log
+   * @param standing the indexes of the items that are done and in the next Job's list
    */
   public synchronized EarlierResults toNext(long shown, BitSet standing) {
     long count = Math.max(next, highest + 1);
@@ -394,8 +410,7 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Shows the items of all newest outcomes, also of those that are not in the list any more, from 0
-   * or where earlier lists end. What they have put out is not read.
+   * Visits the item of each result that is not superseded, even if the item has left the list. Outputs are not parsed. The offset must be 0 or the end of the earlier Jobs' results.
    */
   public void items(long from, EndedItems reader) {
     try {
@@ -416,14 +431,16 @@ public final class ResultLog implements ResultSink {
     return !failures.isEmpty();
   }
 
-  /** Says which items were put back: their failures are not their newest outcomes any more. */
+  /**
+   * Marks which failed items are being retried, so that their failures no longer count as their results.
+   */
   public synchronized void putBack(LongPredicate items) {
     failures.forEach(index -> putBack.set(Math.toIntExact(index), items.test(index)));
   }
 
   @Override
   public synchronized void close() {
-    // Last: closing any handle of the file gives up the lock of the one that writes.
+    // Both handles are closed together, because closing either one releases the writer's lock.
     try (FileChannel reading = followed;
         AppendChannel writing = written) {
       anywhere = null;
@@ -432,12 +449,18 @@ public final class ResultLog implements ResultSink {
     }
   }
 
-  /** Sees an item that has ended, and its index in the log. */
+  /**
+   * Receives items that have ended.
+   */
   public interface EndedItems {
-    /** Sees one; {@code done} or failed for good. */
+    /**
+     * Receives an item and its index in the log. {@code done} is false for a dead letter.
+     */
     void read(Bytes item, int index, boolean done);
   }
 
-  /** An outcome and where it lies in the file, in bytes. */
+  /**
+   * A result, with the byte offsets at which its line begins and ends.
+   */
   public record Entry(long offset, long end, ItemResult outcome) {}
 }

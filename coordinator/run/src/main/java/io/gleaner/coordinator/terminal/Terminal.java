@@ -16,32 +16,44 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** What is known of the person's terminal: Java itself knows only whether all streams are one. */
+/**
+ * Answers questions about the user's terminal. Java's own console only tells whether input and output are both terminals.
+ */
 public final class Terminal {
   private static final Window USUAL = new Window(24, 80);
   private static final long ASK_AGAIN_MILLIS = 5_000;
 
-  /** Each answer costs a process, and none changes: they are remembered, by the question. */
+  /**
+   * Caches the answers of {@code test}, because each costs a process and none changes.
+   */
   private static final Map<String, Boolean> ANSWERS = new ConcurrentHashMap<>();
 
   private Terminal() {}
 
-  /** Whether our standard input is a terminal. */
+  /**
+   * Returns whether standard input is a terminal.
+   */
   public static boolean isStandardInput() {
     return isTerminal(0);
   }
 
-  /** Whether our standard output is a terminal. */
+  /**
+   * Returns whether standard output is a terminal.
+   */
   public static boolean isStandardOutput() {
     return isTerminal(1);
   }
 
-  /** Whether our standard output is a pipe. */
+  /**
+   * Returns whether standard output is a pipe.
+   */
   public static boolean isStandardOutputPiped() {
     return test("-p", "/dev/fd/1");
   }
 
-  /** The file that our standard output leads to, from the working directory, if that is known. */
+  /**
+   * Returns the file that standard output is redirected to, if known. It is relative if it is below the working directory.
+   */
   public static Optional<Path> standardOutputFile() {
     Path here = Path.of("").toAbsolutePath();
     return file(1)
@@ -49,7 +61,9 @@ public final class Terminal {
         .map(file -> file.startsWith(here) ? here.relativize(file) : file);
   }
 
-  /** What one of our standard streams is, where the system tells it as a file's name. */
+  /**
+   * Returns the path of a standard stream, on systems that have {@code /proc}.
+   */
   private static Optional<Path> file(int stream) {
     try {
       return Optional.of(Files.readSymbolicLink(Path.of("/proc/self/fd/" + stream)));
@@ -58,26 +72,34 @@ public final class Terminal {
     }
   }
 
-  /** Most answers are in the name; only for the others a program is asked, which takes longer. */
+  /**
+   * Decides by the stream's path where possible, because starting {@code test} is slower.
+   */
   private static boolean isTerminal(int stream) {
     String name = file(stream).map(Path::toString).orElse("/dev/");
     return name.startsWith("/dev/pts/")
         || (name.startsWith("/dev/") && !name.equals("/dev/null") && test("-t", "" + stream));
   }
 
-  /** Whether our standard error is a terminal that understands the usual control codes. */
+  /**
+   * Returns whether standard error is a terminal that understands the usual control codes.
+   */
   public static boolean isStandardError() {
     return !Objects.equals(System.getenv("TERM"), "dumb") && isTerminal(2);
   }
 
-  /** Whether the terminal is this program's now, and not the shell's; false where nothing tells. */
+  /**
+   * Returns whether this process is in the terminal's foreground process group, or false if that is unknown.
+   */
   public static boolean isInForeground() {
     return ProcessStat.of(ProcessHandle.current().pid())
         .filter(self -> self.group() == self.foreground())
         .isPresent();
   }
 
-  /** The width to draw for: COLUMNS, else the terminal's, asked again as windows change; or 80. */
+  /**
+   * Returns a supplier of the width to draw for: {@code COLUMNS} if set, else the terminal's width, which is checked every few seconds, else 80.
+   */
   public static IntSupplier columns(Map<String, String> environment, LongSupplier nowMillis) {
     int fixed = width(environment.getOrDefault("COLUMNS", ""));
     if (fixed > 0) {
@@ -99,10 +121,14 @@ public final class Terminal {
     };
   }
 
-  /** How large a terminal is. */
+  /**
+   * The size of a terminal.
+   */
   public record Window(int rows, int columns) {}
 
-  /** That of the person's terminal now; the usual one where it tells none, as a serial line. */
+  /**
+   * Returns the terminal's current size, or 24 by 80 if it reports none, as a serial line does.
+   */
   public static Window window() {
     try {
       return window(stty("size"));
@@ -118,12 +144,16 @@ public final class Terminal {
     return new Window(rows > 0 ? rows : USUAL.rows(), columns > 0 ? columns : USUAL.columns());
   }
 
-  /** As a number; 0 for what is none, or makes no sense. */
+  /**
+   * Parses a number of rows or columns. Returns 0 if it is not a plausible one.
+   */
   private static int width(String columns) {
     return columns.matches("[1-9][0-9]{0,3}") ? Integer.parseInt(columns) : 0;
   }
 
-  /** What stty says of the person's terminal, or changes. */
+  /**
+   * Runs {@code stty} on the user's terminal with these arguments, and returns its output.
+   */
   public static String stty(String... words) {
     String[] command = Stream.concat(Stream.of("stty"), Stream.of(words)).toArray(String[]::new);
     try {
@@ -134,7 +164,9 @@ public final class Terminal {
     }
   }
 
-  /** What the program of that name says of our streams. */
+  /**
+   * Runs the program {@code test} with this process's standard streams, and returns whether it succeeded.
+   */
   private static boolean test(String option, String operand) {
     return ANSWERS.computeIfAbsent(
         option + operand,
