@@ -46,10 +46,14 @@ import picocli.CommandLine.Option;
     },
     footer = "  gleaner doctor")
 final class DoctorCommand extends CommonOptions implements Callable<Integer> {
-  /** What a run says while all is well. */
+  /**
+   * Matches the progress lines of a healthy run.
+   */
   private static final Pattern PROGRESS = Pattern.compile("\\d (of \\d+ )?done ");
 
-  /** For a Job of one item. */
+  /**
+   * How long the trial run of one item may take.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @Option(
@@ -59,7 +63,9 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
           "URL of RabbitMQ's management plugin, used to check queue policies. Default: port 15672 on the broker's host.")
   private @Nullable URI management;
 
-  /** A Job that there is not, for what is tried out. */
+  /**
+   * A new Job name for the trial run.
+   */
   private final JobName job = new JobName("doctor-" + UUID.randomUUID().toString().substring(0, 8));
 
   private int wrong;
@@ -67,7 +73,7 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
   @Override
   public Integer call() {
     look("Java " + System.getProperty("java.version"), () -> Machine.java(context.env()));
-    // Nothing fails of it: it only costs time.
+    // A missing class archive only makes starts slower, so it does not count as a problem.
     wrong = 0;
     look("limits of this process", Machine::limits);
     look("state folder", () -> Machine.room(folder().create().path()));
@@ -106,7 +112,9 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
     }
   }
 
-  /** For as long as it looks. */
+  /**
+   * Returns the temporary state folder that is used during the checks.
+   */
   private StateFolder folder() {
     return new StateFolder(job, StateFolder.root(context.env()).resolve(job.value()));
   }
@@ -130,7 +138,9 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
     }
   }
 
-  /** What nothing else shows, such as a right that is missing: a run from end to end. */
+  /**
+   * Runs a whole Job of one item, to find what no other check shows, such as a missing permission.
+   */
   private List<Finding> run(Optional<Endpoints> servers) {
     Map<String, String> env = new HashMap<>(context.env());
     servers.ifPresent(

@@ -41,7 +41,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command itself, and those of its subcommands that are short; others have a class. */
+/**
+ * The top-level {@code gleaner} command, and those subcommands that are too short for a class of their own.
+ */
 @Command(
     name = "gleaner",
     addMethodSubcommands = false,
@@ -69,7 +71,9 @@ final class GleanerCommand {
     this.context = context;
   }
 
-  /** The program {@code gleaner} starts the worker without coming here. */
+  /**
+   * Lists {@code worker} in the help. The launcher script starts the worker program without calling this.
+   */
   @Command(
       name = "worker",
       description = "Start a worker that processes a Job's items (see gleaner worker --help).")
@@ -229,7 +233,9 @@ final class GleanerCommand {
     command.run();
   }
 
-  /** What {@code suspend} and {@code resume} take: what was applied, or the Job of a run. */
+  /**
+   * The arguments of {@code suspend} and {@code resume}: applied objects, or the Job of a run.
+   */
   static final class Suspension extends CommonOptions {
     @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
@@ -242,7 +248,7 @@ final class GleanerCommand {
     void set(boolean suspended) {
       String word = suspended ? "suspended" : "resumed";
       String first = words.get(0);
-      // What is called like a type is taken for one, as everywhere.
+      // A word that names an object type is taken for that type, as in the other commands.
       if (words.size() == 1 && !first.contains("/") && Kind.named(first).isEmpty()) {
         locator()
             .use(
@@ -270,9 +276,7 @@ final class GleanerCommand {
     }
 
     /**
-     * A Job in a ledger. Its workers see it there, whoever started them. A cluster's pods first:
-     * those that see the suspension in the ledger leave by themselves, and a cluster would replace
-     * them. Resumed in the other order, for the same reason.
+     * Suspends or resumes a Job in its ledger, where all its workers see it. A cluster's Job is suspended first and resumed last, because the cluster would otherwise replace the pods that exit on seeing the suspension.
      */
     private void job(JobServers servers, boolean suspended, String word) {
       try (JobSession session = servers.attach(word)) {
@@ -292,7 +296,7 @@ final class GleanerCommand {
           applied.ifPresent(AppliedCluster::close);
         }
         if (!suspended) {
-          // Only now: its last items may have ended it while it was suspended, in a cluster too.
+          // This is checked last, because the Job may have ended while it was suspended, and the cluster must be resumed anyway.
           requireActive(session.summary(), "resume");
         }
       }

@@ -44,7 +44,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The program {@code gleaner}, but for its worker. */
+/**
+ * The entry point of all {@code gleaner} commands except {@code worker}.
+ */
 public final class GleanerMain {
   private static final List<String> COMMANDS =
       List.of(
@@ -76,7 +78,9 @@ public final class GleanerMain {
     return (given[0].equals("run") ? Preloading.beside(line) : line.get()).execute(given);
   }
 
-  /** The program with its subcommands, or only that of the first word: to describe all is slow. */
+  /**
+   * Builds the command-line parser. If {@code first} names a subcommand, only that one is added, because adding all is slow.
+   */
   public static CommandLine commandLine(CliContext context, String first) {
     GleanerCommand root = new GleanerCommand(context);
     boolean named = COMMANDS.contains(first);
@@ -94,7 +98,7 @@ public final class GleanerMain {
           options.context = context;
         }
       }
-      // What follows a command's name, or :::, is no option of ours, as with parallel and xargs.
+      // As with parallel and xargs, the words after the command's name or after ::: are not parsed as options.
       boolean ofItems = Set.of("run", "fill").contains(command.getCommandName());
       command.setStopAtPositional(ofItems);
       UsageMessageSpec usage = command.getCommandSpec().usageMessage().abbreviateSynopsis(ofItems);
@@ -104,7 +108,7 @@ public final class GleanerMain {
       usage.footerHeading(
           List.of("", "%nExample:%n", "%nExamples:%n").get(Math.min(2, usage.footer().length)));
     }
-    // Set last: they reach only the subcommands that are there. An item may begin with @.
+    // These settings reach only the subcommands that were added before. Argument files are off because an item may begin with @.
     return line.registerConverter(JobName.class, text -> Converters.read(text, JobName::new))
         .registerConverter(KeyColumn.class, KeyColumn::new)
         .registerConverter(Duration.class, new Converters.OfDuration())
@@ -156,7 +160,9 @@ public final class GleanerMain {
     return ExitCode.USAGE.code();
   }
 
-  /** Asks for those that begin so, else for one that is spelt alike. */
+  /**
+   * Suggests the options that begin with the given text, or else one with a similar spelling.
+   */
   private static String nearestOption(String given, ParameterException e) {
     String name = given.replaceFirst("=.*", "");
     List<String> known =

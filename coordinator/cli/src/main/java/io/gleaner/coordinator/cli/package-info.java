@@ -1,6 +1,5 @@
 /**
- * The command line of the coordinator: {@code gleaner} and its commands, but for the worker. What
- * refuses something throws a {@link io.gleaner.failure.GleanerException} of kind configuration.
+ * The {@code gleaner} commands, except for the worker. Usage errors are thrown as a {@link io.gleaner.failure.GleanerException} of the configuration kind.
  */
 @NullMarked
 package io.gleaner.coordinator.cli;

@@ -12,7 +12,7 @@ import java.util.stream.StreamSupport;
 /** What pods are like. */
 final class PodRules {
   /** How long a worker takes at most, behind its drain, to give everything back. */
-  private static final Duration GIVING_BACK = Duration.ofSeconds(40);
+  private static final Duration RELEASE_TIME = Duration.ofSeconds(40);
 
   /** The kinds of volumes that the restricted profile allows. */
   private static final Set<String> VOLUMES =
@@ -100,7 +100,7 @@ final class PodRules {
                 Manifests.texts(container.path("args")).stream()
                     .filter(word -> word.startsWith("--drain="))
                     .map(word -> Quantities.duration(word.substring("--drain=".length())))
-                    .anyMatch(drain -> drain.plus(GIVING_BACK).compareTo(grace) < 0));
+                    .anyMatch(drain -> drain.plus(RELEASE_TIME).compareTo(grace) < 0));
   }
 
   private static boolean spread(JsonNode pod) {

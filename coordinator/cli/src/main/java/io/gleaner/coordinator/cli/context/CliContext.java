@@ -27,12 +27,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command has round it, so that a test can give it another.
- *
+ * The environment and the standard streams of a command, which tests replace.
  * @param in standard input, unbuffered
- * @param out standard output; it reports errors, unlike {@code System.out}
- * @param control the objects that are applied; null for those of the servers
- * @param drawn the progress line that sentences must not be written into, once there is one
+ * @param out standard output, which throws on errors, unlike {@code System.out}
+ * @param control the store of applied objects, or null to connect to the servers
+ * @param drawn the progress line, once there is one; messages are printed above it
  */
 public record CliContext(
     Map<String, String> env,
@@ -42,22 +41,30 @@ public record CliContext(
     @Nullable ControlPlane control,
     AtomicReference<Progress> drawn)
     implements Caller {
-  /** The program as it was called, which the script that starts it tells. */
+  /**
+   * The name by which the user called the program, as the launcher script reports it.
+   */
   public static final String PROGRAM = System.getProperty("gleaner.called", "gleaner");
 
   private static final Pattern COMMAND = Pattern.compile("(?<![\\w./-])gleaner (?=[a-z])");
 
-  /** One whose applied objects are in the servers. */
+  /**
+   * Creates a context that finds applied objects on the servers.
+   */
   public CliContext(Map<String, String> env, InputStream in, OutputStream out, PrintStream err) {
     this(env, in, out, err, null, new AtomicReference<>());
   }
 
-  /** A sentence whose commands can be typed as they stand there. */
+  /**
+   * Replaces "gleaner" in a message's suggested commands with the name by which the program was called.
+   */
   public static String callable(String sentence, String program) {
     return COMMAND.matcher(sentence).replaceAll(Matcher.quoteReplacement(program + " "));
   }
 
-  /** Those of this process. */
+  /**
+   * Returns the context of this process.
+   */
   public static CliContext ofProcess() {
     return new CliContext(
         System.getenv(),
@@ -81,7 +88,9 @@ public record CliContext(
     return new Progress(to, terminal, Terminal.columns(env, now), now);
   }
 
-  /** Prints what was asked for, or throws; false if its reader has had enough, as head does. */
+  /**
+   * Writes to standard output. Returns false if the reader has closed the pipe, as {@code head} does, and throws on other errors.
+   */
   public boolean print(byte[] bytes) {
     try {
       out.write(bytes);
@@ -92,7 +101,9 @@ public record CliContext(
     }
   }
 
-  /** What a failed write to standard output means: nothing, if its reader has had enough. */
+  /**
+   * Throws for a failed write to standard output, unless the reader has merely closed the pipe.
+   */
   public static void throwUnlessReaderLeft(IOException error) {
     if (!FileErrors.isBrokenPipe(error)) {
       throw FileErrors.writing("standard output", error);
@@ -107,19 +118,25 @@ public record CliContext(
     print(line + "\n");
   }
 
-  /** For what is only watched: its errors are not thrown. */
+  /**
+   * Returns standard output as a stream that ignores errors, for displays such as {@code top}.
+   */
   public PrintStream lines() {
     return new PrintStream(out, true, StandardCharsets.UTF_8);
   }
 
-  /** Tells the person something; of several threads one at a time. */
+  /**
+   * Prints a message for the user on standard error. It is thread-safe.
+   */
   @Override
   public void say(String sentence) {
-    sayAsItIs(callable(sentence, PROGRAM));
+    sayVerbatim(callable(sentence, PROGRAM));
   }
 
-  /** The same where a command of the person's own is repeated. */
-  public void sayAsItIs(String sentence) {
+  /**
+   * Prints a message like {@link #say}, but leaves any commands in it unchanged.
+   */
+  public void sayVerbatim(String sentence) {
     Progress line = drawn.get();
     if (line == null) {
       err.println("gleaner: " + TerminalText.clean(sentence));
@@ -138,7 +155,9 @@ public record CliContext(
     }
   }
 
-  /** Tells of an error, with its stack trace if that is wanted; returns what to exit with. */
+  /**
+   * Reports an error, with its stack trace if {@code verbose}, and returns the exit code for it.
+   */
   public ExitCode tell(Exception error, boolean verbose) {
     if (verbose) {
       error.printStackTrace(err);

@@ -13,9 +13,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
-/** What all commands have: where the servers are, how much an error says, what is round them. */
+/**
+ * The options that all commands share, and their context.
+ */
 public class CommonOptions extends ServerOptions {
-  /** {@link GleanerMain} sets it. */
+  /**
+   * The command's environment and streams. {@code GleanerMain} sets it before the command runs.
+   */
   @SuppressWarnings("NullAway.Init")
   public CliContext context;
 
@@ -61,7 +65,9 @@ public class CommonOptions extends ServerOptions {
     return endpoints().or(() -> EmbeddedServers.find(ControlPlane.folder(context.env())));
   }
 
-  /** What this machine keeps of a Job. */
+  /**
+   * Returns a Job's state folder on this machine.
+   */
   public StateFolder folder(JobName job) {
     return StateFolder.of(job, context.env());
   }
@@ -71,7 +77,9 @@ public class CommonOptions extends ServerOptions {
     JSON
   }
 
-  /** Refuses what was given unless that holds. */
+  /**
+   * Throws a usage error with this message unless the condition holds.
+   */
   public static void require(boolean holds, String sentence) {
     GleanerException.refuseIf(!holds, sentence);
   }

@@ -10,11 +10,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The person's terminal as one screen, whose keys are heard at once. However the program ends or is
- * paused, the terminal is left as it was.
+ * Puts the terminal into full-screen mode, in which keys are read without Enter. The terminal is restored however the program ends or is paused.
  */
 public final class FullScreen implements AutoCloseable {
-  /** Another screen, no cursor, and no second line for one that is too long. */
+  /**
+   * Switches to the alternate screen, hides the cursor and turns off line wrapping.
+   */
   private static final String ENTER = "\u001b[?1049h\u001b[?25l\u001b[?7l";
 
   private static final String LEAVE = "\u001b[?7h\u001b[?25h\u001b[?1049l";
@@ -27,14 +28,18 @@ public final class FullScreen implements AutoCloseable {
   private Terminal.Window window = Terminal.window();
   private boolean here;
 
-  /** Set by signals: the window has another size, or shows something else. */
+  /**
+   * Set by signal handlers when the screen must be redrawn, as after a resize.
+   */
   private volatile boolean changed = true;
 
   private FullScreen(PrintStream out) throws IOException {
     this.out = out;
   }
 
-  /** Takes the terminal; throws if there is none. */
+  /**
+   * Enters full-screen mode. Throws if there is no terminal.
+   */
   public static FullScreen open(PrintStream out) throws IOException {
     FullScreen screen = new FullScreen(out);
     Runtime.getRuntime().addShutdownHook(screen.restoring);
@@ -46,7 +51,7 @@ public final class FullScreen implements AutoCloseable {
   }
 
   private synchronized void enter() {
-    // A read waits a tenth of a second: so long the rest of an escape sequence may take.
+    // A read times out after a tenth of a second, which is enough for the rest of an escape sequence.
     String unused = Terminal.stty("-icanon", "-echo", "min", "0", "time", "1");
     out.print(ENTER);
     out.flush();
@@ -78,7 +83,9 @@ public final class FullScreen implements AutoCloseable {
     }
   }
 
-  /** Waits for a key until that comes, or the window changes; 0 for none. */
+  /**
+   * Returns the next key, or 0 if the signal comes or the window changes first.
+   */
   public char key(StopSignal until) throws IOException {
     do {
       if (here && keys.available() > 0) {
@@ -88,7 +95,9 @@ public final class FullScreen implements AutoCloseable {
     return 0;
   }
 
-  /** The next key; 0 for one that sends an escape sequence, whose letters nobody has typed. */
+  /**
+   * Reads one key. Returns 0 for an escape sequence, so that its letters are not taken for keys.
+   */
   static char read(InputStream keys) throws IOException {
     int key = keys.read();
     if (key != ESCAPE) {

@@ -20,14 +20,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a program in the foreground takes Ctrl-C and its like. The first signal asks it to stop; a
- * Ctrl-C after it, or the end of its patience, ends it in whatever it hangs.
+ * Handles Ctrl-C, SIGTERM and SIGHUP for a command in the foreground. The first signal asks the command to stop. A second Ctrl-C, or a timeout, ends the process even if it hangs.
  */
 public final class Interruption {
-  /** On a busy machine; with it, a second Ctrl-C still ends the program within two seconds. */
-  private static final Duration FAREWELL = Duration.ofMillis(1_500);
+  /**
+   * How long to wait for the final message. It is short enough that a second Ctrl-C ends the program within two seconds.
+   */
+  private static final Duration EXIT_MESSAGE_TIMEOUT = Duration.ofMillis(1_500);
 
-  /** Means nothing to anybody. The Java machine hands on lower numbers first, as those above. */
+  /**
+   * A signal without any effect. The JVM dispatches lower numbers first, so SIGINT, SIGTERM and SIGHUP come before it.
+   */
   private static final String HARMLESS = "URG";
 
   private static volatile boolean ctrlC;
@@ -35,44 +38,53 @@ public final class Interruption {
   public final StopSignal stop = new StopSignal();
   private final CliContext context;
   private final Duration patience;
-  private final Supplier<String> farewell;
+  private final Supplier<String> exitMessage;
   private volatile Runnable endProgress = () -> {};
   private volatile Runnable kill = () -> {};
   private final AtomicBoolean signalled = new AtomicBoolean();
 
-  /** What the program exits with: to leave as a supervisor has asked is no failure. */
+  /**
+   * The exit code after an interruption. SIGTERM gives 75, because stopping at a supervisor's request is not a failure.
+   */
   public volatile ExitCode code = ExitCode.INTERRUPTED;
 
-  /** Hears no signal: see {@link #listen}. */
-  Interruption(CliContext context, Duration patience, Supplier<String> farewell) {
+  /**
+   * Creates an instance that does not handle signals; {@link #listen} creates one that does.
+   */
+  Interruption(CliContext context, Duration patience, Supplier<String> exitMessage) {
     this.context = context;
     this.patience = patience;
-    this.farewell = farewell;
+    this.exitMessage = exitMessage;
   }
 
-  /** Listens from now on; the farewell says what is kept, and how to go on. */
+  /**
+   * Starts handling signals. {@code exitMessage} supplies the final message, which says what is kept and how to resume.
+   */
   public static Interruption listen(
-      CliContext context, Duration patience, Supplier<String> farewell) {
-    Interruption made = new Interruption(context, patience, farewell);
+      CliContext context, Duration patience, Supplier<String> exitMessage) {
+    Interruption made = new Interruption(context, patience, exitMessage);
     List.of("INT", "TERM", "HUP").forEach(name -> onSignal(name, () -> made.hear(name)));
     DiskSpace.waitBy(made.stop::goOnOrThrow, context::say);
     return made;
   }
 
-  /** Has a progress line ended and what would outlive the program killed before it ends. */
+  /**
+   * Registers the progress line to erase, and the action that kills the workers, for a forced exit.
+   */
   public void during(Progress progress, Runnable killing) {
     endProgress = progress::end;
     kill = killing;
   }
 
-  /** Whether the program was asked to stop, by a signal or in another way. */
+  /**
+   * Returns whether the program was asked to stop, by a signal or in another way.
+   */
   public boolean came() {
     return stop.requested() || signalled();
   }
 
   /**
-   * Whether there was a signal. Takes a moment if there was none: a terminal sends Ctrl-C to all
-   * that runs in front, so that others may have died of it, and be missed, before it is told here.
+   * Returns whether a signal has arrived, and waits briefly for one that is still on its way. A terminal sends Ctrl-C to the whole pipeline, so another process may be seen to die of it first.
    */
   public boolean signalled() {
     if (!signalled.get()) {
@@ -81,7 +93,9 @@ public final class Interruption {
     return signalled.get();
   }
 
-  /** What work comes to; what fails after an interrupt is told, and ends as the interrupt. */
+  /**
+   * Runs the work and returns its exit code. An error after an interruption is reported, and gives the interruption's exit code.
+   */
   public ExitCode over(Supplier<ExitCode> work) {
     try {
       return work.get();
@@ -96,26 +110,30 @@ public final class Interruption {
   }
 
   private void tellUnlessOfStop(Throwable error) {
-    // The terminal's Ctrl-C reaches programs that are just being started, too: that is transient.
+    // Ctrl-C also kills programs that are just being started, which causes transient errors that are not worth reporting.
     if (error instanceof GleanerException known
         && known.kind() != ErrorKind.TRANSIENT
         && !(known instanceof StoppedException || known instanceof OutputClosedException)) {
       context.say(String.valueOf(known.getMessage()));
     }
-    // Of what was closed on the way out: a table of results is written then.
+    // Suppressed errors come from closing resources, which is when a table of results is written.
     List.of(error.getSuppressed()).forEach(this::tellUnlessOfStop);
   }
 
-  /** The same, with the last sentence if it was stopped before its end. */
-  public ExitCode overOrFarewell(Supplier<ExitCode> work) {
+  /**
+   * Runs the work like {@link #over}, and prints the final message if it was interrupted.
+   */
+  public ExitCode runWithExitMessage(Supplier<ExitCode> work) {
     ExitCode result = over(work);
     if (result == ExitCode.INTERRUPTED || result == ExitCode.STOPPED) {
-      sayFarewell();
+      printExitMessage();
     }
     return result;
   }
 
-  /** Throws if the end of an input comes with a signal: who writes into our pipe died of it too. */
+  /**
+   * Throws if the program was interrupted. Call it at the end of a pipe, whose writer may have died of the same signal.
+   */
   public void checkEnd() {
     if (came()) {
       throw new StoppedException();
@@ -127,8 +145,7 @@ public final class Interruption {
       ctrlC = true;
     }
     if (signalled.getAndSet(true)) {
-      // A window that is closed sends more than one, and timeout each twice: only who presses
-      // Ctrl-C again has lost patience.
+      // Closing a window sends several signals, and timeout sends each one twice. Only a second Ctrl-C means that the user wants to exit at once.
       if (signal.equals("INT")) {
         end();
       }
@@ -142,35 +159,38 @@ public final class Interruption {
 
   private void end() {
     kill.run();
-    // Where nobody reads what is written, as behind a pager, it cannot be said.
-    Background.join(Background.run("farewell", this::sayFarewell, failure -> {}), FAREWELL);
+    // Printing blocks if nothing reads standard error, as behind a pager, so the wait is limited.
+    Background.join(Background.run("farewell", this::printExitMessage, failure -> {}), EXIT_MESSAGE_TIMEOUT);
     exit(code.code());
   }
 
-  private void sayFarewell() {
+  private void printExitMessage() {
     endProgress.run();
-    context.sayAsItIs(farewell.get());
+    context.sayVerbatim(exitMessage.get());
   }
 
   /**
-   * Has something done at each signal of one kind, with null what the system does; never, where
-   * nobody can listen to signals.
+   * Sets the handler of a signal, or restores the default with null. Does nothing if the JVM cannot handle the signal.
    */
   static void onSignal(String name, @Nullable Runnable told) {
-    // Where this fails, the first signal ends the program as any other; what was done is kept.
+    // Without a handler, the first signal kills the program. Finished work is still kept.
     Signals.handle(name, told);
   }
 
-  /** Ends the program; of Ctrl-C, if that is why: only so a shell ends its script or loop, too. */
+  /**
+   * Exits with a code. After Ctrl-C the process dies of SIGINT instead, because only then does a shell stop its script or loop.
+   */
   public static void exit(int code) {
     if (ctrlC && code == ExitCode.INTERRUPTED.code()) {
-      suffer("INT");
+      raiseWithDefaultAction("INT");
     }
-    // The first process of a container does not die of it.
+    // The first process of a container survives the signal.
     System.exit(code);
   }
 
-  /** Has Ctrl-C end a program that does not {@link #listen}, after one last thing. */
+  /**
+   * Makes Ctrl-C run an action and exit, in a command that does not call {@link #listen}.
+   */
   public static void exitAtCtrlC(Runnable last) {
     onSignal(
         "INT",
@@ -181,34 +201,37 @@ public final class Interruption {
         });
   }
 
-  /** Lets the system do to this process what it does at a signal that nobody listens to. */
-  private static void suffer(String signal) {
+  /**
+   * Sends a signal to this process with its default action restored.
+   */
+  private static void raiseWithDefaultAction(String signal) {
     onSignal(signal, null);
     long self = ProcessHandle.current().pid();
     try {
       new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + self).start().onExit().join();
     } catch (IOException e) {
-      // No process can be started now: it runs on.
+      // The signal could not be sent, so the program continues.
     }
   }
 
-  /** Has one thing done before Ctrl-Z stops the program, and another when it goes on. */
+  /**
+   * Runs one action before Ctrl-Z stops the program, and another when it continues.
+   */
   public static void aroundCtrlZ(Runnable before, Runnable after) {
     onSignal(
         "TSTP",
         () -> {
-          // It may wait for a program of ours that the same key has stopped.
-          Background.join(Background.run("ctrl-z", before, failure -> {}), FAREWELL);
-          // Not SIGSTOP: this one does nothing where there is no shell to let it go on.
-          suffer("TSTP");
+          // The action may wait for a child process that the same Ctrl-Z has stopped, so the wait is limited.
+          Background.join(Background.run("ctrl-z", before, failure -> {}), EXIT_MESSAGE_TIMEOUT);
+          // Unlike SIGSTOP, SIGTSTP is ignored when there is no shell that could continue the process.
+          raiseWithDefaultAction("TSTP");
           aroundCtrlZ(before, after);
           after.run();
         });
   }
 
   /**
-   * Returns when a signal that was sent to this process before has been told to its listener: a
-   * harmless one is sent after it, and the thread that tells the other gets a moment more.
+   * Waits until any signal that is already pending has reached its handler. It raises a harmless signal, waits for that one, and then allows the other handler's thread a moment more.
    */
   static void settle() {
     CountDownLatch told = new CountDownLatch(1);

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** What every run needs and is slow to come up, on a second processor while options are read. */
+/**
+ * Loads slow libraries on a second thread while the options are parsed.
+ */
 public final class Preloading {
   static final List<String> BESIDE =
       List.of(
@@ -16,13 +18,17 @@ public final class Preloading {
           "io.netty.channel.nio.NioIoHandler",
           "java.util.UUID$Holder");
 
-  /** Needed a little later, by the ledger's first connection and by a worker in this process. */
+  /**
+   * Classes that are needed a little later, by the first ledger connection and by an in-process worker.
+   */
   public static final List<String> NEXT =
       List.of("io.gleaner.ledger.redis.LuaScript", "io.gleaner.worker.handler.posix.Libc");
 
   private Preloading() {}
 
-  /** What comes of work that uses none of these libraries, once they are up. */
+  /**
+   * Runs work that does not use the preloaded libraries, and returns its result once they are loaded.
+   */
   public static <T> T beside(Supplier<T> work) {
     Thread other = load(BESIDE);
     T result = work.get();
@@ -30,7 +36,9 @@ public final class Preloading {
     return result;
   }
 
-  /** Begins to load them; who uses their libraries must wait for the thread, or may deadlock. */
+  /**
+   * Starts loading classes. Join the returned thread before using them, or class initialization may deadlock.
+   */
   public static Thread load(List<String> classes) {
     return Background.run("preloading", () -> classes.forEach(Preloading::load), error -> {});
   }
@@ -39,7 +47,7 @@ public final class Preloading {
     try {
       Class.forName(name);
     } catch (ClassNotFoundException | LinkageError e) {
-      // Whoever needs it meets the same.
+      // The code that needs the class will get the same error, and report it.
     }
   }
 }

@@ -8,20 +8,30 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Words as a person types them into a shell. */
+/**
+ * Quotes words so that they can be pasted into a shell.
+ */
 public final class ShellWords {
-  /** Braces only as replacement strings and without a comma: shells expand others. */
+  /**
+   * Matches a word that needs no quotes. Braces are allowed only as placeholders without a comma, since shells expand others.
+   */
   private static final Pattern PLAIN =
       Pattern.compile(
           "(?!=)([A-Za-z0-9_@%+=:,./-]+|([A-Za-z0-9_@%+=:./-]|\\{[A-Za-z0-9_]*(/?\\.?|//)\\})++)");
 
-  /** Of a command that has its item, each character a byte: the letters of any name. */
+  /**
+   * Matches a word of an expanded command that needs no quotes. Each character stands for a byte, and all non-ASCII bytes are allowed.
+   */
   private static final Pattern PLAIN_BYTES = Pattern.compile("[\\w@%+=:,./\\x80-\\xff-]+");
 
-  /** What stands between a URI's scheme and its host, and behind its path. */
+  /**
+   * Matches the parts of a URI that may hold a password: the user information and the query.
+   */
   private static final Pattern SECRETS = Pattern.compile("(?<=://)[^/]*(?=@)|(?<=\\?).*");
 
-  /** The command that resumes a run: what was given, less passwords, with the Job's name. */
+  /**
+   * Returns the command line that resumes a run: the given arguments without passwords, plus the Job's name.
+   */
   public static String resume(List<String> given, Optional<JobName> name, List<String> uris) {
     List<String> words = new ArrayList<>(List.of(CliContext.PROGRAM, "run"));
     name.ifPresent(job -> words.addAll(List.of("--job", job.value())));
@@ -37,7 +47,9 @@ public final class ShellWords {
         : word;
   }
 
-  /** Words with a space between them, quoted so that one sees where each begins. */
+  /**
+   * Joins words with spaces, and quotes those that need it.
+   */
   public static Bytes line(List<Bytes> words) {
     return Bytes.latin1(
         words.stream()

@@ -32,9 +32,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The Jobs that were run on this machine, from their state folders: as their servers say where they
- * run, else as the last run left them. Listing upgrades no Job, and starts servers only for the
- * folders of release c732534, which left no such note.
+ * Lists the Jobs that have a state folder on this machine. A running Job's state comes from its servers, and any other's from the note that its last run left. Listing upgrades no Job, and starts servers only for folders of release c732534, which left no note.
  */
 public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   private static final String CALL = "call";
@@ -48,7 +46,9 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
     return new Table(List.of("NAME", "STATUS", "DONE", "AGE"), 0, rows);
   }
 
-  /** The names of those that have not ended, and that somebody works on. */
+  /**
+   * Returns the names of the Jobs that are running or suspended.
+   */
   List<String> running() {
     return folders().stream()
         .filter(folder -> Set.of(RUNNING, "Suspended").contains(seen(folder).status()))
@@ -57,11 +57,10 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   }
 
   /**
-   * Notes how an unnamed run was called, and returns the last that was called so in this folder and
-   * has not ended: whoever repeats a command after Ctrl-C may believe that it goes on.
+   * Records the command line of an unnamed run, and returns the latest unfinished Job with the same command line and folder. A user who repeats a command after Ctrl-C may wrongly expect it to resume.
    */
   public Optional<JobName> unfinishedTwin(StateFolder own, List<String> arguments) {
-    // Arguments may hold passwords.
+    // Only a digest is stored, because arguments may hold passwords.
     Bytes call = Bytes.utf8(Path.of("").toAbsolutePath() + " " + ShellWords.quoted(arguments));
     String digest = HexFormat.of().formatHex(ItemDigest.sha256(call));
     own.write(CALL, digest);
@@ -143,7 +142,7 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
         return ledger.summary().map(summary -> LastSeen.of(folder, summary));
       }
     } catch (GleanerException e) {
-      // It has just ended, or is not to be reached: what was written down will do.
+      // The servers have just stopped or cannot be reached, so the note is used instead.
       return Optional.empty();
     }
   }

@@ -41,7 +41,7 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
     if (!follow) {
       return show(new StopSignal()).code();
     }
-    // Whoever comes next would have to wait until the lead of a killed one expires.
+    // Signals are handled so that the lead is released. Otherwise the next command would wait for it to expire.
     Interruption interruption =
         Interruption.listen(context, LONGEST_STOP, () -> "interrupted; what is collected is kept.");
     return interruption.over(() -> show(interruption.stop)).code();

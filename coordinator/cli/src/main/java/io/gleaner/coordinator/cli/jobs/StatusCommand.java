@@ -104,7 +104,9 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     }
   }
 
-  /** Of a queue that cannot be asked nothing is shown; the Job's figures do not depend on it. */
+  /**
+   * Adds the queue's depth. If the broker cannot be reached, it is left out and the rest is still shown.
+   */
   private void addQueue(ObjectNode json, JobServers servers) {
     json.putNull("queue");
     if (servers.own()) {

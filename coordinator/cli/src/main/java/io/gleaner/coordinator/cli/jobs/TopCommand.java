@@ -44,7 +44,9 @@ public final class TopCommand extends CommonOptions implements Runnable {
       description = "The Job's name. Default: the only Job running on this machine.")
   private @Nullable JobName job;
 
-  /** Whether it was applied: then a coordinator brings about what is written of it. */
+  /**
+   * Whether the Job was applied from a manifest, so that changes must go through its coordinator.
+   */
   private boolean applied;
 
   @Override
@@ -56,7 +58,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
       if (applied) {
         throw e;
       }
-      // Only a run without a name leaves nothing, and only when it is complete.
+      // A Job disappears only when an unnamed run has completed.
       context.say("job %s is complete.".formatted(name));
     }
   }
@@ -87,7 +89,9 @@ public final class TopCommand extends CommonOptions implements Runnable {
     }
   }
 
-  /** Until the Job has ended, or the person has seen enough. */
+  /**
+   * Shows the Job in full-screen mode until it ends or the user quits.
+   */
   private JobPicture onScreen(JobWatch watch, Keys keys) throws IOException {
     try (FullScreen screen = FullScreen.open(context.lines())) {
       String said = "";
@@ -112,7 +116,9 @@ public final class TopCommand extends CommonOptions implements Runnable {
     }
   }
 
-  /** For a pipe or a file. */
+  /**
+   * Shows the Job as plain lines, for a pipe or a file.
+   */
   private JobPicture inLines(JobWatch watch) {
     PrintStream out = context.lines();
     Progress progress = context.progress(out, false);
@@ -127,7 +133,9 @@ public final class TopCommand extends CommonOptions implements Runnable {
     }
   }
 
-  /** What keys do to the Job. */
+  /**
+   * Performs the actions that keys stand for.
+   */
   private record Keys(JobServers servers, JobSession session, boolean applied) {
     String help(JobPicture picture) {
       return (picture.job().view().suspended() ? "q quit   s resume" : "q quit   s suspend")
@@ -148,7 +156,9 @@ public final class TopCommand extends CommonOptions implements Runnable {
       return "";
     }
 
-    /** Whoever leads puts them into the queue; without anybody it is done here. */
+    /**
+     * Retries the failed items. The Job's leader publishes them, or this process if there is none.
+     */
     private String retry(JobSummary job) {
       if (!job.leader().isEmpty()) {
         session.retry();

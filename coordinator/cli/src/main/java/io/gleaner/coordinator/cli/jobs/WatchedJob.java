@@ -13,8 +13,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A Job as a program sees it that only looks at it. What its outcomes tell is read along from where
- * they are kept on this machine, if they are.
+ * A read-only view of a Job. Its statistics come from the log of results, if that is on this machine.
  */
 public final class WatchedJob implements AutoCloseable {
   private static final long PAGE_BYTES = 4L << 20;
@@ -30,7 +29,7 @@ public final class WatchedJob implements AutoCloseable {
     session = servers.attach(role);
     watch = new JobWatch(session, OptionalLong::empty, this::history);
     try (ControlPlane control = servers.control()) {
-      // A coordinator keeps them in a folder of its own.
+      // The results of an applied Job are in the coordinator's folder.
       JobFiles files =
           control
               .objects()
@@ -50,7 +49,9 @@ public final class WatchedJob implements AutoCloseable {
     return watch;
   }
 
-  /** Closes it if nobody looks at the Job any more. */
+  /**
+   * Closes this view if it has not been used for a while, and returns whether it did.
+   */
   public boolean closeIfLeft() {
     boolean left = System.nanoTime() - watchedAt > LEFT_NANOS;
     if (left) {
@@ -65,7 +66,9 @@ public final class WatchedJob implements AutoCloseable {
     return history;
   }
 
-  /** The Job as it is now, with the outcomes that nobody has collected: they stay there. Once. */
+  /**
+   * Returns a snapshot that also covers uncollected results, without removing them from the ledger. Call it only once.
+   */
   public JobPicture lookToEnd() {
     JobHistory known = history();
     OptionalLong rest = OptionalLong.of(kept.next());

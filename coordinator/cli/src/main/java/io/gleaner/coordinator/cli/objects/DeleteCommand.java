@@ -85,14 +85,16 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
         locator().use(name, this::deleteRun);
         EmbeddedServers.forget(folder(name));
       } catch (GleanerException e) {
-        // As rm does, it goes on with the others.
+        // Like rm, the command continues with the other names.
         code = context.tell(e, verbose);
       }
     }
     return code.code();
   }
 
-  /** One word without a slash has always been a run's job, whatever the word. */
+  /**
+   * Returns whether the arguments name the Jobs of runs. A single word without a slash always does, even if it is also a type.
+   */
   private boolean nameRuns() {
     return files.names.isEmpty()
         && !selectsByType()
@@ -152,8 +154,7 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
     servers.requireNotApplied("delete", Kind.WORK_QUEUE_JOB);
     boolean there = servers.summary("delete", new StopSignal()).isPresent();
     if (there) {
-      // The ledger first: from then on workers stop. Killed before the queues are gone, the same
-      // command deletes them.
+      // The ledger is deleted first, which stops the workers. If the command is killed before the queues are gone, repeating it deletes them.
       try (JobSession session = servers.attach("delete")) {
         int workers = session.summary().workers().size();
         require(
@@ -164,7 +165,7 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
       }
     } else {
       servers.requireNotApplied("delete", Kind.JOB, Kind.CRON_JOB);
-      // Else these are the coordinator's servers, where no run can have left queues.
+      // Without configured servers or a folder, these are the coordinator's servers, where no run can have left queues.
       if (endpoints().isEmpty() && !folder(name).exists()) {
         require(ignoreNotFound, "There is no job " + name + ".");
         return;

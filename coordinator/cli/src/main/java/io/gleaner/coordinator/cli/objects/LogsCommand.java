@@ -84,7 +84,9 @@ public final class LogsCommand extends CommonOptions implements Runnable {
   private final Map<String, Long> offsets = new HashMap<>();
   private final Set<String> reportedWaiting = new HashSet<>();
 
-  /** Whether anybody still reads what is shown. */
+  /**
+   * False once the reader of standard output has closed the pipe.
+   */
   private boolean read = true;
 
   @Override
@@ -104,7 +106,7 @@ public final class LogsCommand extends CommonOptions implements Runnable {
         if (workers.isEmpty() && target != null && target.kind() == Kind.WORKER) {
           throw ObjectNames.notFound(target);
         }
-        // Asked before reading: what a worker wrote before its end is there once its end is known.
+        // This is checked before reading the logs, so that nothing a worker wrote before its end is missed.
         boolean ended =
             (workers.isEmpty() && target != null)
                 ? open.object(target).end().isPresent()
@@ -198,7 +200,7 @@ public final class LogsCommand extends CommonOptions implements Runnable {
   }
 
   private void show(byte[] line, String prefix, String end) {
-    // One character a byte keeps them as they are.
+    // Latin-1 maps each byte to one character, which keeps the bytes unchanged.
     String text = new String(line, StandardCharsets.ISO_8859_1);
     if (isWanted(text)) {
       read = context.print((prefix + text + end).getBytes(StandardCharsets.ISO_8859_1));

@@ -86,8 +86,7 @@ public final class ManifestFiles {
   /** Reads a file, or standard input for "-", up to just beyond the largest size of a manifest. */
   static byte[] bytes(String name, CliContext context) {
     try (InputStream in = name.equals("-") ? context.in() : Files.newInputStream(Path.of(name))) {
-      // One byte more than may be there is enough to know that it is too much. Buffered, because a
-      // file's own stream asks for its position, which a pipe has not.
+      // One byte beyond the limit proves that the file is too large. The buffer is needed because a file's own stream asks for its position, which a pipe does not have.
       return new BufferedInputStream(in).readNBytes(YamlDocuments.MOST_BYTES + 1);
     } catch (NoSuchFileException e) {
       throw GleanerException.configuration("There is no file " + name + ".", e);
@@ -97,9 +96,7 @@ public final class ManifestFiles {
   }
 
   /**
-   * Relative paths in a manifest are taken from the folder that it is in (standard input: the
-   * current folder), so that they mean the same wherever the coordinator runs. The object keeps
-   * them absolute. What workers in a cluster are told is about their image, and stays as it is.
+   * Makes the relative paths in a manifest absolute, starting from the manifest's folder (the current folder for standard input), so that they mean the same wherever the coordinator runs. Paths for workers in a cluster refer to their image, and are left alone.
    */
   public record RelativePaths(String name, boolean inCluster, Consumer<String> warnings) {
     private static final String CONTAINER = "/template/spec/containers/0";
@@ -139,7 +136,9 @@ public final class ManifestFiles {
       }
     }
 
-    /** Without a workingDir too: items are often names of files beside it, as in a run. */
+    /**
+     * Resolves a WorkQueueJob's paths. Its working directory defaults to the manifest's folder, because items often name files there.
+     */
     private void workQueue(ObjectNode spec) {
       if (spec.get("items") instanceof ObjectNode items && items.hasNonNull("file")) {
         locate(items, "file");
@@ -159,7 +158,9 @@ public final class ManifestFiles {
       }
     }
 
-    /** Makes a path absolute; without one it is the folder. */
+    /**
+     * Makes the path in a field absolute. A missing field becomes the manifest's folder.
+     */
     private void locate(ObjectNode json, String field) {
       json.put(field, absolute(json.path(field).asText("")));
     }

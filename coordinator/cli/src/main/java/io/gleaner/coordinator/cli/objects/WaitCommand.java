@@ -130,7 +130,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
   }
 
   private void awaitRun(JobServers servers, StopSignal stop) {
-    // Servers that were started to be asked answer at once, though their start took all the time.
+    // Starting the embedded servers may have used up the timeout, but they answer at once, so it is not applied to them.
     try (QueueAccess queue = servers.queue("wait");
         JobSession session = servers.attach("wait", servers.own() ? new StopSignal() : stop)) {
       servers.requireRun(session.summary());

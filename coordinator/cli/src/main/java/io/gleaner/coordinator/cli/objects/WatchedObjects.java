@@ -23,7 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** All that was applied, as the coordinator's page shows it. */
+/**
+ * Supplies the coordinator's web page with all applied objects.
+ */
 record WatchedObjects(
     ControlPlane objects, Endpoints servers, CliContext context, Map<String, WatchedJob> open)
     implements Watched, AutoCloseable {

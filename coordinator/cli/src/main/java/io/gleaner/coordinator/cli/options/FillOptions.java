@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options of who fills a Job from here, and may stay until its end. */
+/**
+ * The options that {@code run} and {@code fill} share.
+ */
 public final class FillOptions {
   @Mixin public final ItemOptions items = new ItemOptions();
   @Mixin public final ResultOptions results = new ResultOptions();
@@ -41,12 +43,16 @@ public final class FillOptions {
     job.check();
   }
 
-  /** An address may hold a password. */
+  /**
+   * Returns the URIs among these options, which may hold passwords.
+   */
   public List<String> uris() {
     return onEndUrl == null ? List.of() : List.of(onEndUrl.toString());
   }
 
-  /** Who is to hear of the Job's end, if anybody is. */
+  /**
+   * Returns the command or URL to notify of the Job's end, or null if there is none.
+   */
   public @Nullable EndListener endListener() {
     return onEndUrl != null
         ? EndListener.url(onEndUrl)

@@ -38,7 +38,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options that say where the items are, and the input that they open. */
+/**
+ * The options that say where the items come from. This class also opens that input.
+ */
 public final class ItemOptions {
   private static final String STANDARD_INPUT = "-";
   private static final String TYPING =
@@ -76,7 +78,9 @@ public final class ItemOptions {
   /** The input, if it can be read again. */
   private @Nullable ItemSource source;
 
-  /** Where an input is kept that can be read only once, when it is. */
+  /**
+   * The copy of an input that can be read only once, after it has been opened.
+   */
   private volatile @Nullable Spool spool;
 
   /** The only input, unless there are {@link #combined} ones. */
@@ -104,7 +108,9 @@ public final class ItemOptions {
     cutting.fitCommand(work);
   }
 
-  /** Takes what stands behind the command, for {@link Sweep}, and checks whether all agrees. */
+  /**
+   * Takes the words from the first {@code :::} on as sources of items, and checks that the input options agree.
+   */
   public void combine(List<String> words) {
     cutting.check();
     require(key == null || update, "--key tells what is new in a list: add --update.");
@@ -174,7 +180,9 @@ public final class ItemOptions {
     return combined.isEmpty() && input.equals(STANDARD_INPUT);
   }
 
-  /** Whether a file has items, be it by the shell's {@code <}, or is one behind {@code :::}. */
+  /**
+   * Returns whether a file is part of the input: an input file, redirected standard input, or a value after {@code :::}.
+   */
   boolean readFrom(Path file) {
     Stream<String> names =
         combined.isEmpty()
@@ -227,7 +235,9 @@ public final class ItemOptions {
     return cut.read(new ByteArrayInputStream(stream.peek()), input, first -> {});
   }
 
-  /** Has this look at the first item, when it comes; now, if the input can be read again. */
+  /**
+   * Registers a check of the first item. It runs now if the input can be read again, and otherwise when the item arrives.
+   */
   public void check(CliContext context, Consumer<Bytes> first) {
     firstCheck = first;
     if (canReadAgain()) {
@@ -241,7 +251,9 @@ public final class ItemOptions {
     }
   }
 
-  /** Nobody sees these bytes, and a command that gets them fails in ways that do not name them. */
+  /**
+   * Warns if an uncleaned item has a carriage return or a byte order mark. They are invisible, and cause confusing failures.
+   */
   private void warnIfNotCleaned(WorkItem first) {
     String text = first.body().text();
     if (keptRule != null
@@ -256,7 +268,9 @@ public final class ItemOptions {
     }
   }
 
-  /** The input, which {@link #canReadAgain}. */
+  /**
+   * Returns the input as a source. Call it only if {@link #canReadAgain} is true.
+   */
   private ItemSource source() {
     if (source == null) {
       source =
@@ -267,7 +281,9 @@ public final class ItemOptions {
     return source;
   }
 
-  /** The input, to be read once. */
+  /**
+   * Opens the input for a single pass.
+   */
   ItemCursor read(CliContext context, LongConsumer endCheck) {
     notices.deliverTo(context::say);
     if (canReadAgain()) {
@@ -290,12 +306,16 @@ public final class ItemOptions {
     }
   }
 
-  /** Whether somebody types the items, or would. */
+  /**
+   * Returns whether the items come from a terminal.
+   */
   public boolean typed() {
     return standardInput() && Terminal.isStandardInput();
   }
 
-  /** The input for who reads all of it before anything is filled. */
+  /**
+   * Opens the input for a caller that reads all of it before filling.
+   */
   public ItemCursor readAll(CliContext context, LongConsumer endCheck) {
     if (typed()) {
       context.say(TYPING);
@@ -304,13 +324,11 @@ public final class ItemOptions {
   }
 
   /**
-   * Opens the input for filling; closed by the caller. What can be read only once is spooled; where
-   * the spool is complete from an earlier run, no second input is needed, but one that is given
-   * must be the same. The check throws if the end of what can be read only once is none.
+   * Opens the input for filling; the caller closes it. An input that can be read only once is copied to a spool. If an earlier run completed the spool, the input may be left out, but must be the same if it is given. {@code endCheck} is called at the end of such an input, and throws if it was cut short.
    */
   public ItemSource open(JobFiles files, CliContext context, LongConsumer endCheck) {
     notices.deliverTo(context::say);
-    // With an update, what is not done of the list was written down when the Job was opened.
+    // An update has already written the unfinished items to the spool.
     boolean listed = update && files.haveEarlier();
     if (!listed && canReadAgain()) {
       return source() instanceof FileItemSource file ? file.countingAhead() : source();
@@ -344,10 +362,12 @@ public final class ItemOptions {
     }
   }
 
-  /** What comes before the command that goes on: an input that is not all kept is needed again. */
+  /**
+   * Returns the words that introduce the command for resuming. They ask for the input again if it was not all stored.
+   */
   public String toGoOn(StateFolder folder) {
     Spool begun = spool;
-    // One that is kept may be of the last version of the list.
+    // With --update, a stored input may belong to the previous list.
     boolean kept = begun == null ? !update && JobFiles.keepWholeInput(folder) : begun.complete();
     if (canReadAgain() || kept) {
       return "Resume with: ";

@@ -12,7 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that the ledger keeps with the Job, as its spec. */
+/**
+ * The options for leases, retries and failure limits, which the ledger stores with the Job.
+ */
 public final class JobOptions {
   @Option(
       names = "--lease",

@@ -33,12 +33,16 @@ public final class PageOptions {
     return wanted || address != null;
   }
 
-  /** Refuses an address that is none, before anything is started. */
+  /**
+   * Refuses an invalid address before anything is started.
+   */
   void check() {
     InetSocketAddress unused = address();
   }
 
-  /** Serves it until it is closed, and says where. */
+  /**
+   * Starts serving the page, and prints its link.
+   */
   public PageServer serve(Watched watched, CliContext context) {
     PageServer server = PageServer.start(address(), key(context.env()), watched);
     context.say("watch it at " + server.link());
@@ -58,9 +62,11 @@ public final class PageOptions {
     return found;
   }
 
-  /** One for each person: an open page goes on with the next run, or the next coordinator. */
+  /**
+   * Returns the user's key for the page. It is reused, so that an open page keeps working with the next run or coordinator.
+   */
   private static String key(Map<String, String> env) {
-    // Not in the state folder itself: a volume's is another's, who alone may make it private.
+    // The key has a subfolder, because the state folder may be a volume that belongs to another user and cannot be made private.
     Path own = StateFolder.root(env).resolve("page");
     StateFolder folder = new StateFolder(new JobName("page"), own).create();
     if (folder.note("key").isEmpty()) {

@@ -46,7 +46,9 @@ public final class ParallelismOptions {
           "Fail the Job when more than N worker processes have failed. Crashes caused by an item do not count. Default: ${DEFAULT-VALUE}.")
   private int backoffLimit = JobSpec.DEFAULT_BACKOFF_LIMIT;
 
-  /** Not as Java has it, for which +1 is 1: for GNU parallel it is one more than processors. */
+  /**
+   * Parses a number without a plus sign. Java reads +1 as 1, while GNU parallel means one more than the processors.
+   */
   private static final class PlainNumber implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {

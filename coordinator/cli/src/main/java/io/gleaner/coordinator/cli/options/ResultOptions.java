@@ -91,14 +91,18 @@ public final class ResultOptions {
     }
   }
 
-  /** Both would write to it, each at a place of its own. */
+  /**
+   * Refuses a file that a standard stream is also redirected to, because the two writers would overwrite each other.
+   */
   private static void requireOwn(String option, @Nullable Path file, String stream) {
     require(
         file == null || !Files.isRegularFile(file) || !ItemOptions.isSame("/dev/" + stream, file),
         "%s needs a file of its own, but %s goes to %s too.".formatted(option, stream, file));
   }
 
-  /** The same where there are items: a table is replaced, but not while it is the input. */
+  /**
+   * Checks the options like {@link #check()}, and also refuses to replace the input file with the results.
+   */
   public void check(ItemOptions items) {
     check();
     require(
@@ -122,7 +126,9 @@ public final class ResultOptions {
     return results != null && ResultTable.isMeantBy(results);
   }
 
-  /** The shell's part of a line that resumes a run: its file gets what it has not. */
+  /**
+   * Returns the shell redirection to append to the command for resuming, if standard output goes to a file.
+   */
   public String redirection() {
     return Terminal.standardOutputFile()
         .filter(file -> toStandardOutput())
@@ -130,7 +136,9 @@ public final class ResultOptions {
         .orElse("");
   }
 
-  /** Opens where a run's results go: to its files, and once over all runs to a terminal. */
+  /**
+   * Opens the destinations of a run's results. A terminal is shown each result only once over all runs.
+   */
   public Results openForRun(ShownJob job) {
     Path log = job.files().results();
     if (resume != null && jobLog != null && !Files.exists(log) && !Files.exists(skipNote(job))) {
@@ -166,19 +174,25 @@ public final class ResultOptions {
     return skipped != null && skipped.count() > 0;
   }
 
-  /** The same for a Job that runs elsewhere. */
+  /**
+   * Opens the destinations of results for {@code fill --follow}, whose workers run elsewhere.
+   */
   public Results openForFill(ShownJob job) {
     Path log = log(job.files());
     return shown(log, job.files().openResults(log), job, false);
   }
 
-  /** The same to see all of them each time; another process may be collecting them. */
+  /**
+   * Opens the destinations for {@code results}, which shows all results each time. Another process may be collecting them.
+   */
   public Results openAgain(ShownJob job) {
     Path log = log(job.files());
     return shown(log, job.files().followResults(log), job, true);
   }
 
-  /** Of a Job that was not run here a file is the only copy: a pod may have no room for two. */
+  /**
+   * Returns the file that holds the log. For a Job that was not run here, that is the user's own file, because a pod may have no room for two copies.
+   */
   private Path log(JobFiles files) {
     return results == null || table() || Files.exists(files.results()) ? files.results() : results;
   }
@@ -240,10 +254,14 @@ public final class ResultOptions {
         : text;
   }
 
-  /** Whose results are to be shown, past what screen, and with which command line in the log. */
+  /**
+   * The Job whose results are shown, the screen that they share with the progress line, and each item's command for the job log.
+   */
   public record ShownJob(
       JobFiles files, CliContext context, Screen screen, Function<ItemResult, Bytes> command) {
-    /** One whose commands are not known here, and with nothing in the way of printing. */
+    /**
+     * Returns a Job whose commands are unknown here, and which has no progress line.
+     */
     public static ShownJob of(JobFiles files, CliContext context) {
       return new ShownJob(files, context, Screen.NONE, ItemResult::item);
     }

@@ -30,7 +30,9 @@ import java.util.Set;
 import java.util.function.Function;
 import picocli.CommandLine.Option;
 
-/** Options that say what runs for each item; they go on to the workers. */
+/**
+ * The options that say what runs for each item. They are passed on to the workers.
+ */
 public final class WorkOptions extends HandlerOptions {
   @Option(
       names = "--drain",
@@ -39,7 +41,9 @@ public final class WorkOptions extends HandlerOptions {
           "How long running items may take to finish when the run is interrupted. Default: 5s.")
   private Duration drain = Duration.ofSeconds(5);
 
-  /** Gives the items what stands behind the command, and the command their columns. */
+  /**
+   * Passes the words from the first {@code :::} on to the item options, and turns on columns if the items have them.
+   */
   public void fit(ItemOptions items) {
     List<String> words = super.decodedCommand();
     items.fitCommand(this);
@@ -99,7 +103,9 @@ public final class WorkOptions extends HandlerOptions {
     return settings(drain);
   }
 
-  /** The command line of an item as a person reads it, with its file's own name. */
+  /**
+   * Returns a function that formats an item's command line for display, with the final name of its output file.
+   */
   public Function<WorkItem, Bytes> lines() {
     CommandWords words = words();
     OutputSettings output = settings().output();
@@ -111,14 +117,16 @@ public final class WorkOptions extends HandlerOptions {
     };
   }
 
-  /** The command with its replacement strings; without words for a Java handler. */
+  /**
+   * Returns the command with its placeholders. It has no words for a Java handler.
+   */
   CommandWords words() {
     return settings().words(command());
   }
 
   public void print(ItemOptions items, CliContext context) {
     OutputStream out = new BufferedOutputStream(context.out());
-    // Also what came before a mistake in the input.
+    // The output is flushed even after an error in the input, so that the lines before it are printed.
     try (Closeable unused = out::flush;
         ItemCursor cursor = items.read(context, bytes -> {})) {
       Function<WorkItem, Bytes> lines = lines();
@@ -157,7 +165,9 @@ public final class WorkOptions extends HandlerOptions {
     }
   }
 
-  /** Checks a command that runs elsewhere, so all but whether its program exists. */
+  /**
+   * Checks a command that runs on other machines, without checking that its program exists.
+   */
   public void checkWords() {
     if (ImpliedShell.isCertain(decodedCommand())) {
       useShell();
@@ -203,7 +213,9 @@ public final class WorkOptions extends HandlerOptions {
             : Set.of());
   }
 
-  /** Warns of what is allowed but seldom meant. */
+  /**
+   * Warns of command lines that are valid but probably mistaken.
+   */
   public void warn(CliContext context, Set<String> options) {
     List<String> command = decodedCommand();
     if (!usesShell()) {

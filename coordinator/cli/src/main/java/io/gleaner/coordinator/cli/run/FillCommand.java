@@ -101,11 +101,11 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
         follow || (options.endListener() == null && !options.metrics.given()),
         "--on-end, --on-end-url and --metrics are for who stays until the end: add --follow.");
     items.check(context, first -> {});
-    Interruption interruption = Interruption.listen(context, LONGEST_STOP, this::farewell);
-    return interruption.overOrFarewell(() -> run(interruption)).code();
+    Interruption interruption = Interruption.listen(context, LONGEST_STOP, this::exitMessage);
+    return interruption.runWithExitMessage(() -> run(interruption)).code();
   }
 
-  private String farewell() {
+  private String exitMessage() {
     return "interrupted; what is published is kept%s. Resume with the same command and the same input."
         .formatted(follow ? ", and workers go on with it" : "");
   }
@@ -157,7 +157,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
     try (Results collected = results(run)) {
       FailureTally failures = run.failures(collected);
       JobRunner.End end = run.work(input, collected, workers, line -> {});
-      // Who read a part of the results and left had what he wanted, unless a signal ended him.
+      // A reader that closed the pipe early is no failure, unless a signal killed it.
       if (!end.job().view().isOver() || (!end.shown() && run.interruption.signalled())) {
         return run.interruption.code;
       }
@@ -167,11 +167,13 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
     }
   }
 
-  /** If there are results already, the ledger has lost the Job: then the new one must not stay. */
+  /**
+   * Opens the destinations of results. If they are refused, as when they hold an earlier Job's results, a Job that was just created is deleted again.
+   */
   private Results results(ForegroundRun run) {
     try {
       ResultOptions.ShownJob shown = ResultOptions.ShownJob.of(run.files, context);
-      // What was done must be known here for the next version of the list.
+      // The next --update needs this machine's own log of what was done.
       return options.items.update
           ? options.results.openForRun(shown)
           : options.results.openForFill(shown);

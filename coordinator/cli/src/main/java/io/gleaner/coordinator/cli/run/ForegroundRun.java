@@ -37,7 +37,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** One run in the foreground of a Job that is open, to its verdict. */
+/**
+ * Runs an open Job in the foreground: shows its progress and results, and works out the exit code.
+ */
 final class ForegroundRun {
   final JobSession session;
   final JobFiles files;
@@ -47,7 +49,9 @@ final class ForegroundRun {
   private final CliContext context;
   private final JobRun run;
 
-  /** Whether the Job has ended, and this was told. */
+  /**
+   * Whether the Job has ended and that has been reported.
+   */
   volatile boolean ended;
 
   ForegroundRun(FillOptions options, CliContext context, JobRun run, Interruption interruption) {
@@ -75,7 +79,7 @@ final class ForegroundRun {
       ExitCode code;
       if (before.ended()) {
         if (!options.items.typed()) {
-          // Whoever gives another input under this name must not be told that it is done.
+          // A user who gives a different input under this name must not be told that it is done.
           try (ItemSource input = open()) {
             filler(input).requireSameInput();
           }
@@ -151,8 +155,7 @@ final class ForegroundRun {
   }
 
   /**
-   * A reader in our pipeline may have died of the same Ctrl-C, with results in the pipe: a Job that
-   * has ended is then no success yet. {@code | head} has what it wanted.
+   * Returns the interruption's exit code instead of the verdict if results may have been lost in a pipe, whose reader died of the same Ctrl-C. A reader such as {@code head} that left by itself does not count.
    */
   private ExitCode unlessUnread(ExitCode verdict, boolean whole) {
     boolean missed =
@@ -162,13 +165,15 @@ final class ForegroundRun {
     return missed ? interruption.code : verdict;
   }
 
-  /** Tells of the Job's end, if it has come to one; returns the verdict, if that was told. */
+  /**
+   * Sends the {@code --on-end} notification if the Job has ended. Returns the verdict, or an error code if the notification failed.
+   */
   ExitCode tellEnd(ExitCode verdict, Supplier<String> again) {
     EndListener listener = options.endListener();
     if (listener == null || (verdict != ExitCode.COMPLETE && verdict != ExitCode.JOB_FAILED)) {
       return verdict;
     }
-    // A reader of the results who left when he had enough, as head does, has stopped the run too.
+    // A reader such as head that closes the pipe also requests a stop, which must not cancel the notification.
     boolean left = interruption.stop.requested() && !interruption.signalled();
     StopSignal stop = left ? new StopSignal() : interruption.stop;
     if (new EndNotice(listener, stop, this::say).tell(session)) {
@@ -177,11 +182,13 @@ final class ForegroundRun {
     if (interruption.signalled()) {
       return interruption.code;
     }
-    context.sayAsItIs("nobody has taken the end of the job. To tell it again: " + again.get());
+    context.sayVerbatim("nobody has taken the end of the job. To tell it again: " + again.get());
     return ExitCode.ERROR;
   }
 
-  /** Whether an error refuses this Job, of which nothing was done yet. */
+  /**
+   * Returns whether a usage error has hit a Job that this run created and in which no item has ended.
+   */
   boolean isRefused(GleanerException error) {
     if (error.kind() != ErrorKind.CONFIGURATION
         || !session.opened().created()
@@ -192,7 +199,9 @@ final class ForegroundRun {
     return job.done() + job.failed() == 0;
   }
 
-  /** Results and progress share a screen when both go to the terminal, be it through a pipe. */
+  /**
+   * Returns the screen that results share with the progress line if both reach the terminal, even through a pipe.
+   */
   private Screen screen() {
     if (!options.results.toStandardOutput() || !Terminal.isStandardError()) {
       return Screen.NONE;
@@ -226,7 +235,7 @@ final class ForegroundRun {
       say("gleaner dead-letters %s tells more. %s".formatted(session.job(), again));
     }
     long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
-    // That nothing of the list was left has been said.
+    // An update or --resume that left no items has already said so.
     if (end.total() != 0 || !(files.haveEarlier() || options.results.skipsItems())) {
       say(RunSummary.of(end, before.done() + before.failed(), millis));
     }

@@ -30,15 +30,15 @@ import java.time.Duration;
 import java.util.concurrent.FutureTask;
 
 /**
- * What {@code --update} does before a Job is opened: the one that is there makes room for the next
- * of its name, which has what is not done of the list. Killed at any point, the same command does
- * it again: what is done is known from the results, which one of the two always has.
+ * Opens a Job, and for {@code --update} first replaces the existing Job with one that has only the unfinished items of the new list. It can be repeated after a kill at any point, because the log of results always belongs to one of the two Jobs.
  */
 record ListUpdate(
     FillOptions options, JobServers servers, CliContext context, Interruption interruption) {
   private static final Duration LOOK = Duration.ofMillis(100);
 
-  /** Refuses what does not go with it in a run, as that the Job has no name. */
+  /**
+   * Refuses options of {@code run} that cannot be combined with {@code --update}.
+   */
   static void check(boolean named, boolean dryRun, WorkOptions work) {
     require(named, "--update goes by what was done under a name: add --job NAME.");
     OutputSettings output = work.settings().output();
@@ -87,13 +87,13 @@ record ListUpdate(
       session.lead(servers.files(session.uid()));
       JobFiles files = servers.files(session.uid()).prepare();
       if (options.items.typed() && Spool.hasEnd(files.items()) && !session.summary().ended()) {
-        // Its list was piped in, and is kept: the command that was printed goes on with it.
+        // The list was piped in and is stored, so this is the printed command for resuming.
         return false;
       }
       requireNoneFound(session);
       EndListener listener = options.endListener();
       if (listener != null && session.summary().ended()) {
-        // A run that was killed may not have told of its end.
+        // A run that was killed may not have sent its notification.
         var unused = new EndNotice(listener, interruption.stop, context::say).tell(session);
       }
       end(session, role.equals("fill"));
@@ -105,7 +105,9 @@ record ListUpdate(
     }
   }
 
-  /** What items have found and is not done would be lost: it is in no list. */
+  /**
+   * Refuses the update while items that other items added are unfinished. They are in no list, so they would be lost.
+   */
   private void requireNoneFound(JobSession session) {
     JobSummary seen = session.summary();
     require(
@@ -115,17 +117,21 @@ record ListUpdate(
             .formatted(servers.job()));
   }
 
-  /** An update that was killed between two Jobs is done once more: the list may have grown. */
+  /**
+   * Repeats an update that was killed between deleting one Job and creating the next, since the list may have changed.
+   */
   private void again(JobFiles files) {
     try (Results results = files.openResults(files.results())) {
       context.say(compare(files, results).sentence(true));
     }
   }
 
-  /** Sees to it that nothing more is done of the Job, whose workers may be others' business. */
+  /**
+   * Ends the Job and waits until no item runs. With {@code others}, its workers were started by someone else and must have stopped already.
+   */
   private void end(JobSession session, boolean others) {
     if (servers.own()) {
-      // Its workers have ended with its servers.
+      // The embedded servers were just started, so no earlier worker is alive.
       return;
     }
     JobSummary seen = session.summary();
@@ -155,7 +161,9 @@ record ListUpdate(
     }
   }
 
-  /** Of a pipe: that it brings nothing is all that shows here of a writer who has failed. */
+  /**
+   * Refuses an empty pipe if there are results. An empty pipe is the only sign that its writer has failed.
+   */
   private void checkEnd(long bytes, Results results) {
     interruption.checkEnd();
     require(
@@ -165,7 +173,9 @@ record ListUpdate(
             .formatted(servers.job()));
   }
 
-  /** On a thread of its own, as nothing interrupts a read from a terminal or a pipe. */
+  /**
+   * Compares the new list with the results. It runs on its own thread, because a read from a terminal or a pipe cannot be interrupted.
+   */
   private NextList.Difference compare(JobFiles files, Results results) {
     FutureTask<NextList.Difference> comparing =
         new FutureTask<>(

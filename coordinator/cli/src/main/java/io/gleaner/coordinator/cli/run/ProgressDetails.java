@@ -16,15 +16,19 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** What runs and what has failed, as {@code top} shows it, below a run's line of progress. */
+/**
+ * Shows the running and failed items below a run's progress line, as {@code top} does.
+ */
 record ProgressDetails(StopSignal over, Thread drawing) implements AutoCloseable {
   private static final Duration EVERY = Duration.ofSeconds(1);
   private static final int FEWEST_ROWS = 20;
   private static final int FEWEST_COLUMNS = 70;
 
-  /** Shows them until this is closed, on a terminal; the run has not begun to collect. */
+  /**
+   * Starts showing the details, or returns null without a terminal. Call it before collecting begins.
+   */
   static @Nullable ProgressDetails show(Progress progress, JobSession session, Results results) {
-    // Whoever reads our pipe would write over them.
+    // A program that reads standard output would print over the details.
     if (!progress.isOnTerminal() || Terminal.isStandardOutputPiped()) {
       return null;
     }
@@ -39,19 +43,19 @@ record ProgressDetails(StopSignal over, Thread drawing) implements AutoCloseable
           while (over.pause(pause)) {
             long began = System.nanoTime();
             progress.details(Terminal.isInForeground() ? lines(watch.look()) : List.of());
-            // Large items that have failed are dear to look at: a fifth of the time at most.
+            // Reading large failed items is slow, so at most a fifth of the time is spent on it.
             pause = EVERY.plusNanos(4 * (System.nanoTime() - began));
           }
         };
     Interruption.aroundCtrlZ(hide, () -> {});
-    // What is wrong with the ledger is told by the run.
+    // Errors of the ledger are reported by the run itself.
     return new ProgressDetails(over, Background.run("details", draw, error -> hide.run()));
   }
 
   private static List<String> lines(JobPicture picture) {
     Terminal.Window window = Terminal.window();
     boolean room = window.rows() >= FEWEST_ROWS && window.columns() >= FEWEST_COLUMNS;
-    // Until the input has ended, who types or writes it has the terminal too.
+    // Until the input has ended, the user or the program that writes it may be using the terminal.
     return room && picture.job().total() >= 0
         ? JobScreen.details(picture, window.rows() / 2)
         : List.of();

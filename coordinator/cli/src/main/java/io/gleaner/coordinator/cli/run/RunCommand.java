@@ -53,10 +53,12 @@ import picocli.CommandLine.Spec;
           + " SIGTERM."
     })
 public final class RunCommand extends CommonOptions implements Callable<Integer> {
-  /** A longer one, as with thousands of files behind :::, nobody reads or copies. */
+  /**
+   * The longest command for resuming that is printed. Longer ones, as with thousands of files after :::, are not useful.
+   */
   private static final int LONGEST_LINE = 4000;
 
-  private static final String TWIN =
+  private static final String UNFINISHED_RUN_NOTICE =
       "this runs all items anew, although job %1$s of the same command is unfinished. To go on with"
           + " that one instead, add --job %1$s; gleaner delete %1$s forgets it.";
 
@@ -86,11 +88,15 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
 
   private volatile @Nullable ForegroundRun opened;
 
-  /** Nothing of the Job is worth its folder. */
-  private volatile boolean vain;
+  /**
+   * True while the state folder holds nothing that a later run could resume.
+   */
+  private volatile boolean deleteFolderOnExit;
 
-  /** An earlier run has left the Job's folder. */
-  private volatile boolean known;
+  /**
+   * Whether an earlier run has left the Job's folder.
+   */
+  private volatile boolean folderExisted;
 
   @Override
   public Integer call() {
@@ -127,15 +133,15 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
 
   private int run(StateFolder folder, JobDescription description, WorkerBackend backend) {
     JobName name = folder.job();
-    known = folder.exists();
+    folderExisted = folder.exists();
 
-    // With configured servers nothing is in it, or another run's, before the Job is open.
-    vain = !known && endpoints().isEmpty();
+    // With configured servers, the folder is empty or another run's until the Job is open, so it is not deleted.
+    deleteFolderOnExit = !folderExisted && endpoints().isEmpty();
     Duration patience = description.handler().longestStop().plus(backend.stopOverhead());
-    Interruption interruption = Interruption.listen(context, patience, () -> farewell(folder));
+    Interruption interruption = Interruption.listen(context, patience, () -> exitMessage(folder));
     try {
       return interruption
-          .overOrFarewell(() -> connectAndRun(name, description, backend, interruption))
+          .runWithExitMessage(() -> connectAndRun(name, description, backend, interruption))
           .code();
     } catch (GleanerException e) {
       if (opened == null
@@ -143,12 +149,12 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
           || !(e.getCause() instanceof IOException)) {
         throw e;
       }
-      // A file could not be written: the Job is as sound as after an interrupt.
+      // A file could not be written. The Job can be resumed, as after an interruption.
       ExitCode code = context.tell(e, verbose);
-      context.sayAsItIs("what is done is kept. " + options.items.toGoOn(folder) + resume(name));
+      context.sayVerbatim("what is done is kept. " + options.items.toGoOn(folder) + resume(name));
       return code.code();
     } finally {
-      if (vain) {
+      if (deleteFolderOnExit) {
         EmbeddedServers.forget(folder);
       }
     }
@@ -169,11 +175,11 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       JobDescription description,
       WorkerBackend backend,
       Interruption interruption) {
-    // To begin anew under the name of a printed command would run everything a second time.
+    // Starting a new Job under a generated name would run all items a second time.
     require(
         job == null
             || !job.isUnchosen()
-            || known
+            || folderExisted
             || servers.summary("run", interruption.stop).isPresent(),
         "There is no job %s to resume: an unnamed one goes once it is complete. To run all items anew, leave --job out."
             .formatted(job));
@@ -187,18 +193,18 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       }
       LastSeen.remove(folder);
       opened = run;
-      vain = false;
+      deleteFolderOnExit = false;
       try {
         if (job == null && !parallel.resumes()) {
           new JobList(context.env(), endpoints())
               .unfinishedTwin(folder, arguments())
-              .ifPresent(twin -> context.say(TWIN.formatted(twin)));
+              .ifPresent(twin -> context.say(UNFINISHED_RUN_NOTICE.formatted(twin)));
         }
         ExitCode code = run.tellEnd(run.run(work.lines(), backend), () -> resume(servers.job()));
-        vain = code == ExitCode.COMPLETE && servers.job().isUnchosen() && !options.items.update;
+        deleteFolderOnExit = code == ExitCode.COMPLETE && servers.job().isUnchosen() && !options.items.update;
         return code;
       } catch (GleanerException e) {
-        vain = !interruption.came() && run.isRefused(e);
+        deleteFolderOnExit = !interruption.came() && run.isRefused(e);
         throw e;
       } finally {
         leave(open, folder);
@@ -206,29 +212,31 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     }
   }
 
-  /** Of a vain Job no trace stays; a broker that has gone by now changes nothing of the verdict. */
+  /**
+   * Deletes a Job that is not worth keeping, or else records its state. A failure to delete it does not change the exit code.
+   */
   private void leave(JobRun open, StateFolder folder) {
     try {
-      if (vain) {
+      if (deleteFolderOnExit) {
         open.delete();
         return;
       }
     } catch (GleanerException e) {
       context.say("%s Later, gleaner delete %s tidies up.".formatted(e.getMessage(), folder.job()));
-      vain = false;
+      deleteFolderOnExit = false;
     }
     LastSeen.write(folder, open.session());
   }
 
-  private String farewell(StateFolder folder) {
+  private String exitMessage(StateFolder folder) {
     ForegroundRun run = opened;
-    if (run == null && !known) {
+    if (run == null && !folderExisted) {
       return "interrupted before anything was begun.";
     }
     if (run != null && run.ended) {
-      // A complete run that nobody has named leaves nothing.
+      // A complete run without a name leaves nothing to resume.
       return "interrupted when the job had ended already."
-          + (vain
+          + (deleteFolderOnExit
               ? ""
               : " Who reads its results, or is told of its end, may have missed some. Resume"
                   + " with: "

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** What the page of a run shows, and what its buttons do. */
+/**
+ * Supplies the web page of a run, and performs the actions of its buttons.
+ */
 final class RunPage implements Watched, AutoCloseable {
   private final JobSession session;
   private final JobWatch watch;
@@ -23,11 +25,13 @@ final class RunPage implements Watched, AutoCloseable {
   private final PageServer server;
   private volatile boolean over;
 
-  /** Serves it until it is closed; the run, which its button can stop, has not begun to collect. */
+  /**
+   * Starts serving the page. Call it before collecting begins.
+   */
   RunPage(
       ForegroundRun run, Results results, ItemSource input, Function<Watched, PageServer> serve) {
     JobHistory history = new JobHistory();
-    // Those of earlier runs; from here on it hears of each as it is collected.
+    // The history gets the results of earlier runs first, and then each new one as it is collected.
     results.recall(history);
     results.tell(history);
     session = run.session;
@@ -70,7 +74,9 @@ final class RunPage implements Watched, AutoCloseable {
     return "";
   }
 
-  /** Lets those who watch see the end. */
+  /**
+   * Waits briefly until open browsers have seen the end, and stops serving.
+   */
   @Override
   public void close() {
     over = true;

@@ -16,13 +16,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The cluster that an applied Job's workers were left to, as later commands see it: options name
- * it, or the note that {@code apply} has left on this machine.
+ * The cluster that runs the workers of a Job from {@code apply --on kubernetes}. Later commands find it through their options, or through the note that {@code apply} left on this machine.
  */
 public final class AppliedCluster implements AutoCloseable {
   private static final Duration EVERY = Duration.ofSeconds(1);
 
-  /** Time to delete a Job and to apply it again. */
+  /**
+   * How long the Kubernetes Job may be missing, which leaves time to delete it and apply it again.
+   */
   private static final Duration ABSENT = Duration.ofMinutes(2);
 
   private final Cluster cluster;
@@ -35,7 +36,9 @@ public final class AppliedCluster implements AutoCloseable {
   private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
   private Instant next = Instant.MIN;
 
-  /** The workers of one Job; the clock never steps. */
+  /**
+   * Creates the view of one Job's workers. The clock must be monotonic.
+   */
   AppliedCluster(
       Cluster cluster, JobName job, String uid, Consumer<String> notices, InstantSource clock) {
     this.cluster = cluster;
@@ -56,8 +59,7 @@ public final class AppliedCluster implements AutoCloseable {
   }
 
   /**
-   * Why no worker will be started any more, as a reason of a Job's condition; empty while one may
-   * be. Throws if there is nobody who could start any. To be called as often as is convenient.
+   * Returns the reason why the cluster will start no more workers, or nothing while it may. Throws if the Kubernetes Job has been missing or stalled for too long. It asks the cluster at most once a second.
    */
   Optional<String> givenUp() {
     Instant now = clock.instant();

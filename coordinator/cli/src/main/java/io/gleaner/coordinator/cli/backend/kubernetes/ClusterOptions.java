@@ -85,7 +85,9 @@ public final class ClusterOptions {
         there -> new AppliedCluster(there, job, uid, context::say, JobRunner.steadyClock()));
   }
 
-  /** A session's workers; {@code lost} says why the Job will not end whoever keeps them running. */
+  /**
+   * Returns a pool that only watches workers which others keep running. {@code lost} returns a reason if the Job can never end, whoever runs its workers.
+   */
   public WorkerPool workers(
       JobServers servers, JobSession session, Function<JobSummary, Optional<String>> lost) {
     Optional<AppliedCluster> applied = applied(servers, session.uid());

@@ -20,8 +20,10 @@ import picocli.CommandLine.Option;
 
 /** Options that describe the pods in which workers run. */
 final class PodOptions {
-  /** More than a worker takes at most to give everything back when its time to drain is over. */
-  private static final Duration GIVING_BACK = Duration.ofSeconds(45);
+  /**
+   * Extra time for a stopping pod to return its items after the drain period has ended.
+   */
+  private static final Duration RELEASE_TIME = Duration.ofSeconds(45);
 
   @Option(
       names = "--image",
@@ -89,7 +91,9 @@ final class PodOptions {
     return own || ofPods || keep;
   }
 
-  /** The servers as the cluster sees them; they must be there before any pod is. */
+  /**
+   * Returns the servers' addresses as pods see them. Throws if no servers are configured.
+   */
   Endpoints servers(CommonOptions common) {
     Map<String, String> env = common.context.env();
     return PodEndpoints.inside(
@@ -113,7 +117,9 @@ final class PodOptions {
     return new ClusterJob.After(keep || ttl != null, ttl);
   }
 
-  /** Nobody stays to delete what was applied. The option goes before the manifest. */
+  /**
+   * Returns the clean-up rule for an applied Job, which is always kept. {@code --ttl} overrides the manifest's value.
+   */
   ClusterJob.After afterApplied(@Nullable Duration ofManifest) {
     return new ClusterJob.After(true, ttl != null ? ttl : ofManifest);
   }
@@ -122,7 +128,9 @@ final class PodOptions {
     return pod(image(), job.handler(), job.command().stream().map(PodOptions::text).toList(), null);
   }
 
-  /** What pods of an applied WorkQueueJob are: what its template says, but for the options. */
+  /**
+   * Describes the pods of an applied WorkQueueJob from its template. Command-line options override the template.
+   */
   WorkerPod pod(WorkQueueSpec spec, JsonNode template) {
     String inTemplate = template.at("/spec/containers/0/image").asText("");
     return pod(
@@ -143,14 +151,16 @@ final class PodOptions {
         pullSecret,
         cpu,
         memory,
-        // They do not share a folder with us.
+        // Pods share no folder with this process, so they send their output files back.
         handler.sendingOutput().workerOptions(),
         command,
-        handler.drain().plus(GIVING_BACK),
+        handler.drain().plus(RELEASE_TIME),
         template);
   }
 
-  /** A Job's spec is JSON, and so is all that goes into it. */
+  /**
+   * Converts a word of the command to text. Kubernetes objects are JSON, so it must be valid UTF-8.
+   */
   private static String text(Bytes word) {
     CommonOptions.require(
         word.isUtf8(),

@@ -27,12 +27,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker on a thread of this process: to start another Java machine would take longer than many a
- * Job. It lives as long as the run does, as a worker process would.
+ * A worker that runs on a thread of this process, which saves the start of a second JVM. It ends with the run, as a worker process would.
  */
 final class InProcessWorker implements StartedWorker {
   private static final int KILLED = 137;
-  private static final long LONGEST_GOODBYE_MILLIS = 500;
+  private static final long KILL_TIMEOUT_MILLIS = 500;
 
   private final WorkerRun run;
   private final Pipe said = Pipe.open();
@@ -73,15 +72,17 @@ final class InProcessWorker implements StartedWorker {
     stop(run.handling().drain().toMillis());
   }
 
-  /** Its commands are killed and their items given back, unless that takes long. */
+  /**
+   * Kills the running commands and returns their items, but waits only briefly for that.
+   */
   @Override
   public void kill() {
-    // As if the time to finish, and then to end, had passed.
+    // A negative drain time makes both the drain period and the grace period count as over.
     stop(-run.handling().grace().toMillis());
     try {
-      ended.get(LONGEST_GOODBYE_MILLIS, TimeUnit.MILLISECONDS);
+      ended.get(KILL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
-      // The ledger does not answer, or nobody reads what commands say.
+      // The worker is stuck, because the ledger does not answer or nothing reads its standard error.
       thread.interrupt();
     }
   }
