@@ -64,7 +64,7 @@ public final class Machine {
         ? List.of()
         : List.of(
             new Finding(
-                "only %s MiB are free in %s, and with none all waits"
+                "only %s MiB are free in %s, and Jobs pause when the disk is full"
                     .formatted(freeBytes >> 20, folder),
                 "make room, or set XDG_STATE_HOME to another disk"));
   }
@@ -82,7 +82,7 @@ public final class Machine {
         ? List.of()
         : List.of(
             new Finding(
-                "it has no archive of classes that fits, so that each start takes twice as long",
+                "there is no class archive for this Java, so each start takes twice as long",
                 "gleaner archive-classes"));
   }
 }

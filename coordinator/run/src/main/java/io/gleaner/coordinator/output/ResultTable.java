@@ -115,9 +115,9 @@ public final class ResultTable {
     } else if (!Files.isWritable(folder) || (there && !Files.isWritable(file))) {
       why = "permission denied";
     } else if (there && !Files.isRegularFile(file)) {
-      why = "it is no regular file";
+      why = "it is not a regular file";
     } else if (there && !isTable(file, separator)) {
-      why = "it exists, and is no table of results";
+      why = "it exists, and is not a table of results";
     }
     GleanerException.refuseIf(
         !why.isEmpty(),

@@ -114,7 +114,7 @@ public final class PageServer implements AutoCloseable {
         byte[] content = PackagedFile.text(PageServer.class, file).getBytes(StandardCharsets.UTF_8);
         send(exchange, 200, type + "; charset=utf-8", content);
       } else if (!isAllowed(exchange)) {
-        refuse(exchange, 401, "The key is missing or is another one's.");
+        refuse(exchange, 401, "The key is missing or wrong.");
       } else if (path.equals("/api/look")) {
         look(exchange);
       } else if (path.equals("/api/act") && exchange.getRequestMethod().equals("POST")) {
@@ -162,7 +162,7 @@ public final class PageServer implements AutoCloseable {
       boolean gone = action.equals("delete");
       answer(exchange, 200, JSON.createObjectNode().put("said", said).put("gone", gone));
     } catch (JsonProcessingException e) {
-      refuse(exchange, 400, "That is no wish of the page's.");
+      refuse(exchange, 400, "The request is not valid JSON.");
     } catch (GleanerException e) {
       refuse(exchange, 409, String.valueOf(e.getMessage()));
     }

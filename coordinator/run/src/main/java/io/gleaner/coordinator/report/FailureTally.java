@@ -49,7 +49,7 @@ public final class FailureTally implements Consumer<ItemResult> {
                   outcome.attempt(),
                   Texts.reason(error, errorTail.apply(outcome.index()))));
     } else if (count == NAMED + 1) {
-      say.accept("more items fail; from here on they are only counted.");
+      say.accept("more items have failed; further failures are only counted.");
     }
     String cause = OneLine.of(error, LONGEST_CAUSE);
     if (causes.size() < MAX_CAUSES || causes.containsKey(cause)) {

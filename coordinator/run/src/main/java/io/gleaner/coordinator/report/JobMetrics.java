@@ -29,17 +29,17 @@ public final class JobMetrics {
     return List.of(
         new MetricFamily<>(
             "gleaner_job_items_open",
-            "Items that have neither been done nor failed for good.",
+            "Items that are waiting or running.",
             job -> job.waiting() + job.running()),
         new MetricFamily<>(
             "gleaner_job_oldest_item_age_seconds",
-            "How long the item that is next has waited, as items start in their order.",
+            "How long the next item to start has been waiting.",
             job -> waiting.computeIfAbsent(job.uid(), first -> new WaitingTime()).seconds(job)),
         new MetricFamily<>(
             "gleaner_job_items_running", "Items that workers run now.", JobSummary::running),
         new MetricFamily<>(
             "gleaner_job_items",
-            "All items; missing as long as more may come.",
+            "The number of items; absent until the Job is sealed.",
             job -> job.total() < 0 ? Double.NaN : job.total()),
         new MetricFamily<>(
             "gleaner_job_items_done_total", "Items that are done.", JobSummary::done),
@@ -53,15 +53,15 @@ public final class JobMetrics {
             JobSummary::retries),
         new MetricFamily<>(
             "gleaner_job_workers",
-            "Workers that were heard of within a lease time.",
+            "Workers that have sent a heartbeat within the last lease.",
             job -> job.workers().stream().filter(job::isLive).count()),
         new MetricFamily<>(
             "gleaner_job_suspended",
-            "1 while it is suspended.",
+            "1 while the Job is suspended, else 0.",
             job -> job.view().suspended() ? 1 : 0),
         new MetricFamily<>(
             "gleaner_job_results_waiting_bytes",
-            "Output that waits to be collected; workers pause when it is too much.",
+            "Bytes of output waiting to be collected; workers pause above --max-waiting-results.",
             JobSummary::waitingResultBytes));
   }
 

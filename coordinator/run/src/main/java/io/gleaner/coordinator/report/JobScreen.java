@@ -157,7 +157,7 @@ public final class JobScreen {
               Texts.duration(item.millis()),
               (item.times() == 0 ? "" : String.format(Locale.ROOT, "%8.1f", item.times()))
                   + (item.slow() ? " slow" : "")
-                  + (row.worker().silent() ? " not heard of" : "")));
+                  + (row.worker().silent() ? " not responding" : "")));
     }
     return lines;
   }
@@ -176,7 +176,7 @@ public final class JobScreen {
       lines.add("%6s  %4s  %s".formatted(Texts.number(group.count()), code, group.lastLine()));
     }
     if (!lines.isEmpty()) {
-      lines.add(0, "FAILED  EXIT  LAST LINE OF THE LAST ONE");
+      lines.add(0, "FAILED  EXIT  LATEST ERROR");
     }
     return lines;
   }

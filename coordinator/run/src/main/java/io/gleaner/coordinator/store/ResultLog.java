@@ -160,7 +160,7 @@ public final class ResultLog implements ResultSink {
     } else if (rest.isTorn(ResultLine.BEGINNING)) {
       opened.truncate(end);
     } else {
-      throw refused("line " + (lines + 1) + " of it is no result of Gleaner's.");
+      throw refused("line " + (lines + 1) + " is not a result line.");
     }
   }
 
@@ -223,7 +223,7 @@ public final class ResultLog implements ResultSink {
     ResultLine line = ResultLine.parse(reader.line());
     lines++;
     if (line == null && UnnumberedResults.uidOf(reader.line()).isEmpty()) {
-      throw refused("line " + lines + " of it is no result of Gleaner's.");
+      throw refused("line " + lines + " is not a result line.");
     }
     if (line == null || !line.uid().equals(earlier.uid())) {
       throw refused("it has the results of another job (line " + lines + ").");

@@ -42,7 +42,7 @@ async function look() {
     }
     seen = Date.now();
     $('actions').inert = false;
-    say(answer.last ? 'This run has ended, and this is its last picture.' : '');
+    say(answer.last ? 'This run has ended, and this is its final state.' : '');
   } catch (e) {
     if (turn !== turns) return;
     pause = 2000;

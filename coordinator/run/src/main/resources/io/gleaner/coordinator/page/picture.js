@@ -103,13 +103,13 @@ function showNow(p) {
 function forecast(p, open) {
   const strong = text => element('strong', {textContent: text});
   const slow = p.workers.flatMap(w => w.items).filter(item => item.slow).length;
-  if (p.status === 'Failed') return [p.failed ? `${items(p.failed)} failed` : `It has failed: ${p.reason}`];
-  if (p.over) return [p.elapsed === null ? 'It has ended' : `in ${duration(p.elapsed)}`];
+  if (p.status === 'Failed') return [p.failed ? `${items(p.failed)} failed` : `The Job has failed: ${p.reason}`];
+  if (p.over) return [p.elapsed === null ? 'The Job has ended' : `in ${duration(p.elapsed)}`];
   if (p.status === 'Suspended') return ['Suspended: nothing runs until it is resumed'];
-  if (p.paused) return [`Nothing starts for ${about(p.paused)}, as an exit code has asked for`];
+  if (p.paused) return [`Paused for ${about(p.paused)} by an --on-exit rule`];
   if (p.left !== null) return ['about ', strong(about(p.left)), ' left, done at ', strong(clock(p.now + p.left, p.left))];
   if (slow && open !== null && open <= slow) return [`Waiting for ${items(slow)} that run${slow === 1 ? 's' : ''} unusually long`];
-  return [p.running ? 'No forecast yet' : p.workers.length ? 'Nothing runs now' : 'No worker is there yet'];
+  return [p.running ? 'No time estimate yet' : p.workers.length ? 'No item is running' : 'No worker has started yet'];
 }
 
 const ending = code => code === -1 ? 'ended with its worker' : 'exit ' + code;
@@ -146,11 +146,11 @@ function showWorkers({workers}) {
   const rows = workers.flatMap(worker => (worker.items.length ? worker.items : [null]).map((item, i) => ({worker, item, first: i === 0})));
   $('workers').replaceChildren(...rows.map(({worker, item, first}) => element('tr', {className: worker.silent ? 'silent' : item && item.slow ? 'slow' : ''},
     element('td', {textContent: first ? names.get(worker.id) : '', title: `${worker.id} on ${worker.host}, process ${worker.pid}`}),
-    element('td', {textContent: item ? itemName(item.index, item.count) + (item.name && ' ' + item.name) + (item.backup ? ', backup' : item.attempt > 1 ? `, attempt ${item.attempt}` : '') : worker.silent ? 'not heard of' : worker.state}),
+    element('td', {textContent: item ? itemName(item.index, item.count) + (item.name && ' ' + item.name) + (item.backup ? ', backup' : item.attempt > 1 ? `, attempt ${item.attempt}` : '') : worker.silent ? 'not responding' : worker.state}),
     element('td', {textContent: item ? duration(item.millis) : ''}),
     element('td', {textContent: item && item.times >= 1.5 ? digits(item.times) + ' × median' : ''}))));
   if (!rows.length) {
-    $('workers').append(element('tr', {}, element('td', {className: 'none', colSpan: 4, textContent: 'No worker is there.'})));
+    $('workers').append(element('tr', {}, element('td', {className: 'none', colSpan: 4, textContent: 'There are no workers.'})));
   }
 }
 
@@ -163,7 +163,7 @@ function draw() {
 }
 
 const WRONG = ['failed', 'lost', 'retried', 'outrun'];
-const SAID = {failed: 'failed for good', lost: 'worker lost, taken over', retried: 'failed, tried again', outrun: 'outrun by a backup'};
+const SAID = {failed: 'failed for good', lost: 'worker lost, taken over', retried: 'failed, tried again', outrun: 'finished first by a backup attempt'};
 
 /** A block as it is sent: the last fields only where they say something. */
 function block([from, length, index, done = 1, busy = length, retried = 0, failed = 0, lost = 0, outrun = 0, running = 0]) {
@@ -237,7 +237,7 @@ function read(lane, i) {
   const wrong = WRONG.filter(kind => b[kind]).map(kind => (many ? b[kind] + ' ' : '') + SAID[kind]);
   $('reading').textContent = [
     names.get(lane.worker), b.running ? itemName(b.index, b.done) : many ? items(b.done + b.failed) + (wrong.length ? ', last #' + (b.index + 1) : '') : itemName(b.index, 1),
-    `${clock(drawn.from + b.from)}, ${duration(b.to - b.from)}`, b.running ? 'runs now' : wrong.join(', ') || 'done'].join(' · ');
+    `${clock(drawn.from + b.from)}, ${duration(b.to - b.from)}`, b.running ? 'running' : wrong.join(', ') || 'done'].join(' · ');
 }
 
 let place = {lane: 0, block: -1};

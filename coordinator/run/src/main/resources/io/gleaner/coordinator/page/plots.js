@@ -143,6 +143,6 @@ function durationsView({count, median, p95, longest, spans}) {
     data: [heights.map((_, i) => i + 0.5), heights],
     x: [0, heights.length], y: [0, most], tick: i => i in bounds ? duration(bounds[i]) : '', widest: duration(bounds.at(-1)),
     reading: i => i in spans ? `${duration(bounds[i])} to ${duration(bounds[i + 1])} · ${items(spans[i].count)}` : '',
-    marks: [[place(median), 'half up to ' + duration(median)], ...count >= 20 ? [[place(p95), '95 % up to ' + duration(p95)]] : []],
-    summary: `Half of ${items(count)} took up to ${duration(median)}, 95 % up to ${duration(p95)}, the longest ${duration(longest)}.`};
+    marks: [[place(median), 'median ' + duration(median)], ...count >= 20 ? [[place(p95), '95th percentile ' + duration(p95)]] : []],
+    summary: `Durations of ${items(count)}: median ${duration(median)}, 95th percentile ${duration(p95)}, longest ${duration(longest)}.`};
 }

@@ -253,7 +253,7 @@ class ResultTableTest {
     assertThatThrownBy(() -> ResultTable.check(file))
         .isInstanceOfSatisfying(
             GleanerException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.CONFIGURATION))
-        .hasMessageContaining("is no table of results")
+        .hasMessageContaining("is not a table of results")
         .hasMessageContaining("--results");
     // It may have come while the Job ran.
     assertThatThrownBy(() -> write(file, done(0, "a", "")))
@@ -265,7 +265,7 @@ class ResultTableTest {
   void aPlaceWhereNoTableCanBeIsRefused() {
     assertThatThrownBy(() -> ResultTable.check(folder.resolve("none/out.csv")))
         .hasMessageContaining("there is no folder " + folder.resolve("none"));
-    assertThatThrownBy(() -> ResultTable.check(folder)).hasMessageContaining("no regular file");
+    assertThatThrownBy(() -> ResultTable.check(folder)).hasMessageContaining("not a regular file");
   }
 
   private static ItemResult done(long index, String item, String output) {

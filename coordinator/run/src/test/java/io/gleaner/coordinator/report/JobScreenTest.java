@@ -38,7 +38,7 @@ class JobScreenTest {
             "w1      2 b.png         1               2.0 s",
             "w2      3               1               1.0 s",
             "",
-            "FAILED  EXIT  LAST LINE OF THE LAST ONE",
+            "FAILED  EXIT  LATEST ERROR",
             "     2     1  no such file",
             "",
             KEYS);

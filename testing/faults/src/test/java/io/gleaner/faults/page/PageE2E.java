@@ -133,7 +133,7 @@ class PageE2E {
         .matches(".+s to .+s · \\d+ items?");
     assertThat(browser.evaluate("document.querySelectorAll('.uplot').length").asInt()).isEqualTo(2);
     assertThat(browser.evaluate("$('course').ariaLabel").asText()).contains("of 400 items ended");
-    assertThat(browser.evaluate("$('durations').ariaLabel").asText()).startsWith("Half of ");
+    assertThat(browser.evaluate("$('durations').ariaLabel").asText()).startsWith("Durations of ");
   }
 
   private static void plotsShowOneItemAndNone(Browser browser) {
