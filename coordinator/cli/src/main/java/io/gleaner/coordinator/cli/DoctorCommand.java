@@ -46,14 +46,10 @@ import picocli.CommandLine.Option;
     },
     footer = "  gleaner doctor")
 final class DoctorCommand extends CommonOptions implements Callable<Integer> {
-  /**
-   * Matches the progress lines of a healthy run.
-   */
+  /** Matches the progress lines of a healthy run. */
   private static final Pattern PROGRESS = Pattern.compile("\\d (of \\d+ )?done ");
 
-  /**
-   * How long the trial run of one item may take.
-   */
+  /** How long the trial run of one item may take. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @Option(
@@ -63,9 +59,7 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
           "URL of RabbitMQ's management plugin, used to check queue policies. Default: port 15672 on the broker's host.")
   private @Nullable URI management;
 
-  /**
-   * A new Job name for the trial run.
-   */
+  /** A new Job name for the trial run. */
   private final JobName job = new JobName("doctor-" + UUID.randomUUID().toString().substring(0, 8));
 
   private int wrong;
@@ -112,9 +106,7 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
     }
   }
 
-  /**
-   * Returns the temporary state folder that is used during the checks.
-   */
+  /** Returns the temporary state folder that is used during the checks. */
   private StateFolder folder() {
     return new StateFolder(job, StateFolder.root(context.env()).resolve(job.value()));
   }

@@ -42,7 +42,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The top-level {@code gleaner} command, and those subcommands that are too short for a class of their own.
+ * The top-level {@code gleaner} command, and those subcommands that are too short for a class of
+ * their own.
  */
 @Command(
     name = "gleaner",
@@ -72,7 +73,8 @@ final class GleanerCommand {
   }
 
   /**
-   * Lists {@code worker} in the help. The launcher script starts the worker program without calling this.
+   * Lists {@code worker} in the help. The launcher script starts the worker program without calling
+   * this.
    */
   @Command(
       name = "worker",
@@ -92,7 +94,8 @@ final class GleanerCommand {
       @Option(
               names = "--total",
               paramLabel = "N",
-              description = "Expected number of items. Sealing fails if the Job has a different number. Default: the number published so far.")
+              description =
+                  "Expected number of items. Sealing fails if the Job has a different number. Default: the number published so far.")
           @Nullable Long total) {
     common.locator().use(job, servers -> seal(servers, total));
   }
@@ -182,7 +185,8 @@ final class GleanerCommand {
 
   @Command(
       name = "suspend",
-      description = "Stop a Job's workers until it is resumed, or stop a CronJob from starting new Jobs.",
+      description =
+          "Stop a Job's workers until it is resumed, or stop a CronJob from starting new Jobs.",
       footer = {"  gleaner suspend thumbs", "  gleaner suspend job/pi"})
   void suspend(@Mixin Suspension suspension) {
     suspension.set(true);
@@ -233,9 +237,7 @@ final class GleanerCommand {
     command.run();
   }
 
-  /**
-   * The arguments of {@code suspend} and {@code resume}: applied objects, or the Job of a run.
-   */
+  /** The arguments of {@code suspend} and {@code resume}: applied objects, or the Job of a run. */
   static final class Suspension extends CommonOptions {
     @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
@@ -276,7 +278,9 @@ final class GleanerCommand {
     }
 
     /**
-     * Suspends or resumes a Job in its ledger, where all its workers see it. A cluster's Job is suspended first and resumed last, because the cluster would otherwise replace the pods that exit on seeing the suspension.
+     * Suspends or resumes a Job in its ledger, where all its workers see it. A cluster's Job is
+     * suspended first and resumed last, because the cluster would otherwise replace the pods that
+     * exit on seeing the suspension.
      */
     private void job(JobServers servers, boolean suspended, String word) {
       try (JobSession session = servers.attach(word)) {
@@ -296,7 +300,8 @@ final class GleanerCommand {
           applied.ifPresent(AppliedCluster::close);
         }
         if (!suspended) {
-          // This is checked last, because the Job may have ended while it was suspended, and the cluster must be resumed anyway.
+          // This is checked last, because the Job may have ended while it was suspended, and the
+          // cluster must be resumed anyway.
           requireActive(session.summary(), "resume");
         }
       }

@@ -44,9 +44,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/**
- * The entry point of all {@code gleaner} commands except {@code worker}.
- */
+/** The entry point of all {@code gleaner} commands except {@code worker}. */
 public final class GleanerMain {
   private static final List<String> COMMANDS =
       List.of(
@@ -79,7 +77,8 @@ public final class GleanerMain {
   }
 
   /**
-   * Builds the command-line parser. If {@code first} names a subcommand, only that one is added, because adding all is slow.
+   * Builds the command-line parser. If {@code first} names a subcommand, only that one is added,
+   * because adding all is slow.
    */
   public static CommandLine commandLine(CliContext context, String first) {
     GleanerCommand root = new GleanerCommand(context);
@@ -98,7 +97,8 @@ public final class GleanerMain {
           options.context = context;
         }
       }
-      // As with parallel and xargs, the words after the command's name or after ::: are not parsed as options.
+      // As with parallel and xargs, the words after the command's name or after ::: are not parsed
+      // as options.
       boolean ofItems = Set.of("run", "fill").contains(command.getCommandName());
       command.setStopAtPositional(ofItems);
       UsageMessageSpec usage = command.getCommandSpec().usageMessage().abbreviateSynopsis(ofItems);
@@ -108,7 +108,8 @@ public final class GleanerMain {
       usage.footerHeading(
           List.of("", "%nExample:%n", "%nExamples:%n").get(Math.min(2, usage.footer().length)));
     }
-    // These settings reach only the subcommands that were added before. Argument files are off because an item may begin with @.
+    // These settings reach only the subcommands that were added before. Argument files are off
+    // because an item may begin with @.
     return line.registerConverter(JobName.class, text -> Converters.read(text, JobName::new))
         .registerConverter(KeyColumn.class, KeyColumn::new)
         .registerConverter(Duration.class, new Converters.OfDuration())
@@ -160,9 +161,7 @@ public final class GleanerMain {
     return ExitCode.USAGE.code();
   }
 
-  /**
-   * Suggests the options that begin with the given text, or else one with a similar spelling.
-   */
+  /** Suggests the options that begin with the given text, or else one with a similar spelling. */
   private static String nearestOption(String given, ParameterException e) {
     String name = given.replaceFirst("=.*", "");
     List<String> known =

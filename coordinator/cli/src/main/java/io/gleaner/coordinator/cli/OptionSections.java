@@ -25,7 +25,20 @@ import picocli.CommandLine.Model.OptionSpec;
 /** Groups the options in the help of {@code run} and {@code fill} by task, common ones first. */
 final class OptionSections {
   /** The options that most runs use, in the order in which the help lists them. */
-  private static final List<String> COMMON = List.of("--parallelism", "--items", "--null", "--job", "--shell", "--keep-order", "--tag", "--results", "--max-attempts", "--item-timeout", "--dry-run", "--ui");
+  private static final List<String> COMMON =
+      List.of(
+          "--parallelism",
+          "--items",
+          "--null",
+          "--job",
+          "--shell",
+          "--keep-order",
+          "--tag",
+          "--results",
+          "--max-attempts",
+          "--item-timeout",
+          "--dry-run",
+          "--ui");
 
   private final Help help;
   private final List<OptionSpec> remaining;
@@ -60,7 +73,11 @@ final class OptionSections {
   }
 
   private String takeCommon() {
-    List<OptionSpec> common = COMMON.stream().flatMap(name -> remaining.stream().filter(option -> List.of(option.names()).contains(name))).toList();
+    List<OptionSpec> common =
+        COMMON.stream()
+            .flatMap(
+                name -> remaining.stream().filter(option -> List.of(option.names()).contains(name)))
+            .toList();
     remaining.removeAll(common);
     return list("Common options", common);
   }

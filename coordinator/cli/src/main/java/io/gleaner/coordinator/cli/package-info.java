@@ -1,5 +1,6 @@
 /**
- * The {@code gleaner} commands, except for the worker. Usage errors are thrown as a {@link io.gleaner.failure.GleanerException} of the configuration kind.
+ * The {@code gleaner} commands, except for the worker. Usage errors are thrown as a {@link
+ * io.gleaner.failure.GleanerException} of the configuration kind.
  */
 @NullMarked
 package io.gleaner.coordinator.cli;

@@ -10,9 +10,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Checks that this machine has the limits, disk space and class archive that Gleaner needs.
- */
+/** Checks that this machine has the limits, disk space and class archive that Gleaner needs. */
 public final class Machine {
   private static final long FEW = 1_024;
   private static final long LITTLE_ROOM_BYTES = 1L << 30;
@@ -20,7 +18,8 @@ public final class Machine {
   private Machine() {}
 
   /**
-   * Reports low limits on open files and processes. Reports nothing if the system does not show its limits.
+   * Reports low limits on open files and processes. Reports nothing if the system does not show its
+   * limits.
    */
   public static List<Finding> limits() {
     try {
@@ -48,9 +47,7 @@ public final class Machine {
                     "ulimit -%s 4096, or more in /etc/security/limits.conf".formatted(option)));
   }
 
-  /**
-   * Reports if an existing folder has little free space.
-   */
+  /** Reports if an existing folder has little free space. */
   public static List<Finding> room(Path folder) {
     try {
       return room(folder, Files.getFileStore(folder).getUsableSpace());
@@ -69,9 +66,7 @@ public final class Machine {
                 "make room, or set XDG_STATE_HOME to another disk"));
   }
 
-  /**
-   * Reports if this JVM starts without a class data sharing archive.
-   */
+  /** Reports if this JVM starts without a class data sharing archive. */
   public static List<Finding> java(Map<String, String> env) {
     Path home = Path.of(env.getOrDefault(WorkerProgram.HOME_VARIABLE, ""));
     boolean made =

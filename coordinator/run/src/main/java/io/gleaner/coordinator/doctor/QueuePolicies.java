@@ -20,12 +20,11 @@ import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the policies of a RabbitMQ from its management plugin, since AMQP does not expose them. The user needs the tag policymaker or administrator.
+ * Reads the policies of a RabbitMQ from its management plugin, since AMQP does not expose them. The
+ * user needs the tag policymaker or administrator.
  */
 public final class QueuePolicies {
-  /**
-   * The settings that always remove items from a queue.
-   */
+  /** The settings that always remove items from a queue. */
   private static final List<String> LOSING = List.of("message-ttl", "expires", "delivery-limit");
 
   /**
@@ -33,9 +32,7 @@ public final class QueuePolicies {
    */
   private static final List<String> LENGTH_LIMITS = List.of("max-length", "max-length-bytes");
 
-  /**
-   * The values of {@code apply-to} that do not cover Gleaner's quorum queues.
-   */
+  /** The values of {@code apply-to} that do not cover Gleaner's quorum queues. */
   private static final Set<String> OTHERS = Set.of("exchanges", "classic_queues", "streams");
 
   private static final int TIMEOUT_MILLIS = 5_000;
@@ -46,7 +43,8 @@ public final class QueuePolicies {
   private final URI management;
 
   /**
-   * Creates a client without connecting. If {@code management} is null, the plugin's default port is used.
+   * Creates a client without connecting. If {@code management} is null, the plugin's default port
+   * is used.
    */
   public QueuePolicies(URI broker, @Nullable URI management) {
     this.broker = broker;
@@ -73,9 +71,7 @@ public final class QueuePolicies {
    */
   public record Effects(List<Finding> problems, List<String> limits) {}
 
-  /**
-   * Asks the plugin which policies apply to a queue. Throws if it does not answer.
-   */
+  /** Asks the plugin which policies apply to a queue. Throws if it does not answer. */
   public Effects effectsOn(String queue) throws IOException {
     return effects(
         queue, ask("policies"), ask("operator-policies"), Authority.decoded(virtualHost));
@@ -149,9 +145,7 @@ public final class QueuePolicies {
     return policy.path("definition").path(name);
   }
 
-  /**
-   * Returns the policy that applies to a queue: the matching one with the highest priority.
-   */
+  /** Returns the policy that applies to a queue: the matching one with the highest priority. */
   private static JsonNode applying(String queue, JsonNode policies) {
     return policies
         .valueStream()

@@ -1,6 +1,4 @@
-/**
- * Checks a machine and its servers for settings that harm Jobs, and says what to change.
- */
+/** Checks a machine and its servers for settings that harm Jobs, and says what to change. */
 @NullMarked
 package io.gleaner.coordinator.doctor;
 

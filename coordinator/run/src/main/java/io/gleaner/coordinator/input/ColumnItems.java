@@ -44,7 +44,7 @@ final class ColumnItems implements ItemCursor {
       return pattern;
     } catch (PatternSyntaxException e) {
       throw GleanerException.configuration(
-          "--colsep '%s' is no regular expression: %s."
+          "--colsep '%s' is not a regular expression: %s."
               .formatted(expression, e.getDescription().toLowerCase(Locale.ROOT)));
     }
   }

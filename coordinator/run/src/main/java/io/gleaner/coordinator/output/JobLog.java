@@ -33,9 +33,7 @@ final class JobLog implements ResultSink {
 
   private static final Pattern LINE = Pattern.compile("[0-9]+\t[^\t]+\t[0-9]+\\.[0-9]{3}\t");
 
-  /**
-   * A prefix that no line has.
-   */
+  /** A prefix that no line has. */
   private static final String NOTHING = "\0";
 
   private final AppendChannel lines;
@@ -43,23 +41,18 @@ final class JobLog implements ResultSink {
   private final boolean parallelExitValues;
 
   /**
-   * Whether a line of this Job has been found. Without one, the log belongs to another Job and is replaced.
+   * Whether a line of this Job has been found. Without one, the log belongs to another Job and is
+   * replaced.
    */
   private boolean ours;
 
-  /**
-   * The reader of the lines that earlier runs wrote, or null once all are read.
-   */
+  /** The reader of the lines that earlier runs wrote, or null once all are read. */
   private @Nullable LineReader earlier;
 
-  /**
-   * The leading columns of all existing lines, if {@link #keepAll} was called.
-   */
+  /** The leading columns of all existing lines, if {@link #keepAll} was called. */
   private @Nullable Set<String> listed;
 
-  /**
-   * Opens or creates a job log. Call {@link #goOn} or {@link #keepAll} next.
-   */
+  /** Opens or creates a job log. Call {@link #goOn} or {@link #keepAll} next. */
   JobLog(Path file, Function<ItemResult, Bytes> commands, boolean parallelExitValues) {
     this.lines = new AppendChannel(file);
     this.commands = commands;
@@ -68,7 +61,9 @@ final class JobLog implements ResultSink {
   }
 
   /**
-   * Continues after the lines of earlier runs. Throws a configuration error if the file is not a job log, or was edited.
+   * Continues after the lines of earlier runs. Throws a configuration error if the file is not a
+   * job log, or was edited.
+   *
    * @param outcomes passes all of the Job's results so far to this log
    */
   void goOn(Runnable outcomes) {
@@ -111,7 +106,8 @@ final class JobLog implements ResultSink {
   }
 
   /**
-   * Returns whether an earlier run wrote the next line, and checks that the line has the expected prefix.
+   * Returns whether an earlier run wrote the next line, and checks that the line has the expected
+   * prefix.
    */
   private boolean isThere(String beginning) {
     LineReader found = earlier;
@@ -153,9 +149,7 @@ final class JobLog implements ResultSink {
     return Bytes.latin1(Bytes.utf8(identity(outcome) + figures).latin1() + text + "\n").array();
   }
 
-  /**
-   * Returns the leading columns of a result's line, which are unique to that result.
-   */
+  /** Returns the leading columns of a result's line, which are unique to that result. */
   static String identity(ItemResult outcome) {
     String runtime = seconds(outcome.durationMillis());
     String padded = " ".repeat(Math.max(0, 10 - runtime.length())) + runtime;

@@ -22,13 +22,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which of a Job's results standard output already has, in a small note in the state folder. Not thread-safe.
- * <p>For a terminal, a result counts as shown once any terminal has shown it. For a file behind {@code >} or {@code >>}, the note records the file's length and a checksum before and after each write. From these the next run can tell whether the shell has emptied the file, and how much a killed run wrote. Other writers may share the file, as with {@code >out 2>&1}. Nothing is recorded for a pipe, which has a new reader each time.
+ * Records which of a Job's results standard output already has, in a small note in the state
+ * folder. Not thread-safe.
+ *
+ * <p>For a terminal, a result counts as shown once any terminal has shown it. For a file behind
+ * {@code >} or {@code >>}, the note records the file's length and a checksum before and after each
+ * write. From these the next run can tell whether the shell has emptied the file, and how much a
+ * killed run wrote. Other writers may share the file, as with {@code >out 2>&1}. Nothing is
+ * recorded for a pipe, which has a new reader each time.
  */
 public final class OutputPlace implements AutoCloseable {
-  /**
-   * A destination for which nothing is recorded, such as a pipe.
-   */
+  /** A destination for which nothing is recorded, such as a pipe. */
   public static final OutputPlace UNKNOWN = new OutputPlace();
 
   private static final int NOTE_BYTES = 6 * Long.BYTES;
@@ -41,7 +45,8 @@ public final class OutputPlace implements AutoCloseable {
   private Shown shown = Shown.NOTHING;
 
   /**
-   * The offset up to which the file matches what a killed run was writing, or -1 if there is nothing to compare.
+   * The offset up to which the file matches what a killed run was writing, or -1 if there is
+   * nothing to compare.
    */
   private long compared = -1;
 
@@ -83,6 +88,7 @@ public final class OutputPlace implements AutoCloseable {
 
   /**
    * Returns the record for this process's standard output.
+   *
    * @param notes gives the path of the note with a given name
    * @param again whether a terminal should show results that it has shown before
    */
@@ -107,15 +113,14 @@ public final class OutputPlace implements AutoCloseable {
   }
 
   /**
-   * Returns the record for a file that standard output is redirected to. It is read at {@code path} and written through {@code writer}.
+   * Returns the record for a file that standard output is redirected to. It is read at {@code path}
+   * and written through {@code writer}.
    */
   static OutputPlace file(Path path, FileChannel writer, Path note) throws IOException {
     return new OutputPlace(note, FileChannel.open(path, StandardOpenOption.READ), writer);
   }
 
-  /**
-   * Returns whether the destination is a non-empty file that is not known to hold any results.
-   */
+  /** Returns whether the destination is a non-empty file that is not known to hold any results. */
   public boolean hasOther() {
     return length > 0 && compared < 0 && shown.equals(Shown.NOTHING);
   }
@@ -125,7 +130,8 @@ public final class OutputPlace implements AutoCloseable {
   }
 
   /**
-   * Records that this output is about to be written. Returns how many of its bytes a killed run has already written.
+   * Records that this output is about to be written. Returns how many of its bytes a killed run has
+   * already written.
    */
   int begin(byte[] output) {
     if (file == null) {
@@ -149,7 +155,8 @@ public final class OutputPlace implements AutoCloseable {
   }
 
   /**
-   * Returns how many leading bytes of the output the file already has at the offset {@link #compared}.
+   * Returns how many leading bytes of the output the file already has at the offset {@link
+   * #compared}.
    */
   private int common(FileChannel place, byte[] output) throws IOException {
     byte[] found = Channels.newInputStream(place.position(compared)).readNBytes(output.length);
@@ -172,7 +179,8 @@ public final class OutputPlace implements AutoCloseable {
     writing = false;
     try {
       look();
-      // The note is written now, because a later run with another order or with tags could not recognize the last output.
+      // The note is written now, because a later run with another order or with tags could not
+      // recognize the last output.
       if (file == null || isAllKnown(file)) {
         write();
       }
@@ -182,14 +190,17 @@ public final class OutputPlace implements AutoCloseable {
   }
 
   /**
-   * Returns false after an incomplete write, and until all of a killed run's output has been compared.
+   * Returns false after an incomplete write, and until all of a killed run's output has been
+   * compared.
    */
   private boolean isAllKnown(FileChannel place) throws IOException {
     return !writing && (compared < 0 || compared == place.size());
   }
 
   /**
-   * Returns whether the file still ends with what was written last. With {@code >>} writing continues regardless, since logs are rotated that way. With {@code >} it would leave a gap of zeros, so this throws and the next run writes everything.
+   * Returns whether the file still ends with what was written last. With {@code >>} writing
+   * continues regardless, since logs are rotated that way. With {@code >} it would leave a gap of
+   * zeros, so this throws and the next run writes everything.
    */
   private boolean look() throws IOException {
     if (file == null || writer == null) {
@@ -207,9 +218,7 @@ public final class OutputPlace implements AutoCloseable {
     return whole;
   }
 
-  /**
-   * Replaces the note with a single write, so that a kill leaves either the old or the new one.
-   */
+  /** Replaces the note with a single write, so that a kill leaves either the old or the new one. */
   private void write() throws IOException {
     FileChannel to = Objects.requireNonNull(note);
     Shown has = look() ? shown : Shown.NOTHING;
@@ -227,9 +236,7 @@ public final class OutputPlace implements AutoCloseable {
     return checksum.getValue();
   }
 
-  /**
-   * Records that this run has finished writing.
-   */
+  /** Records that this run has finished writing. */
   @Override
   public void close() {
     try (FileChannel small = note;
@@ -244,9 +251,11 @@ public final class OutputPlace implements AutoCloseable {
 
   /**
    * The results of a {@link ResultLog} that a destination has been given.
+   *
    * @param all every result before this byte offset has been shown
    * @param next when printing in input order, the index of the next item to print
-   * @param seen before this byte offset, every result with an index below {@code next} has been shown
+   * @param seen before this byte offset, every result with an index below {@code next} has been
+   *     shown
    */
   public record Shown(long all, long next, long seen) {
     public static final Shown NOTHING = new Shown(0, 0, 0);

@@ -13,7 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Writes each item's output to standard output, whole and unchanged. As with GNU parallel, a missing final newline is not added. Small outputs are buffered.
+ * Writes each item's output to standard output, whole and unchanged. As with GNU parallel, a
+ * missing final newline is not added. Small outputs are buffered.
  */
 public final class OutputPrinter implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
@@ -28,6 +29,7 @@ public final class OutputPrinter implements AutoCloseable {
 
   /**
    * Creates a printer. The stream must throw on errors, which {@code System.out} does not.
+   *
    * @param tag whether to put the item and a tab before each line, as {@code parallel --tag} does
    * @param place the record of what the stream has been given; this printer closes it
    */
@@ -44,7 +46,8 @@ public final class OutputPrinter implements AutoCloseable {
   }
 
   /**
-   * Prints an item's output, at the latest at the next flush. {@code now} says which results have been shown once it is written.
+   * Prints an item's output, at the latest at the next flush. {@code now} says which results have
+   * been shown once it is written.
    */
   public void print(Bytes item, Bytes output, Shown now) {
     byte[] bytes = (tag ? tagged(name(item), output) : output).array();
@@ -61,16 +64,12 @@ public final class OutputPrinter implements AutoCloseable {
     }
   }
 
-  /**
-   * Advances the record of shown results without printing anything.
-   */
+  /** Advances the record of shown results without printing anything. */
   void pass(Shown now) {
     shown = now;
   }
 
-  /**
-   * Writes all buffered output.
-   */
+  /** Writes all buffered output. */
   public void flush() {
     if (waiting.size() > 0) {
       write(waiting.toByteArray());
@@ -99,7 +98,8 @@ public final class OutputPrinter implements AutoCloseable {
   }
 
   /**
-   * Returns an item's label for {@code --tag}. The values of a combination are joined by spaces, as in GNU parallel.
+   * Returns an item's label for {@code --tag}. The values of a combination are joined by spaces, as
+   * in GNU parallel.
    */
   public static Bytes name(Bytes item) {
     if (item.size() == 0 || item.array()[0] != '[') {
@@ -118,17 +118,13 @@ public final class OutputPrinter implements AutoCloseable {
     return Bytes.latin1(LINE.matcher(output.latin1()).replaceAll(tag + "$0"));
   }
 
-  /**
-   * Closes the record, and discards any buffered output.
-   */
+  /** Closes the record, and discards any buffered output. */
   @Override
   public void close() {
     place.close();
   }
 
-  /**
-   * The reader of standard output has gone, as {@code head} does, so the run should stop.
-   */
+  /** The reader of standard output has gone, as {@code head} does, so the run should stop. */
   public static final class OutputClosedException extends GleanerException {
     private static final long serialVersionUID = 1L;
 
@@ -137,27 +133,22 @@ public final class OutputPrinter implements AutoCloseable {
     }
   }
 
-  /**
-   * A terminal on which a progress line must be removed while output is printed.
-   */
+  /** A terminal on which a progress line must be removed while output is printed. */
   @FunctionalInterface
   public interface Screen {
-    /**
-     * A screen without a progress line.
-     */
+    /** A screen without a progress line. */
     Screen NONE = Output::write;
 
     @FunctionalInterface
     interface Output {
       /**
-       * Writes the output from the start of an empty line, and returns whether it ended with a newline.
+       * Writes the output from the start of an empty line, and returns whether it ended with a
+       * newline.
        */
       boolean write() throws IOException;
     }
 
-    /**
-     * Erases the progress line, writes the output, and draws the line again.
-     */
+    /** Erases the progress line, writes the output, and draws the line again. */
     void makeRoomFor(Output output) throws IOException;
   }
 }

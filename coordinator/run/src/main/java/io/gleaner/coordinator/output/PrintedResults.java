@@ -9,12 +9,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /**
- * Prints the outputs in a log, including those of failed items, in the order of completion or of the input. In input order, an output waits until all items with a lower index have ended. Superseded failures are not printed.
+ * Prints the outputs in a log, including those of failed items, in the order of completion or of
+ * the input. In input order, an output waits until all items with a lower index have ended.
+ * Superseded failures are not printed.
  */
 final class PrintedResults implements AutoCloseable {
-  /**
-   * Stands in for the offset of a result that an earlier run has already printed out of order.
-   */
+  /** Stands in for the offset of a result that an earlier run has already printed out of order. */
   private static final long SHOWN = -2;
 
   private final ResultLog log;
@@ -28,7 +28,8 @@ final class PrintedResults implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Prints the results from the byte offset {@code from} on. Closing this closes the printer, but not the log.
+   * Prints the results from the byte offset {@code from} on. Closing this closes the printer, but
+   * not the log.
    */
   PrintedResults(ResultLog log, OutputPrinter printer, boolean keepOrder, long from) {
     this.log = log;
@@ -47,7 +48,8 @@ final class PrintedResults implements AutoCloseable {
   }
 
   /**
-   * Prints new results. If the Job is {@code over}, it also prints those that wait for items which never ended.
+   * Prints new results. If the Job is {@code over}, it also prints those that wait for items which
+   * never ended.
    */
   void update(boolean over) {
     printing.lock();
@@ -123,7 +125,8 @@ final class PrintedResults implements AutoCloseable {
 
   @Override
   public void close() {
-    // The printing thread may be blocked by a stalled reader, so it is not waited for. The next run then finds out what was written, as it does after a kill.
+    // The printing thread may be blocked by a stalled reader, so it is not waited for. The next run
+    // then finds out what was written, as it does after a kill.
     if (printing.tryLock()) {
       try {
         closed = true;

@@ -35,8 +35,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the current results of a {@link ResultLog} as a table, with one row for each ended item in the order of the input. The format is CSV (RFC 4180 with Unix line ends) in UTF-8, or tab-separated if the name ends in {@code .tsv}.
- * <p>The columns are {@code number}, {@code status}, {@code exitCode}, {@code seconds} and {@code error}, then the item's columns, then the output, which is split into columns if it is a JSON object. The columns depend on all results, so the table is written at the end.
+ * Writes the current results of a {@link ResultLog} as a table, with one row for each ended item in
+ * the order of the input. The format is CSV (RFC 4180 with Unix line ends) in UTF-8, or
+ * tab-separated if the name ends in {@code .tsv}.
+ *
+ * <p>The columns are {@code number}, {@code status}, {@code exitCode}, {@code seconds} and {@code
+ * error}, then the item's columns, then the output, which is split into columns if it is a JSON
+ * object. The columns depend on all results, so the table is written at the end.
+ *
  * <p>Cells that a spreadsheet would run as formulas are escaped, unless raw cells are asked for.
  */
 public final class ResultTable {
@@ -68,9 +74,7 @@ public final class ResultTable {
     this.notices = notices;
   }
 
-  /**
-   * Returns the file to replace. A symbolic link is followed, so that it stays a link.
-   */
+  /** Returns the file to replace. A symbolic link is followed, so that it stays a link. */
   private static Path target(Path file) {
     return Files.exists(file) ? real(file) : file.toAbsolutePath();
   }
@@ -87,9 +91,7 @@ public final class ResultTable {
     }
   }
 
-  /**
-   * Returns whether a file's name ends in .csv or .tsv.
-   */
+  /** Returns whether a file's name ends in .csv or .tsv. */
   public static boolean isMeantBy(Path file) {
     return Set.of("csv", "tsv").contains(ending(file));
   }
@@ -100,7 +102,8 @@ public final class ResultTable {
   }
 
   /**
-   * Throws a configuration error if the table cannot be written there, or would replace a file that is not a table of results.
+   * Throws a configuration error if the table cannot be written there, or would replace a file that
+   * is not a table of results.
    */
   public static void check(Path file) {
     check(target(file), separator(file));
@@ -143,9 +146,7 @@ public final class ResultTable {
     }
   }
 
-  /**
-   * Writes the table atomically, and reports any cells that it had to alter.
-   */
+  /** Writes the table atomically, and reports any cells that it had to alter. */
   void write(ResultLog log) {
     try {
       check(file, separator);
@@ -186,7 +187,8 @@ public final class ResultTable {
   }
 
   /**
-   * Gives the new table the old one's permissions. They are set only if they differ, because some file systems refuse the call.
+   * Gives the new table the old one's permissions. They are set only if they differ, because some
+   * file systems refuse the call.
    */
   private void keepPermissions(Path draft) throws IOException {
     Set<PosixFilePermission> before = Files.getPosixFilePermissions(file);
@@ -230,9 +232,7 @@ public final class ResultTable {
         });
   }
 
-  /**
-   * Writes rows, and counts the cells that it alters.
-   */
+  /** Writes rows, and counts the cells that it alters. */
   private final class Rows {
     private final Consumer<byte[]> out;
     private final boolean raw;
@@ -279,11 +279,14 @@ public final class ResultTable {
   }
 
   /**
-   * Works out the table columns for the items or for the outputs: their own {@link Columns} if every text has some, and otherwise one column with the text. Call {@link #see} for all texts before asking for names or cells.
+   * Works out the table columns for the items or for the outputs: their own {@link Columns} if
+   * every text has some, and otherwise one column with the text. Call {@link #see} for all texts
+   * before asking for names or cells.
    */
   private static final class Cells {
     /**
-     * The maximum number of columns. With more, the keys are probably data, and the table would be huge and mostly empty.
+     * The maximum number of columns. With more, the keys are probably data, and the table would be
+     * huge and mostly empty.
      */
     private static final int MAX_COUNT = 1_000;
 
@@ -294,16 +297,15 @@ public final class ResultTable {
     private boolean texts;
 
     /**
-     * Creates the columns. Outputs are split only if they are objects, because printed arrays vary in length.
+     * Creates the columns. Outputs are split only if they are objects, because printed arrays vary
+     * in length.
      */
     Cells(String name, boolean output) {
       this.name = name;
       this.output = output;
     }
 
-    /**
-     * Takes a text into account. If it {@code matters} and cannot be split, no text is split.
-     */
+    /** Takes a text into account. If it {@code matters} and cannot be split, no text is split. */
     void see(Bytes text, boolean matters) {
       if (!split || text.size() == 0) {
         return;
@@ -317,9 +319,7 @@ public final class ResultTable {
       }
     }
 
-    /**
-     * Returns a text's columns by name, or null if it has none.
-     */
+    /** Returns a text's columns by name, or null if it has none. */
     private @Nullable Map<String, String> split(Bytes text) {
       Columns columns = Columns.of(text);
       List<String> names = columns.names();
@@ -339,7 +339,8 @@ public final class ResultTable {
     }
 
     /**
-     * Reserves the name of the column for unsplit texts, if there is one, so that no key can take it.
+     * Reserves the name of the column for unsplit texts, if there is one, so that no key can take
+     * it.
      */
     void claimName(Set<String> taken) {
       if (hasTexts()) {
@@ -348,7 +349,8 @@ public final class ResultTable {
     }
 
     /**
-     * Returns the column names. A name that is already taken gets a prefix, as in {@code output.number}.
+     * Returns the column names. A name that is already taken gets a prefix, as in {@code
+     * output.number}.
      */
     List<String> names(Set<String> taken) {
       List<String> names = new ArrayList<>();

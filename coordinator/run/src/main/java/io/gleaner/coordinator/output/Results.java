@@ -13,14 +13,13 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Job's collected results on this machine, and the destinations that show them. One thread collects and another may print, so a slow reader does not hold up collecting.
+ * A Job's collected results on this machine, and the destinations that show them. One thread
+ * collects and another may print, so a slow reader does not hold up collecting.
  */
 public final class Results implements AutoCloseable {
   private final ResultLog log;
 
-  /**
-   * The index, and the number, in the log that correspond to 0 in the current ledger.
-   */
+  /** The index, and the number, in the log that correspond to 0 in the current ledger. */
   private final long first;
 
   private final List<Copy> copies = new ArrayList<>();
@@ -30,18 +29,14 @@ public final class Results implements AutoCloseable {
   private Consumer<ItemResult> listener = outcome -> {};
   private long recalled;
 
-  /**
-   * Wraps a log, which has no destinations yet. Closing this closes the log.
-   */
+  /** Wraps a log, which has no destinations yet. Closing this closes the log. */
   public Results(ResultLog log) {
     this.log = log;
     this.first = log.earlier().count();
     this.recalled = log.earlier().bytes();
   }
 
-  /**
-   * Keeps another file of JSON Lines up to date with the log.
-   */
+  /** Keeps another file of JSON Lines up to date with the log. */
   public void copyTo(Path file) {
     ResultLog copy = log.copy(file);
     // The results of earlier lists are skipped if the copy has them already.
@@ -49,7 +44,8 @@ public final class Results implements AutoCloseable {
   }
 
   /**
-   * Keeps a job log in GNU parallel's format up to date. Throws a configuration error if the file holds anything else.
+   * Keeps a job log in GNU parallel's format up to date. Throws a configuration error if the file
+   * holds anything else.
    */
   public void listIn(Path file, Function<ItemResult, Bytes> command, boolean parallelExitValues) {
     JobLog list = new JobLog(file, command, parallelExitValues);
@@ -74,68 +70,56 @@ public final class Results implements AutoCloseable {
     list.readExistingLines();
   }
 
-  /**
-   * Writes a table of all results on closing, provided that {@link #refresh} has been called.
-   */
+  /** Writes a table of all results on closing, provided that {@link #refresh} has been called. */
   public void tabulateIn(ResultTable file) {
     file.announceReplacement(log);
     table = file;
   }
 
   /**
-   * Prints the outputs with this printer, which is closed at the end. With {@code whole}, outputs that runs of earlier lists have printed are printed again.
+   * Prints the outputs with this printer, which is closed at the end. With {@code whole}, outputs
+   * that runs of earlier lists have printed are printed again.
    */
   public void printTo(OutputPrinter printer, boolean keepOrder, boolean whole) {
     printed = new PrintedResults(log, printer, keepOrder, whole ? 0 : log.earlier().shown());
   }
 
-  /**
-   * Sets what is printed for each result. Call it after {@link #printTo}.
-   */
+  /** Sets what is printed for each result. Call it after {@link #printTo}. */
   public void printAs(Function<ItemResult, Bytes> text) {
     if (printed != null) {
       printed.printAs(text);
     }
   }
 
-  /**
-   * Adds a listener for each newly collected result. It is called on the collecting thread.
-   */
+  /** Adds a listener for each newly collected result. It is called on the collecting thread. */
   public void tell(Consumer<ItemResult> who) {
     listener = listener.andThen(who);
   }
 
   /**
-   * Passes this Job's stored results to the consumer in order, continuing after those of the previous call.
+   * Passes this Job's stored results to the consumer in order, continuing after those of the
+   * previous call.
    */
   public void recall(Consumer<ItemResult> who) {
     recalled = log.read(recalled, entry -> who.accept(entry.outcome().moved(-first)));
   }
 
-  /**
-   * Returns the log. Its indexes also count the items of earlier lists.
-   */
+  /** Returns the log. Its indexes also count the items of earlier lists. */
   public ResultLog log() {
     return log;
   }
 
-  /**
-   * Returns the readable length of the log, in bytes.
-   */
+  /** Returns the readable length of the log, in bytes. */
   public long bytes() {
     return log.end();
   }
 
-  /**
-   * Returns the number of the next result to fetch from the ledger.
-   */
+  /** Returns the number of the next result to fetch from the ledger. */
   public long next() {
     return Math.max(0, log.next() - first);
   }
 
-  /**
-   * Adds a result that was fetched from the ledger.
-   */
+  /** Adds a result that was fetched from the ledger. */
   public void add(ItemResult outcome) {
     log.accept(outcome.moved(first));
     listener.accept(outcome);
@@ -149,16 +133,12 @@ public final class Results implements AutoCloseable {
     refresh();
   }
 
-  /**
-   * Tries to become the log's writer, and returns false while another process is.
-   */
+  /** Tries to become the log's writer, and returns false while another process is. */
   public boolean claim() {
     return log.claim();
   }
 
-  /**
-   * Reads what another process has added, and updates the user's files.
-   */
+  /** Reads what another process has added, and updates the user's files. */
   public void refresh() {
     log.refresh();
     current = true;
@@ -172,22 +152,19 @@ public final class Results implements AutoCloseable {
     return log.hasFailures();
   }
 
-  /**
-   * Marks which failed items are being retried, so that their failures no longer count.
-   */
+  /** Marks which failed items are being retried, so that their failures no longer count. */
   public void putBack(LongPredicate items) {
     log.putBack(index -> index >= first && items.test(index - first));
   }
 
-  /**
-   * Returns whether outputs are printed.
-   */
+  /** Returns whether outputs are printed. */
   public boolean prints() {
     return printed != null;
   }
 
   /**
-   * Prints new results. If the Job is {@code over}, it also prints those that wait for items which never ended.
+   * Prints new results. If the Job is {@code over}, it also prints those that wait for items which
+   * never ended.
    */
   public void print(boolean over) {
     if (printed != null) {
@@ -221,7 +198,8 @@ public final class Results implements AutoCloseable {
               at,
               entry -> {
                 file.accept(entry.outcome());
-                // The offset advances with each entry, so that a retry after a failed write repeats nothing.
+                // The offset advances with each entry, so that a retry after a failed write repeats
+                // nothing.
                 at = entry.end();
               });
       file.sync();

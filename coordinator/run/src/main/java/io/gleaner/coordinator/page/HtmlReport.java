@@ -23,14 +23,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders a Job's snapshot for browsers: as JSON for the live page, or as one self-contained HTML file.
+ * Renders a Job's snapshot for browsers: as JSON for the live page, or as one self-contained HTML
+ * file.
  */
 public final class HtmlReport {
   private HtmlReport() {}
 
-  /**
-   * Returns an HTML document that loads nothing from any server.
-   */
+  /** Returns an HTML document that loads nothing from any server. */
   public static String of(JobPicture picture) {
     String style = file("uplot/uPlot.min.css") + file("page.css");
     String library = "/*\n" + file("uplot/LICENSE") + "*/\n" + file("uplot/uPlot.iife.min.js");
@@ -62,7 +61,8 @@ public final class HtmlReport {
   }
 
   /**
-   * Returns the JSON that {@code picture.js} reads. Failed items are left out if the browser already has their version {@code known}.
+   * Returns the JSON that {@code picture.js} reads. Failed items are left out if the browser
+   * already has their version {@code known}.
    */
   static ObjectNode json(OfJob sight, String known) {
     JobPicture picture = sight.picture();
@@ -101,7 +101,8 @@ public final class HtmlReport {
   }
 
   /**
-   * Adds the timeline. There can be thousands of blocks, so each is a compact array with times relative to {@code lanesFrom}.
+   * Adds the timeline. There can be thousands of blocks, so each is a compact array with times
+   * relative to {@code lanesFrom}.
    */
   private static void lanes(List<Lane> lanes, ObjectNode json) {
     Stream<Block> blocks = lanes.stream().flatMap(lane -> lane.blocks().stream());

@@ -27,12 +27,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves the web page. Its static files are public. Its data and actions require the key, which a browser sends only for the page itself and never for another site.
+ * Serves the web page. Its static files are public. Its data and actions require the key, which a
+ * browser sends only for the page itself and never for another site.
  */
 public final class PageServer implements AutoCloseable {
-  /**
-   * The default port. If it is in use, the following ports are tried.
-   */
+  /** The default port. If it is in use, the following ports are tried. */
   public static final int PORT = 4577;
 
   private static final int MAX_PORTS = 50;
@@ -57,7 +56,8 @@ public final class PageServer implements AutoCloseable {
   private final Watched watched;
 
   /**
-   * The browsers that have not received the final snapshot, each with a timer after which it counts as gone.
+   * The browsers that have not received the final snapshot, each with a timer after which it counts
+   * as gone.
    */
   private final Map<String, StopSignal> viewers = new ConcurrentHashMap<>();
 
@@ -68,7 +68,8 @@ public final class PageServer implements AutoCloseable {
   }
 
   /**
-   * Starts serving at an address. Port 0 means {@link #PORT} or the next free one. Throws a configuration error if it cannot listen there.
+   * Starts serving at an address. Port 0 means {@link #PORT} or the next free one. Throws a
+   * configuration error if it cannot listen there.
    */
   public static PageServer start(InetSocketAddress address, String key, Watched watched) {
     PageServer made = new PageServer(listen(address), key, watched);
@@ -94,9 +95,7 @@ public final class PageServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the URL for the user to open, which contains the key.
-   */
+  /** Returns the URL for the user to open, which contains the key. */
   public String link() {
     InetSocketAddress address = server.getAddress();
     // A server that listens on all addresses can be reached as localhost.
@@ -158,7 +157,8 @@ public final class PageServer implements AutoCloseable {
     try (InputStream in = exchange.getRequestBody()) {
       JsonNode request = JSON.readTree(in.readNBytes(MAX_BODY_BYTES));
       String action = request.path("action").asText();
-      String said = watched.act(request.path("at").asText(), action, request.path("count").asInt(-1));
+      String said =
+          watched.act(request.path("at").asText(), action, request.path("count").asInt(-1));
       boolean gone = action.equals("delete");
       answer(exchange, 200, JSON.createObjectNode().put("said", said).put("gone", gone));
     } catch (JsonProcessingException e) {
@@ -168,9 +168,7 @@ public final class PageServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the value of a query parameter, or an empty string if it is missing.
-   */
+  /** Returns the value of a query parameter, or an empty string if it is missing. */
   private static String asked(HttpExchange exchange, String name) {
     String query = "&" + exchange.getRequestURI().getRawQuery();
     Matcher found = Pattern.compile("&" + name + "=([^&]*)").matcher(query);
@@ -200,9 +198,7 @@ public final class PageServer implements AutoCloseable {
     exchange.getResponseBody().write(content);
   }
 
-  /**
-   * Waits briefly until every open browser has received the final snapshot.
-   */
+  /** Waits briefly until every open browser has received the final snapshot. */
   public void awaitLastLook() {
     StopSignal patience = new StopSignal(FINAL_VIEW_TIMEOUT);
     do {

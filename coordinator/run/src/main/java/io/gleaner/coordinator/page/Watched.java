@@ -4,11 +4,13 @@ import io.gleaner.coordinator.picture.JobPicture;
 import java.util.List;
 
 /**
- * Supplies what a {@link PageServer} shows, and performs the actions of its buttons. Methods are called by several threads, and may wait for servers.
+ * Supplies what a {@link PageServer} shows, and performs the actions of its buttons. Methods are
+ * called by several threads, and may wait for servers.
  */
 public interface Watched {
   /**
    * Returns the current view.
+   *
    * @param at the location of a {@link Row} that the user has opened, or empty for the start page
    * @throws io.gleaner.failure.GleanerException if the object is gone or cannot be read now
    */
@@ -16,6 +18,7 @@ public interface Watched {
 
   /**
    * Performs a button's action. {@code count} is the wanted number of workers for {@code scale}.
+   *
    * @return a sentence about the outcome, or an empty string if the page will show it anyway
    * @throws io.gleaner.failure.GleanerException if the action is not possible
    */
@@ -24,19 +27,19 @@ public interface Watched {
   sealed interface Sight {}
 
   /**
-   * The view of a Job with items. The actions are among suspend, resume, retry, scale, stop and delete. {@code last} marks the final snapshot.
+   * The view of a Job with items. The actions are among suspend, resume, retry, scale, stop and
+   * delete. {@code last} marks the final snapshot.
    */
   record OfJob(JobPicture picture, List<String> actions, boolean last) implements Sight {}
 
-  /**
-   * The view of an object that is shown only as text. The status is a single word.
-   */
+  /** The view of an object that is shown only as text. The status is a single word. */
   record InWords(String name, String status, String text, List<String> actions) implements Sight {}
 
   record Everything(List<Row> objects) implements Sight {}
 
   /**
-   * An object in the list. {@code at} is its location for {@link #look}, and {@code columns} are the upper-case headings of its cells.
+   * An object in the list. {@code at} is its location for {@link #look}, and {@code columns} are
+   * the upper-case headings of its cells.
    */
   record Row(String kind, String name, String at, List<String> columns, List<String> cells) {}
 }

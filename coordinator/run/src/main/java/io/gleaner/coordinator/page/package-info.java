@@ -1,6 +1,4 @@
-/**
- * The live web page, and the HTML report that is a single file.
- */
+/** The live web page, and the HTML report that is a single file. */
 @NullMarked
 package io.gleaner.coordinator.page;
 

@@ -5,21 +5,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/**
- * A histogram of how long items took, with 20 buckets for each power of ten.
- */
+/** A histogram of how long items took, with 20 buckets for each power of ten. */
 public final class Durations {
-  /**
-   * The lower bounds of the buckets within one power of ten, in hundredths.
-   */
+  /** The lower bounds of the buckets within one power of ten, in hundredths. */
   private static final int[] STEPS = {
     100, 112, 125, 140, 160, 180, 200, 225, 250, 280, 320, 360, 400, 450, 500, 560, 630, 710, 800,
     900
   };
 
-  /**
-   * Alternatives to {@link #STEPS} with fewer and fewer buckets, for display.
-   */
+  /** Alternatives to {@link #STEPS} with fewer and fewer buckets, for display. */
   private static final int[][] COARSER_STEPS = {
     {100, 125, 160, 200, 250, 320, 400, 500, 630, 800},
     {100, 160, 250, 400, 630},
@@ -30,9 +24,7 @@ public final class Durations {
   private static final int MIN_SPANS = 6;
   private static final int MAX_SPANS = 24;
 
-  /**
-   * The lower bound of each bucket, in milliseconds. The last bucket has no upper bound.
-   */
+  /** The lower bound of each bucket, in milliseconds. The last bucket has no upper bound. */
   private static final long[] BOUNDS = bounds(STEPS);
 
   private final long[] counts = new long[BOUNDS.length];
@@ -75,7 +67,8 @@ public final class Durations {
   }
 
   /**
-   * Returns the finest buckets that cover the shortest to the longest duration without being too many.
+   * Returns the finest buckets that cover the shortest to the longest duration without being too
+   * many.
    */
   private List<Span> fittingSpans() {
     // With few items, many buckets would show only noise.
@@ -104,7 +97,8 @@ public final class Durations {
   }
 
   /**
-   * Returns the bucket bounds in milliseconds: 0, and then each step in each power of ten, up to 28 years.
+   * Returns the bucket bounds in milliseconds: 0, and then each step in each power of ten, up to 28
+   * years.
    */
   private static long[] bounds(int[] steps) {
     return LongStream.concat(
@@ -117,6 +111,7 @@ public final class Durations {
 
   /**
    * Statistics of how long items took, including failed ones. All times are in milliseconds.
+   *
    * @param count the number of items; if it is 0, the other values are meaningless
    * @param median the median, accurate to a few percent
    * @param p95 the 95th percentile, accurate to a few percent

@@ -15,9 +15,7 @@ import java.util.stream.Collectors;
 public record FailedItems(List<FailedItem> items, long others) {
   public static final FailedItems NONE = new FailedItems(List.of(), 0);
 
-  /**
-   * Groups the items by exit code, with the largest group first.
-   */
+  /** Groups the items by exit code, with the largest group first. */
   public List<Group> groups() {
     return items.stream().collect(Collectors.groupingBy(FailedItem::exitCode)).values().stream()
         .map(Group::of)
@@ -26,13 +24,9 @@ public record FailedItems(List<FailedItem> items, long others) {
         .toList();
   }
 
-  /**
-   * The items whose last attempt ended with the same exit code, which is -1 if there was none.
-   */
+  /** The items whose last attempt ended with the same exit code, which is -1 if there was none. */
   public record Group(int exitCode, int count, String lastLine) {
-    /**
-     * Creates a group that shows the last error line of its most recent failure.
-     */
+    /** Creates a group that shows the last error line of its most recent failure. */
     private static Group of(List<FailedItem> items) {
       FailedItem last = Collections.max(items, Comparator.comparingLong(FailedItem::endedAt));
       return new Group(last.exitCode(), items.size(), last.lastLine());
@@ -41,6 +35,7 @@ public record FailedItems(List<FailedItem> items, long others) {
 
   /**
    * A dead letter, and how its last attempt ended.
+   *
    * @param item the beginning of the item, as one line
    * @param exitCode the exit code, or -1 if there was none
    * @param errorTail the end of its standard error
@@ -56,9 +51,7 @@ public record FailedItems(List<FailedItem> items, long others) {
       long endedAt) {
     private static final int LONGEST = 200;
 
-    /**
-     * Keeps only what is displayed of a dead letter, whose item may be large.
-     */
+    /** Keeps only what is displayed of a dead letter, whose item may be large. */
     public static FailedItem of(NumberedDeadLetter numbered) {
       DeadLetter letter = numbered.letter();
       return new FailedItem(
@@ -72,7 +65,8 @@ public record FailedItems(List<FailedItem> items, long others) {
     }
 
     /**
-     * Returns the last line of the item's standard error, or the error message if it printed nothing.
+     * Returns the last line of the item's standard error, or the error message if it printed
+     * nothing.
      */
     public String lastLine() {
       String last = OneLine.last(errorTail, LONGEST);

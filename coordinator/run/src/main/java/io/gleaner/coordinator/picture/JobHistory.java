@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * Accumulates statistics from a Job's results, in bounded memory. Pass it each result once, in the order of collection. It is thread-safe.
+ * Accumulates statistics from a Job's results, in bounded memory. Pass it each result once, in the
+ * order of collection. It is thread-safe.
  */
 public final class JobHistory implements Consumer<ItemResult> {
   private final Durations durations = new Durations();
@@ -40,22 +41,22 @@ public final class JobHistory implements Consumer<ItemResult> {
 
   /**
    * The numbers of items that were done and that failed in consecutive intervals of time.
+   *
    * @param from the start of the first interval, in milliseconds since the epoch
    * @param width the length of each interval, in milliseconds
    */
   public record Course(long from, long width, List<Integer> done, List<Integer> failed) {}
 
   /**
-   * Counts ended items in equal intervals of time, whose length doubles whenever there are too many.
+   * Counts ended items in equal intervals of time, whose length doubles whenever there are too
+   * many.
    */
   static final class EndTimes {
     private static final int MAX_COUNT = 300;
 
     private long width = 100;
 
-    /**
-     * The counts of done and of failed items, by the interval's number since the epoch.
-     */
+    /** The counts of done and of failed items, by the interval's number since the epoch. */
     private TreeMap<Long, int[]> ended = new TreeMap<>();
 
     void add(long endedAt, boolean well) {

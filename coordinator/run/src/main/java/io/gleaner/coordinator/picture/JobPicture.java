@@ -11,11 +11,15 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /**
- * Everything that the page, the report and the terminal show of a Job at one moment. Times are in milliseconds.
+ * Everything that the page, the report and the terminal show of a Job at one moment. Times are in
+ * milliseconds.
+ *
  * @param total the number of items, once it is known
- * @param elapsed the time from the Job's creation until now, or until its end; empty if the end time is unknown
+ * @param elapsed the time from the Job's creation until now, or until its end; empty if the end
+ *     time is unknown
  * @param perSecond how many items end per second, once that is known
- * @param left the estimated time until the last item ends; empty without a rate or a total, and when only stragglers are left
+ * @param left the estimated time until the last item ends; empty without a rate or a total, and
+ *     when only stragglers are left
  * @param workers the registered workers, ordered by id
  */
 public record JobPicture(
@@ -29,13 +33,12 @@ public record JobPicture(
     Spread durations,
     Course course,
     List<Lane> lanes) {
-  /**
-   * Below this many items per second, the measured rate is too noisy to use.
-   */
+  /** Below this many items per second, the measured rate is too noisy to use. */
   private static final double ENOUGH_PER_SECOND = 0.5;
 
   /**
    * Combines the ledger's state with the history of results.
+   *
    * @param total the number of items, if it is known before the Job is sealed
    * @param recentRate how many items per second ended recently, if that is known
    * @param history the statistics of the results so far, which may be empty
@@ -76,17 +79,17 @@ public record JobPicture(
   }
 
   /**
-   * Returns the measured rate. If too few items end to measure it, the rate is estimated from their mean duration, and capped by the Job's rate limit.
+   * Returns the measured rate. If too few items end to measure it, the rate is estimated from their
+   * mean duration, and capped by the Job's rate limit.
    */
-  private static OptionalDouble rate(long running, OptionalDouble recentRate, long mean, long step) {
+  private static OptionalDouble rate(
+      long running, OptionalDouble recentRate, long mean, long step) {
     return recentRate.orElse(0) < ENOUGH_PER_SECOND && mean > 0 && running > 0
         ? OptionalDouble.of(Math.min(running * 1_000.0 / mean, 1_000_000.0 / Math.max(1, step)))
         : recentRate;
   }
 
-  /**
-   * Estimates the remaining time. There is no estimate when only stragglers are left.
-   */
+  /** Estimates the remaining time. There is no estimate when only stragglers are left. */
   private static OptionalLong left(JobSummary job, long open, long slow, OptionalDouble perSecond) {
     return open > slow && perSecond.orElse(0) > 0 && !job.view().suspended()
         ? OptionalLong.of(Math.round(open * 1_000.0 / perSecond.getAsDouble()))

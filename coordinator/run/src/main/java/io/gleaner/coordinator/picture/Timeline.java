@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Records which worker ran which item and when. Each attempt is a block in one of its worker's lanes. When there are too many blocks, short neighbors are merged.
+ * Records which worker ran which item and when. Each attempt is a block in one of its worker's
+ * lanes. When there are too many blocks, short neighbors are merged.
  */
 public final class Timeline {
   private static final int MAX_BLOCKS = 12_000;
@@ -17,18 +18,15 @@ public final class Timeline {
   private static final int MAX_LANES_PER_WORKER = 64;
 
   /**
-   * Blocks that overlap by less than this ran one after the other. Start times and durations come from different clocks.
+   * Blocks that overlap by less than this ran one after the other. Start times and durations come
+   * from different clocks.
    */
   private static final long INEXACT_MILLIS = 20;
 
-  /**
-   * How many milliseconds before its predecessor ended a running item may have been granted.
-   */
+  /** How many milliseconds before its predecessor ended a running item may have been granted. */
   private static final long GRANTED_AHEAD = 500;
 
-  /**
-   * The id under which workers share a lane once the limit on lanes is reached.
-   */
+  /** The id under which workers share a lane once the limit on lanes is reached. */
   private static final String OTHERS = "";
 
   private final Map<String, List<List<Block>>> workers = new LinkedHashMap<>();
@@ -36,7 +34,8 @@ public final class Timeline {
   private int blocks;
 
   /**
-   * Neighboring blocks are merged if together, gaps included, they last at most this many milliseconds.
+   * Neighboring blocks are merged if together, gaps included, they last at most this many
+   * milliseconds.
    */
   private long resolution = 1;
 
@@ -68,7 +67,8 @@ public final class Timeline {
   }
 
   /**
-   * Returns the worker's lane that became free most recently, as that slot probably ran the block. Adds a lane if none was free.
+   * Returns the worker's lane that became free most recently, as that slot probably ran the block.
+   * Adds a lane if none was free.
    */
   private List<Block> laneFor(String worker, Block block) {
     List<List<Block>> own = workers.getOrDefault(worker, List.of());
@@ -95,7 +95,8 @@ public final class Timeline {
   }
 
   /**
-   * Returns the position at which a block keeps the lane sorted by start time. It is nearly always the end.
+   * Returns the position at which a block keeps the lane sorted by start time. It is nearly always
+   * the end.
    */
   private static int placeOf(List<Block> lane, Block block) {
     int place = lane.size();
@@ -128,9 +129,7 @@ public final class Timeline {
     all.forEach(block -> put(lane, block));
   }
 
-  /**
-   * Returns all lanes, grouped by worker, with the running items appended to the finished ones.
-   */
+  /** Returns all lanes, grouped by worker, with the running items appended to the finished ones. */
   List<Lane> lanes(List<WorkerAtWork> atWork, long now) {
     Map<String, List<List<Block>>> shown = new LinkedHashMap<>();
     workers.forEach((worker, own) -> own.forEach(lane -> addLane(shown, worker).addAll(lane)));
@@ -142,9 +141,7 @@ public final class Timeline {
     return all;
   }
 
-  /**
-   * Appends a running item to the lane that became free last before the item started.
-   */
+  /** Appends a running item to the lane that became free last before the item started. */
   private static void run(
       Map<String, List<List<Block>>> shown, String worker, WorkerAtWork.Running item, long now) {
     long began = now - item.millis();
@@ -168,21 +165,25 @@ public final class Timeline {
   }
 
   /**
-   * Attempts that a worker ran one after the other. A worker has one lane for each item that it ran at once. An empty worker id marks the lane shared by workers that got none of their own.
+   * Attempts that a worker ran one after the other. A worker has one lane for each item that it ran
+   * at once. An empty worker id marks the lane shared by workers that got none of their own.
    */
   public record Lane(String worker, List<Block> blocks) {}
 
   /**
    * One attempt, or several short attempts that lie close together.
+   *
    * @param from when the first attempt began, in milliseconds since the epoch
    * @param to when the last attempt ended, or the current time if it is running
    * @param busy the sum of their durations, in milliseconds
-   * @param index the item's index; for several attempts, that of the last unsuccessful one, or else of the last one
+   * @param index the item's index; for several attempts, that of the last unsuccessful one, or else
+   *     of the last one
    * @param done how many attempts succeeded or are running
    * @param retried how many attempts failed and were followed by another
    * @param failed how many attempts made their item a dead letter
    * @param lost how many attempts were lost with their worker
-   * @param outrun how many attempts were stopped because a concurrent attempt finished the item first
+   * @param outrun how many attempts were stopped because a concurrent attempt finished the item
+   *     first
    */
   public record Block(
       long from,
@@ -195,9 +196,7 @@ public final class Timeline {
       int lost,
       int outrun,
       boolean running) {
-    /**
-     * Returns how many of the attempts did not succeed.
-     */
+    /** Returns how many of the attempts did not succeed. */
     public int wrong() {
       return retried + failed + lost + outrun;
     }

@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A worker and its running items, with the longest-running first. It is {@code silent} if it has sent no heartbeat for a whole lease.
+ * A worker and its running items, with the longest-running first. It is {@code silent} if it has
+ * sent no heartbeat for a whole lease.
  */
 public record WorkerAtWork(
     String id, String host, long pid, String state, boolean silent, List<Running> items) {
   /**
    * A running item, or a running {@link Chunk} of {@code count} short items.
+   *
    * @param index the index of the item, or of the chunk's first item
    * @param name the beginning of the item; empty for a chunk, and until the worker has reported it
    * @param backup whether this is a second attempt beside one that still runs
@@ -32,9 +34,7 @@ public record WorkerAtWork(
       long millis,
       double times,
       boolean slow) {
-    /**
-     * The number of ended items needed before any item is called slow.
-     */
+    /** The number of ended items needed before any item is called slow. */
     private static final int ENOUGH = 5;
 
     private static final int LONG = 3;

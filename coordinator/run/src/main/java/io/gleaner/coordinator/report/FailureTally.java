@@ -12,9 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
-/**
- * Reports the first few items that fail permanently, and counts all of them by cause.
- */
+/** Reports the first few items that fail permanently, and counts all of them by cause. */
 public final class FailureTally implements Consumer<ItemResult> {
   private static final int NAMED = 10;
   private static final int MAX_CAUSES = 1_000;
@@ -27,7 +25,8 @@ public final class FailureTally implements Consumer<ItemResult> {
   private long count;
 
   /**
-   * Creates an empty tally. {@code errorTail} returns the end of an item's standard error, by index.
+   * Creates an empty tally. {@code errorTail} returns the end of an item's standard error, by
+   * index.
    */
   public FailureTally(Consumer<String> say, LongFunction<String> errorTail) {
     this.say = say;
@@ -59,6 +58,7 @@ public final class FailureTally implements Consumer<ItemResult> {
 
   /**
    * Returns a sentence with the most frequent causes, or nothing if no item failed in this run.
+   *
    * @param failed the number of failed items, including those of earlier runs
    */
   public Optional<String> summary(long failed) {

@@ -10,7 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Renders the metrics of Jobs for Prometheus. It remembers earlier scrapes, to work out waiting times.
+ * Renders the metrics of Jobs for Prometheus. It remembers earlier scrapes, to work out waiting
+ * times.
  */
 public final class JobMetrics {
   private final Map<String, WaitingTime> waiting = new HashMap<>();
@@ -22,9 +23,7 @@ public final class JobMetrics {
     return MetricFamily.text(families(), "job_name", byName);
   }
 
-  /**
-   * Builds the metric families on demand, because most runs are never scraped.
-   */
+  /** Builds the metric families on demand, because most runs are never scraped. */
   private List<MetricFamily<JobSummary>> families() {
     return List.of(
         new MetricFamily<>(
@@ -66,14 +65,13 @@ public final class JobMetrics {
   }
 
   /**
-   * Estimates how long a Job's next item has waited. The ledger does not record when an item arrived, but items start in order, so it is enough to know when the Job had how many items.
+   * Estimates how long a Job's next item has waited. The ledger does not record when an item
+   * arrived, but items start in order, so it is enough to know when the Job had how many items.
    */
   private static final class WaitingTime {
     private static final int MAX_COUNT = 1_000;
 
-    /**
-     * Maps a number of items to the estimated time at which the last of them arrived.
-     */
+    /** Maps a number of items to the estimated time at which the last of them arrived. */
     private final TreeMap<Long, Long> filled = new TreeMap<>();
 
     private long lookedAt;

@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jline.utils.AttributedString;
 
-/**
- * Formats a Job's state as lines for a terminal. It does no I/O.
- */
+/** Formats a Job's state as lines for a terminal. It does no I/O. */
 public final class JobScreen {
   private static final int MAX_GROUPS = 4;
   private static final int WIDEST_WORKER = 32;
@@ -30,7 +28,8 @@ public final class JobScreen {
   private JobScreen() {}
 
   /**
-   * Returns the lines of a screen of this size, with {@code last} at the bottom. The items that have run longest come first, so they stay visible when there are many workers.
+   * Returns the lines of a screen of this size, with {@code last} at the bottom. The items that
+   * have run longest come first, so they stay visible when there are many workers.
    */
   public static List<String> lines(JobPicture picture, int width, int height, String last) {
     List<String> lines = new ArrayList<>(List.of(bar(picture, width), figures(picture)));
@@ -44,7 +43,8 @@ public final class JobScreen {
   }
 
   /**
-   * Returns at most {@code height} lines on running and failed items. Each section follows an empty line.
+   * Returns at most {@code height} lines on running and failed items. Each section follows an empty
+   * line.
    */
   public static List<String> details(JobPicture picture, int height) {
     List<String> failed = failed(picture.failed());
@@ -61,7 +61,8 @@ public final class JobScreen {
   }
 
   /**
-   * Returns a text's width in terminal columns. A Chinese character or an emoji takes two, and an accent none.
+   * Returns a text's width in terminal columns. A Chinese character or an emoji takes two, and an
+   * accent none.
    */
   private static int size(String text) {
     return new AttributedString(text).columnLength();
@@ -75,9 +76,7 @@ public final class JobScreen {
     return text + " ".repeat(Math.max(0, columns - size(text)));
   }
 
-  /**
-   * Returns untrusted text as one line of about this width, with an ellipsis if it was cut.
-   */
+  /** Returns untrusted text as one line of about this width, with an ellipsis if it was cut. */
   private static String shortened(String text, int columns) {
     String line = OneLine.of(text, columns);
     return size(line) > columns + 1 ? beginning(line, columns) + "…" : line;

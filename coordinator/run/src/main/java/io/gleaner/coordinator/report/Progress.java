@@ -15,7 +15,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows progress on standard error. A terminal gets one line that is redrawn in place. Anything else gets plain lines, only after a change and less often as the run gets longer. It is thread-safe and has no thread of its own.
+ * Shows progress on standard error. A terminal gets one line that is redrawn in place. Anything
+ * else gets plain lines, only after a change and less often as the run gets longer. It is
+ * thread-safe and has no thread of its own.
  */
 public final class Progress implements Screen {
   private static final long REDRAW_MILLIS = 100;
@@ -28,9 +30,7 @@ public final class Progress implements Screen {
 
   private static final String ERASE_BELOW = "\u001b[J";
 
-  /**
-   * Prints lines below the cursor without wrapping, and moves the cursor back up.
-   */
+  /** Prints lines below the cursor without wrapping, and moves the cursor back up. */
   private static final String BELOW = "\u001b[?7l\n%s\u001b[?7h\u001b[%sA\r";
 
   private final PrintStream err;
@@ -43,7 +43,8 @@ public final class Progress implements Screen {
   private @Nullable Object plain;
 
   /**
-   * The newest JSON line if it has not been printed yet, or null. It is printed at the end, so that a program gets the final figures.
+   * The newest JSON line if it has not been printed yet, or null. It is printed at the end, so that
+   * a program gets the final figures.
    */
   private @Nullable String pendingJson;
 
@@ -55,6 +56,7 @@ public final class Progress implements Screen {
 
   /**
    * Creates a display that shows nothing yet.
+   *
    * @param columns returns the terminal's width, and is asked before each redraw
    * @param nowMillis a monotonic clock
    */
@@ -75,7 +77,8 @@ public final class Progress implements Screen {
   }
 
   /**
-   * Updates the display if it is due. Call this a few times a second, with the total once it is known.
+   * Updates the display if it is due. Call this a few times a second, with the total once it is
+   * known.
    */
   public synchronized void update(JobSummary job, OptionalLong total) {
     String state =
@@ -93,7 +96,8 @@ public final class Progress implements Screen {
   }
 
   /**
-   * Updates the display like the other overload, but shows how many items were {@code checked} while a resumed run compares its input.
+   * Updates the display like the other overload, but shows how many items were {@code checked}
+   * while a resumed run compares its input.
    */
   public synchronized void update(JobSummary job, OptionalLong total, OptionalLong checked) {
     if (json || checked.isEmpty()) {
@@ -106,9 +110,7 @@ public final class Progress implements Screen {
     }
   }
 
-  /**
-   * Shows how many items are published, for a command that only fills a Job.
-   */
+  /** Shows how many items are published, for a command that only fills a Job. */
   public synchronized void filling(long published) {
     show(
         published,
@@ -119,16 +121,12 @@ public final class Progress implements Screen {
                 : ProgressLine.filling(published, perSecond, width));
   }
 
-  /**
-   * Returns whether the progress line is redrawn in place.
-   */
+  /** Returns whether the progress line is redrawn in place. */
   public boolean isOnTerminal() {
     return terminal;
   }
 
-  /**
-   * Sets the lines that are shown below the progress line.
-   */
+  /** Sets the lines that are shown below the progress line. */
   public synchronized void details(List<String> lines) {
     String next = lines.isEmpty() ? "" : BELOW.formatted(String.join("\n", lines), lines.size());
     if (!next.equals(below)) {
@@ -165,7 +163,8 @@ public final class Progress implements Screen {
   }
 
   /**
-   * Returns the pause between plain lines: a tenth of the time so far, within limits. This keeps the log of a long run short.
+   * Returns the pause between plain lines: a tenth of the time so far, within limits. This keeps
+   * the log of a long run short.
    */
   private static long plainPause(long soFarMillis) {
     return Math.max(PLAIN_MILLIS, Math.min(soFarMillis / 10, LONGEST_PLAIN_MILLIS));
@@ -181,7 +180,8 @@ public final class Progress implements Screen {
   }
 
   /**
-   * Moves to a new line if the last output lacked a newline, so that the progress line does not overwrite it.
+   * Moves to a new line if the last output lacked a newline, so that the progress line does not
+   * overwrite it.
    */
   private void startLine() {
     if (!atLineStart) {
@@ -190,9 +190,7 @@ public final class Progress implements Screen {
     }
   }
 
-  /**
-   * Erases the progress line while results are printed to the same terminal.
-   */
+  /** Erases the progress line while results are printed to the same terminal. */
   @Override
   public synchronized void makeRoomFor(Output output) throws IOException {
     erase();
@@ -201,7 +199,8 @@ public final class Progress implements Screen {
   }
 
   /**
-   * Returns the screen for results that go into a pipe, whose reader may print them on this terminal a moment later.
+   * Returns the screen for results that go into a pipe, whose reader may print them on this
+   * terminal a moment later.
    */
   public Screen pipe() {
     return output -> {
@@ -233,9 +232,7 @@ public final class Progress implements Screen {
     }
   }
 
-  /**
-   * Prints a message for the user above the progress line, prefixed with the program's name.
-   */
+  /** Prints a message for the user above the progress line, prefixed with the program's name. */
   public void tell(String sentence) {
     println("gleaner: " + sentence);
   }
@@ -248,9 +245,7 @@ public final class Progress implements Screen {
     restore();
   }
 
-  /**
-   * Removes the progress line permanently. Call this before printing the summary.
-   */
+  /** Removes the progress line permanently. Call this before printing the summary. */
   public synchronized void end() {
     ended = true;
     if (pendingJson != null) {

@@ -10,15 +10,14 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/**
- * Formats the one line that shows a Job's progress. It does no I/O.
- */
+/** Formats the one line that shows a Job's progress. It does no I/O. */
 final class ProgressLine {
   private static final int BAR_WIDTH = 20;
   private static final double LONGEST_ETA_SECONDS = 100 * 86_400.0;
 
   /**
-   * Returns the line, without a newline. The least important parts are dropped until it fits the width.
+   * Returns the line, without a newline. The least important parts are dropped until it fits the
+   * width.
    */
   static String format(
       JobSummary job, OptionalLong total, OptionalDouble perSecond, int width, boolean bar) {
@@ -60,9 +59,7 @@ final class ProgressLine {
     return fitted(parts, width);
   }
 
-  /**
-   * Returns the progress as a JSON object. The total is null until it is known.
-   */
+  /** Returns the progress as a JSON object. The total is null until it is known. */
   static String json(JobSummary job, OptionalLong total, OptionalDouble perSecond) {
     return String.format(
         Locale.US,
@@ -105,8 +102,6 @@ final class ProgressLine {
     return line.toString();
   }
 
-  /**
-   * A part of the line. Parts with a higher rank are dropped first.
-   */
+  /** A part of the line. Parts with a higher rank are dropped first. */
   private record Part(int rank, String separator, String text) {}
 }

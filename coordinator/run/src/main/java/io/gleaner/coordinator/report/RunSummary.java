@@ -5,14 +5,13 @@ import io.gleaner.ledger.JobSummary;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Formats the summary that is printed at the end of a run.
- */
+/** Formats the summary that is printed at the end of a run. */
 public final class RunSummary {
   private RunSummary() {}
 
   /**
-   * Returns a sentence with the Job's outcome and this run's speed. {@code endedBefore} items had ended before the run began.
+   * Returns a sentence with the Job's outcome and this run's speed. {@code endedBefore} items had
+   * ended before the run began.
    */
   public static String of(JobSummary end, long endedBefore, long durationMillis) {
     if (end.total() == 0) {
@@ -42,9 +41,7 @@ public final class RunSummary {
     return verdict(end) + ": " + String.join(", ", figures) + ".";
   }
 
-  /**
-   * Returns the outcome in words, with the reason for a failure unless failed items explain it.
-   */
+  /** Returns the outcome in words, with the reason for a failure unless failed items explain it. */
   private static String verdict(JobSummary job) {
     String reason = job.view().reason();
     return switch (job.view().phase()) {

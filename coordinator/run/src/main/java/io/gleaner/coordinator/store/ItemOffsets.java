@@ -4,19 +4,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
 
-/**
- * Maps item indexes to offsets in a file. Where indexes are dense, each takes eight bytes.
- */
+/** Maps item indexes to offsets in a file. Where indexes are dense, each takes eight bytes. */
 public final class ItemOffsets {
-  /**
-   * The value for an item that has no offset.
-   */
+  /** The value for an item that has no offset. */
   public static final long NONE = -1;
 
   private static final int PAGE = 512;
 
   /**
-   * Pages of offsets, each stored plus 1 so that 0 means none. The last element of a page counts its entries.
+   * Pages of offsets, each stored plus 1 so that 0 means none. The last element of a page counts
+   * its entries.
    */
   private final Map<Long, long[]> pages = new HashMap<>();
 
@@ -25,9 +22,7 @@ public final class ItemOffsets {
     return page == null ? NONE : page[(int) (index % PAGE)] - 1;
   }
 
-  /**
-   * Sets an item's offset, or removes it with {@link #NONE}, and returns the previous one.
-   */
+  /** Sets an item's offset, or removes it with {@link #NONE}, and returns the previous one. */
   public long put(long index, long offset) {
     if (offset == NONE && !pages.containsKey(index / PAGE)) {
       return NONE;
@@ -48,7 +43,8 @@ public final class ItemOffsets {
   }
 
   /**
-   * Visits each index that has an offset, in ascending order. The visitor may change the current entry.
+   * Visits each index that has an offset, in ascending order. The visitor may change the current
+   * entry.
    */
   public void forEach(LongConsumer item) {
     for (long number : pages.keySet().stream().sorted().toList()) {

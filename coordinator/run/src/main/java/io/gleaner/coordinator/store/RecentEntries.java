@@ -8,7 +8,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Caches the newest entries of a {@link ResultLog}, so that readers need not parse them again. It holds one run of consecutive entries for each sync. Not thread-safe.
+ * Caches the newest entries of a {@link ResultLog}, so that readers need not parse them again. It
+ * holds one run of consecutive entries for each sync. Not thread-safe.
  */
 final class RecentEntries {
   private static final long MAX_BYTES = 16 << 20;
@@ -18,7 +19,8 @@ final class RecentEntries {
   private List<Entry> unsynced = new ArrayList<>();
 
   /**
-   * Whether the log has been read yet. Until then nothing is cached, because it would only cost time.
+   * Whether the log has been read yet. Until then nothing is cached, because it would only cost
+   * time.
    */
   private boolean wanted;
 
@@ -28,18 +30,14 @@ final class RecentEntries {
     }
   }
 
-  /**
-   * Removes and returns the entries added since the last call, which are about to be synced.
-   */
+  /** Removes and returns the entries added since the last call, which are about to be synced. */
   List<Entry> cut() {
     List<Entry> run = unsynced;
     unsynced = new ArrayList<>();
     return run;
   }
 
-  /**
-   * Makes a run of entries readable, now that the log is durable up to the offset {@code end}.
-   */
+  /** Makes a run of entries readable, now that the log is durable up to the offset {@code end}. */
   void synced(List<Entry> run, long end) {
     if (run.isEmpty()) {
       return;
@@ -51,9 +49,7 @@ final class RecentEntries {
     synced.add(run);
   }
 
-  /**
-   * Returns the readable runs, oldest first. No run is empty.
-   */
+  /** Returns the readable runs, oldest first. No run is empty. */
   List<List<Entry>> runs() {
     wanted = true;
     return List.copyOf(synced);

@@ -10,14 +10,13 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the lines that {@link ResultLine} reads. It builds the bytes directly, without a JSON generator, because a single thread writes all results. Not thread-safe.
+ * Writes the lines that {@link ResultLine} reads. It builds the bytes directly, without a JSON
+ * generator, because a single thread writes all results. Not thread-safe.
  */
 final class ResultEncoder {
   private static final byte[] DONE = utf8(",\"status\":\"done\"");
 
-  /**
-   * The status of a failure, padded so that "retried" can overwrite it in place.
-   */
+  /** The status of a failure, padded so that "retried" can overwrite it in place. */
   private static final byte[] FAILED = utf8(",\"status\":\"failed\" ");
 
   private static final byte[] ATTEMPT = utf8(",\"attempt\":");
@@ -26,19 +25,13 @@ final class ResultEncoder {
   private static final byte[] OUTPUT = utf8(",\"output\":");
   private static final byte[] END = utf8("}\n");
 
-  /**
-   * The number of bytes that the base64 wrapper adds to a JSON string.
-   */
+  /** The number of bytes that the base64 wrapper adds to a JSON string. */
   private static final int BASE64_BEGINNING = "{\"base64\":}".length();
 
-  /**
-   * The number of bytes kept free at the end of the buffer, enough for a number or a quote.
-   */
+  /** The number of bytes kept free at the end of the buffer, enough for a number or a quote. */
   private static final int SPARE = 32;
 
-  /**
-   * The JSON escape sequence for each byte value, or null if the byte needs none.
-   */
+  /** The JSON escape sequence for each byte value, or null if the byte needs none. */
   private static final byte[][] ESCAPES = new byte[256][];
 
   static {
@@ -55,17 +48,13 @@ final class ResultEncoder {
   private byte[] line = {};
   private int size;
 
-  /**
-   * Creates an encoder. A Job's name and uid never contain characters that need escaping.
-   */
+  /** Creates an encoder. A Job's name and uid never contain characters that need escaping. */
   ResultEncoder(String job, String uid) {
     beforeNumber = utf8(",\"uid\":\"" + uid + "\",\"number\":");
     beforeItem = utf8(",\"job\":\"" + job + "\",\"item\":");
   }
 
-  /**
-   * Appends the line for a result, including its newline.
-   */
+  /** Appends the line for a result, including its newline. */
   void append(ItemResult outcome, AppendChannel out) {
     size = 0;
     put(ResultLine.BEGINNING).number(outcome.index());
@@ -91,7 +80,8 @@ final class ResultEncoder {
   }
 
   /**
-   * Returns the encoded worker field. It is cached, because consecutive results often share a worker.
+   * Returns the encoded worker field. It is cached, because consecutive results often share a
+   * worker.
    */
   private byte[] beforeExitCode(String id) {
     if (!id.equals(worker)) {
@@ -115,7 +105,9 @@ final class ResultEncoder {
   }
 
   /**
-   * Writes the bytes as a JSON string. Returns false if they are not UTF-8, or have so many control characters, at six bytes each, that base64 would be shorter for {@code length} bytes. Line ends, tabs and color codes are not counted, so ordinary text stays text.
+   * Writes the bytes as a JSON string. Returns false if they are not UTF-8, or have so many control
+   * characters, at six bytes each, that base64 would be shorter for {@code length} bytes. Line
+   * ends, tabs and color codes are not counted, so ordinary text stays text.
    */
   private boolean text(Bytes text, long length) {
     byte[] all = text.array();
@@ -144,7 +136,8 @@ final class ResultEncoder {
   }
 
   /**
-   * Returns how many leading bytes are ASCII and need no escaping. This tight loop is the fast path.
+   * Returns how many leading bytes are ASCII and need no escaping. This tight loop is the fast
+   * path.
    */
   private static int plainBeginning(byte[] text) {
     int at = 0;
@@ -175,7 +168,8 @@ final class ResultEncoder {
   }
 
   /**
-   * Returns the bytes that overwrite the start of a failure's line once the item has a newer result.
+   * Returns the bytes that overwrite the start of a failure's line once the item has a newer
+   * result.
    */
   static byte[] retried(long index) {
     return utf8("{\"index\":" + index + ",\"status\":\"retried\"");

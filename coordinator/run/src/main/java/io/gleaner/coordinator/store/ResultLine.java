@@ -19,12 +19,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leading fields of a line in a {@link ResultLog}, which are all that opening the log reads. The status is "done", "failed", or "retried" for a failure that a newer result has superseded.
+ * The leading fields of a line in a {@link ResultLog}, which are all that opening the log reads.
+ * The status is "done", "failed", or "retried" for a failure that a newer result has superseded.
  */
 record ResultLine(String uid, long index, long number, String status) {
-  /**
-   * The bytes with which every line begins.
-   */
+  /** The bytes with which every line begins. */
   static final byte[] BEGINNING = "{\"index\":".getBytes(StandardCharsets.US_ASCII);
 
   private static final Set<String> STATUSES = Set.of("done", "failed", "retried");
@@ -35,9 +34,7 @@ record ResultLine(String uid, long index, long number, String status) {
               StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
           .build();
 
-  /**
-   * Returns whether the line belongs to a Job with a generated name.
-   */
+  /** Returns whether the line belongs to a Job with a generated name. */
   static boolean isUnnamed(byte[] line) {
     try {
       return new JobName(Trees.JSON.readTree(line).path("job").asText()).isUnchosen();
@@ -46,9 +43,7 @@ record ResultLine(String uid, long index, long number, String status) {
     }
   }
 
-  /**
-   * Parses the leading fields of a line. Returns null if the line is not a result.
-   */
+  /** Parses the leading fields of a line. Returns null if the line is not a result. */
   static @Nullable ResultLine parse(byte[] head) {
     try (JsonParser json = JSON.createParser(head)) {
       json.nextToken();
@@ -67,9 +62,7 @@ record ResultLine(String uid, long index, long number, String status) {
     return name.equals(json.nextFieldName()) && json.nextToken() == type;
   }
 
-  /**
-   * Returns the item of a line, without parsing the fields after it.
-   */
+  /** Returns the item of a line, without parsing the fields after it. */
   static Bytes item(byte[] line) throws IOException {
     try (JsonParser json = JSON.createParser(line)) {
       json.nextToken();
@@ -77,9 +70,7 @@ record ResultLine(String uid, long index, long number, String status) {
     }
   }
 
-  /**
-   * Returns whether the bytes are a complete JSON object.
-   */
+  /** Returns whether the bytes are a complete JSON object. */
   static boolean isWhole(byte[] line) {
     try {
       return Trees.JSON
@@ -122,7 +113,8 @@ record ResultLine(String uid, long index, long number, String status) {
   }
 
   /**
-   * Advances the parser to the value of the named field. Fields must be read in the order in which they are written.
+   * Advances the parser to the value of the named field. Fields must be read in the order in which
+   * they are written.
    */
   private static JsonParser at(String name, JsonParser json) throws IOException {
     while (json.nextValue() != null) {
@@ -143,9 +135,7 @@ record ResultLine(String uid, long index, long number, String status) {
     return Bytes.wrap(bytes);
   }
 
-  /**
-   * Holds the JSON mapper, which is slow to create and needed only in rare cases.
-   */
+  /** Holds the JSON mapper, which is slow to create and needed only in rare cases. */
   static final class Trees {
     static final JsonMapper JSON = new JsonMapper(ResultLine.JSON.copy());
   }

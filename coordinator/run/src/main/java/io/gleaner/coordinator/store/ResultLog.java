@@ -20,8 +20,14 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file that holds a Job's collected results, in the order of their numbers. Everything that shows results reads them from here. One process writes the file, and others may follow it. One thread may add results while another syncs and others read.
- * <p>The format is the documented JSON Lines of {@code --results}. When a failed item is retried and ends again, its new line is appended and the old line's status becomes "retried", so that every item counts once. {@code --update} marks all failures in the same way, and continues the same log.
+ * The file that holds a Job's collected results, in the order of their numbers. Everything that
+ * shows results reads them from here. One process writes the file, and others may follow it. One
+ * thread may add results while another syncs and others read.
+ *
+ * <p>The format is the documented JSON Lines of {@code --results}. When a failed item is retried
+ * and ends again, its new line is appended and the old line's status becomes "retried", so that
+ * every item counts once. {@code --update} marks all failures in the same way, and continues the
+ * same log.
  */
 public final class ResultLog implements ResultSink {
   private final Path file;
@@ -29,9 +35,7 @@ public final class ResultLog implements ResultSink {
   private final EarlierResults earlier;
   private final ResultEncoder encoder;
 
-  /**
-   * For each item whose newest result is a failure, the offset of that result's line.
-   */
+  /** For each item whose newest result is a failure, the offset of that result's line. */
   private final ItemOffsets failures = new ItemOffsets();
 
   private final RecentEntries recent = new RecentEntries();
@@ -47,9 +51,7 @@ public final class ResultLog implements ResultSink {
   private long next;
   private long end;
 
-  /**
-   * Creates a log that skips the first {@code known} results, which fill {@code bytes} bytes.
-   */
+  /** Creates a log that skips the first {@code known} results, which fill {@code bytes} bytes. */
   private ResultLog(Path file, String job, EarlierResults earlier, long known, long bytes) {
     this.file = file;
     this.job = job;
@@ -62,7 +64,9 @@ public final class ResultLog implements ResultSink {
 
   /**
    * Opens or creates a Job's log for writing. An incomplete last line is removed.
-   * @throws GleanerException a configuration error if the file holds anything but this Job's results, or a transient one if another process is writing it
+   *
+   * @throws GleanerException a configuration error if the file holds anything but this Job's
+   *     results, or a transient one if another process is writing it
    */
   public static ResultLog open(Path file, String job, EarlierResults earlier) {
     return new ResultLog(file, job, earlier, earlier.count(), earlier.bytes()).opened();
@@ -78,9 +82,7 @@ public final class ResultLog implements ResultSink {
     }
   }
 
-  /**
-   * Opens a log for reading while another process may write it. The file need not exist yet.
-   */
+  /** Opens a log for reading while another process may write it. The file need not exist yet. */
   public static ResultLog follow(Path file, String job, EarlierResults earlier) {
     ResultLog log = new ResultLog(file, job, earlier, earlier.count(), earlier.bytes());
     log.refresh();
@@ -88,7 +90,8 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Opens another file as a copy of this log. If it holds the results of a different Job without a chosen name, it is emptied first.
+   * Opens another file as a copy of this log. If it holds the results of a different Job without a
+   * chosen name, it is emptied first.
    */
   public ResultLog copy(Path to) {
     try (AppendChannel there = new AppendChannel(to)) {
@@ -151,7 +154,8 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Repairs a last line without a newline: a complete one gets its newline back, and a partial one is removed.
+   * Repairs a last line without a newline: a complete one gets its newline back, and a partial one
+   * is removed.
    */
   private void repairLastLine(AppendChannel opened, LineReader rest) {
     if (ResultLine.isWhole(rest.line())) {
@@ -165,7 +169,8 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Becomes the log's writer if no other process is. Returns whether this process is the writer now.
+   * Becomes the log's writer if no other process is. Returns whether this process is the writer
+   * now.
    */
   public synchronized boolean claim() {
     try {
@@ -181,9 +186,7 @@ public final class ResultLog implements ResultSink {
     }
   }
 
-  /**
-   * Reads the lines that another process has added since the last call.
-   */
+  /** Reads the lines that another process has added since the last call. */
   public synchronized void refresh() {
     try {
       if (written == null && followed == null && Files.exists(file)) {
@@ -208,7 +211,8 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Records the complete lines from {@link #end} on, and returns the reader positioned after the last one.
+   * Records the complete lines from {@link #end} on, and returns the reader positioned after the
+   * last one.
    */
   private LineReader note(FileChannel channel) {
     LineReader reader = new LineReader(file, channel, end);
@@ -261,7 +265,8 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Adds a result, which {@link #sync} makes durable. It is ignored if its item has left the list, or is already done and ran again only because the ledger lost data.
+   * Adds a result, which {@link #sync} makes durable. It is ignored if its item has left the list,
+   * or is already done and ran again only because the ledger lost data.
    */
   @Override
   public synchronized void accept(ItemResult outcome) {
@@ -305,7 +310,8 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Passes each result from an offset on to the reader, including superseded ones, and returns the offset after the last. The offset must be 0 or the end of an entry.
+   * Passes each result from an offset on to the reader, including superseded ones, and returns the
+   * offset after the last. The offset must be 0 or the end of an entry.
    */
   public long read(long from, Consumer<Entry> reader) {
     long to;
@@ -326,7 +332,8 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Reads like {@link #read}, but stops after the entry that reaches {@code bytes} bytes past the offset.
+   * Reads like {@link #read}, but stops after the entry that reaches {@code bytes} bytes past the
+   * offset.
    */
   long readSome(long from, int bytes, Consumer<Entry> reader) {
     return parse(from, Math.min(end(), from + bytes), reader);
@@ -343,9 +350,7 @@ public final class ResultLog implements ResultSink {
     return some.end();
   }
 
-  /**
-   * Returns the result at a byte offset. Only one thread may call this method.
-   */
+  /** Returns the result at a byte offset. Only one thread may call this method. */
   public ItemResult at(long offset) {
     if (anywhere == null) {
       anywhere = reader(offset);
@@ -374,15 +379,14 @@ public final class ResultLog implements ResultSink {
     }
   }
 
-  /**
-   * Returns the byte offset up to which the log can be read.
-   */
+  /** Returns the byte offset up to which the log can be read. */
   public synchronized long end() {
     return end;
   }
 
   /**
-   * Returns whether an entry is its item's current result: it is not superseded, the item is not being retried, and the item is still in the list.
+   * Returns whether an entry is its item's current result: it is not superseded, the item is not
+   * being retried, and the item is still in the list.
    */
   public synchronized boolean isNewest(Entry entry) {
     long index = entry.outcome().index();
@@ -391,15 +395,14 @@ public final class ResultLog implements ResultSink {
             || (failures.get(index) == entry.offset() && !putBack.get(Math.toIntExact(index))));
   }
 
-  /**
-   * Returns the description of the results that earlier Jobs of this name left in the log.
-   */
+  /** Returns the description of the results that earlier Jobs of this name left in the log. */
   public EarlierResults earlier() {
     return earlier;
   }
 
   /**
    * Describes this log for the next Job of the same name.
+   *
    * @param shown the byte offset up to which a run that reached its end has printed the log
    * @param standing the indexes of the items that are done and in the next Job's list
    */
@@ -410,7 +413,8 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Visits the item of each result that is not superseded, even if the item has left the list. Outputs are not parsed. The offset must be 0 or the end of the earlier Jobs' results.
+   * Visits the item of each result that is not superseded, even if the item has left the list.
+   * Outputs are not parsed. The offset must be 0 or the end of the earlier Jobs' results.
    */
   public void items(long from, EndedItems reader) {
     try {
@@ -432,7 +436,8 @@ public final class ResultLog implements ResultSink {
   }
 
   /**
-   * Marks which failed items are being retried, so that their failures no longer count as their results.
+   * Marks which failed items are being retried, so that their failures no longer count as their
+   * results.
    */
   public synchronized void putBack(LongPredicate items) {
     failures.forEach(index -> putBack.set(Math.toIntExact(index), items.test(index)));
@@ -449,18 +454,12 @@ public final class ResultLog implements ResultSink {
     }
   }
 
-  /**
-   * Receives items that have ended.
-   */
+  /** Receives items that have ended. */
   public interface EndedItems {
-    /**
-     * Receives an item and its index in the log. {@code done} is false for a dead letter.
-     */
+    /** Receives an item and its index in the log. {@code done} is false for a dead letter. */
     void read(Bytes item, int index, boolean done);
   }
 
-  /**
-   * A result, with the byte offsets at which its line begins and ends.
-   */
+  /** A result, with the byte offsets at which its line begins and ends. */
   public record Entry(long offset, long end, ItemResult outcome) {}
 }

@@ -17,42 +17,36 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Answers questions about the user's terminal. Java's own console only tells whether input and output are both terminals.
+ * Answers questions about the user's terminal. Java's own console only tells whether input and
+ * output are both terminals.
  */
 public final class Terminal {
   private static final Window USUAL = new Window(24, 80);
   private static final long ASK_AGAIN_MILLIS = 5_000;
 
-  /**
-   * Caches the answers of {@code test}, because each costs a process and none changes.
-   */
+  /** Caches the answers of {@code test}, because each costs a process and none changes. */
   private static final Map<String, Boolean> ANSWERS = new ConcurrentHashMap<>();
 
   private Terminal() {}
 
-  /**
-   * Returns whether standard input is a terminal.
-   */
+  /** Returns whether standard input is a terminal. */
   public static boolean isStandardInput() {
     return isTerminal(0);
   }
 
-  /**
-   * Returns whether standard output is a terminal.
-   */
+  /** Returns whether standard output is a terminal. */
   public static boolean isStandardOutput() {
     return isTerminal(1);
   }
 
-  /**
-   * Returns whether standard output is a pipe.
-   */
+  /** Returns whether standard output is a pipe. */
   public static boolean isStandardOutputPiped() {
     return test("-p", "/dev/fd/1");
   }
 
   /**
-   * Returns the file that standard output is redirected to, if known. It is relative if it is below the working directory.
+   * Returns the file that standard output is redirected to, if known. It is relative if it is below
+   * the working directory.
    */
   public static Optional<Path> standardOutputFile() {
     Path here = Path.of("").toAbsolutePath();
@@ -61,9 +55,7 @@ public final class Terminal {
         .map(file -> file.startsWith(here) ? here.relativize(file) : file);
   }
 
-  /**
-   * Returns the path of a standard stream, on systems that have {@code /proc}.
-   */
+  /** Returns the path of a standard stream, on systems that have {@code /proc}. */
   private static Optional<Path> file(int stream) {
     try {
       return Optional.of(Files.readSymbolicLink(Path.of("/proc/self/fd/" + stream)));
@@ -72,24 +64,21 @@ public final class Terminal {
     }
   }
 
-  /**
-   * Decides by the stream's path where possible, because starting {@code test} is slower.
-   */
+  /** Decides by the stream's path where possible, because starting {@code test} is slower. */
   private static boolean isTerminal(int stream) {
     String name = file(stream).map(Path::toString).orElse("/dev/");
     return name.startsWith("/dev/pts/")
         || (name.startsWith("/dev/") && !name.equals("/dev/null") && test("-t", "" + stream));
   }
 
-  /**
-   * Returns whether standard error is a terminal that understands the usual control codes.
-   */
+  /** Returns whether standard error is a terminal that understands the usual control codes. */
   public static boolean isStandardError() {
     return !Objects.equals(System.getenv("TERM"), "dumb") && isTerminal(2);
   }
 
   /**
-   * Returns whether this process is in the terminal's foreground process group, or false if that is unknown.
+   * Returns whether this process is in the terminal's foreground process group, or false if that is
+   * unknown.
    */
   public static boolean isInForeground() {
     return ProcessStat.of(ProcessHandle.current().pid())
@@ -98,7 +87,8 @@ public final class Terminal {
   }
 
   /**
-   * Returns a supplier of the width to draw for: {@code COLUMNS} if set, else the terminal's width, which is checked every few seconds, else 80.
+   * Returns a supplier of the width to draw for: {@code COLUMNS} if set, else the terminal's width,
+   * which is checked every few seconds, else 80.
    */
   public static IntSupplier columns(Map<String, String> environment, LongSupplier nowMillis) {
     int fixed = width(environment.getOrDefault("COLUMNS", ""));
@@ -121,14 +111,10 @@ public final class Terminal {
     };
   }
 
-  /**
-   * The size of a terminal.
-   */
+  /** The size of a terminal. */
   public record Window(int rows, int columns) {}
 
-  /**
-   * Returns the terminal's current size, or 24 by 80 if it reports none, as a serial line does.
-   */
+  /** Returns the terminal's current size, or 24 by 80 if it reports none, as a serial line does. */
   public static Window window() {
     try {
       return window(stty("size"));
@@ -144,16 +130,12 @@ public final class Terminal {
     return new Window(rows > 0 ? rows : USUAL.rows(), columns > 0 ? columns : USUAL.columns());
   }
 
-  /**
-   * Parses a number of rows or columns. Returns 0 if it is not a plausible one.
-   */
+  /** Parses a number of rows or columns. Returns 0 if it is not a plausible one. */
   private static int width(String columns) {
     return columns.matches("[1-9][0-9]{0,3}") ? Integer.parseInt(columns) : 0;
   }
 
-  /**
-   * Runs {@code stty} on the user's terminal with these arguments, and returns its output.
-   */
+  /** Runs {@code stty} on the user's terminal with these arguments, and returns its output. */
   public static String stty(String... words) {
     String[] command = Stream.concat(Stream.of("stty"), Stream.of(words)).toArray(String[]::new);
     try {
@@ -165,7 +147,8 @@ public final class Terminal {
   }
 
   /**
-   * Runs the program {@code test} with this process's standard streams, and returns whether it succeeded.
+   * Runs the program {@code test} with this process's standard streams, and returns whether it
+   * succeeded.
    */
   private static boolean test(String option, String operand) {
     return ANSWERS.computeIfAbsent(

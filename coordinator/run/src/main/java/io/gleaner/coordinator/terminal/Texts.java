@@ -5,37 +5,33 @@ import io.gleaner.ledger.JobSummary;
 import java.util.Locale;
 
 /**
- * Formats numbers, times and states for users. It always uses the US locale, for which Java loads no extra data.
+ * Formats numbers, times and states for users. It always uses the US locale, for which Java loads
+ * no extra data.
  */
 public final class Texts {
   private static final int LONGEST_REASON = 200;
 
   private Texts() {}
 
-  /**
-   * Formats a number with thousands separators, as in "1,234".
-   */
+  /** Formats a number with thousands separators, as in "1,234". */
   public static String number(long number) {
     return String.format(Locale.US, "%,d", number);
   }
 
-  /**
-   * Formats a number with its noun, as in "1 item" and "2,000 items".
-   */
+  /** Formats a number with its noun, as in "1 item" and "2,000 items". */
   public static String count(long number, String noun) {
     return number(number) + " " + noun + (number == 1 ? "" : "s");
   }
 
-  /**
-   * Returns why an attempt failed: the error, followed by the last line of its standard error.
-   */
+  /** Returns why an attempt failed: the error, followed by the last line of its standard error. */
   public static String reason(String error, String errorTail) {
     String last = OneLine.last(errorTail, LONGEST_REASON);
     return OneLine.of(error, LONGEST_REASON) + (last.isEmpty() ? "" : ": " + last);
   }
 
   /**
-   * Returns the final phase of a Job that has ended. Otherwise returns "Running", "Suspended", or "Interrupted" if it has neither a coordinator nor workers.
+   * Returns the final phase of a Job that has ended. Otherwise returns "Running", "Suspended", or
+   * "Interrupted" if it has neither a coordinator nor workers.
    */
   public static String status(JobSummary job) {
     boolean deserted = job.leader().isEmpty() && job.workers().isEmpty();
@@ -43,40 +39,30 @@ public final class Texts {
     return job.ended() ? job.view().phase().text() : active;
   }
 
-  /**
-   * Returns the percentage that is done. It is rounded down, so 100 means that all are done.
-   */
+  /** Returns the percentage that is done. It is rounded down, so 100 means that all are done. */
   public static long percent(long done, long total) {
     return total == 0 ? 100 : 100 * done / total;
   }
 
-  /**
-   * Returns a progress bar of this many columns, plus its two brackets.
-   */
+  /** Returns a progress bar of this many columns, plus its two brackets. */
   public static String bar(int columns, long ended, long total) {
     int filled = total == 0 ? columns : (int) (columns * Math.min(ended, total) / total);
     return "[" + "#".repeat(filled) + ".".repeat(columns - filled) + "]";
   }
 
-  /**
-   * Formats a rate with about three significant digits, as in 0.052, 4.06, 40.6 and 406.
-   */
+  /** Formats a rate with about three significant digits, as in 0.052, 4.06, 40.6 and 406. */
   public static String rate(double perSecond) {
     String format =
         perSecond < 1 ? "%.3f" : perSecond < 10 ? "%.2f" : perSecond < 100 ? "%.1f" : "%.0f";
     return String.format(Locale.US, format, perSecond);
   }
 
-  /**
-   * Formats an estimated duration, without fractions of a second.
-   */
+  /** Formats an estimated duration, without fractions of a second. */
   public static String about(long millis) {
     return millis < 60_000 ? (millis + 999) / 1000 + " s" : duration(millis);
   }
 
-  /**
-   * Formats a duration, as in "0.3 s", "4 min 05 s", "3 h 02 min" and "2 d 03 h".
-   */
+  /** Formats a duration, as in "0.3 s", "4 min 05 s", "3 h 02 min" and "2 d 03 h". */
   public static String duration(long millis) {
     long seconds = millis / 1000;
     if (seconds < 60) {

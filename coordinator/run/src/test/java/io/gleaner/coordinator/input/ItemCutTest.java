@@ -126,7 +126,7 @@ class ItemCutTest {
             "Line 3 of t.csv has another number of columns than the lines before: 1, not 2.");
     assertThatThrownBy(
             () -> drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("(")), "a"))
-        .hasMessage("--colsep '(' is no regular expression: unclosed group.");
+        .hasMessage("--colsep '(' is not a regular expression: unclosed group.");
     assertThatThrownBy(
             () ->
                 drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("|")), "a|b"))

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The environment and the standard streams of a command, which tests replace.
+ *
  * @param in standard input, unbuffered
  * @param out standard output, which throws on errors, unlike {@code System.out}
  * @param control the store of applied objects, or null to connect to the servers
@@ -41,30 +42,25 @@ public record CliContext(
     @Nullable ControlPlane control,
     AtomicReference<Progress> drawn)
     implements Caller {
-  /**
-   * The name by which the user called the program, as the launcher script reports it.
-   */
+  /** The name by which the user called the program, as the launcher script reports it. */
   public static final String PROGRAM = System.getProperty("gleaner.called", "gleaner");
 
   private static final Pattern COMMAND = Pattern.compile("(?<![\\w./-])gleaner (?=[a-z])");
 
-  /**
-   * Creates a context that finds applied objects on the servers.
-   */
+  /** Creates a context that finds applied objects on the servers. */
   public CliContext(Map<String, String> env, InputStream in, OutputStream out, PrintStream err) {
     this(env, in, out, err, null, new AtomicReference<>());
   }
 
   /**
-   * Replaces "gleaner" in a message's suggested commands with the name by which the program was called.
+   * Replaces "gleaner" in a message's suggested commands with the name by which the program was
+   * called.
    */
   public static String callable(String sentence, String program) {
     return COMMAND.matcher(sentence).replaceAll(Matcher.quoteReplacement(program + " "));
   }
 
-  /**
-   * Returns the context of this process.
-   */
+  /** Returns the context of this process. */
   public static CliContext ofProcess() {
     return new CliContext(
         System.getenv(),
@@ -89,7 +85,8 @@ public record CliContext(
   }
 
   /**
-   * Writes to standard output. Returns false if the reader has closed the pipe, as {@code head} does, and throws on other errors.
+   * Writes to standard output. Returns false if the reader has closed the pipe, as {@code head}
+   * does, and throws on other errors.
    */
   public boolean print(byte[] bytes) {
     try {
@@ -101,9 +98,7 @@ public record CliContext(
     }
   }
 
-  /**
-   * Throws for a failed write to standard output, unless the reader has merely closed the pipe.
-   */
+  /** Throws for a failed write to standard output, unless the reader has merely closed the pipe. */
   public static void throwUnlessReaderLeft(IOException error) {
     if (!FileErrors.isBrokenPipe(error)) {
       throw FileErrors.writing("standard output", error);
@@ -118,24 +113,18 @@ public record CliContext(
     print(line + "\n");
   }
 
-  /**
-   * Returns standard output as a stream that ignores errors, for displays such as {@code top}.
-   */
+  /** Returns standard output as a stream that ignores errors, for displays such as {@code top}. */
   public PrintStream lines() {
     return new PrintStream(out, true, StandardCharsets.UTF_8);
   }
 
-  /**
-   * Prints a message for the user on standard error. It is thread-safe.
-   */
+  /** Prints a message for the user on standard error. It is thread-safe. */
   @Override
   public void say(String sentence) {
     sayVerbatim(callable(sentence, PROGRAM));
   }
 
-  /**
-   * Prints a message like {@link #say}, but leaves any commands in it unchanged.
-   */
+  /** Prints a message like {@link #say}, but leaves any commands in it unchanged. */
   public void sayVerbatim(String sentence) {
     Progress line = drawn.get();
     if (line == null) {

@@ -3,7 +3,6 @@ package io.gleaner.coordinator.cli.context;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.client.JobLocator;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
@@ -13,13 +12,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
-/**
- * The options that all commands share, and their context.
- */
+/** The options that all commands share, and their context. */
 public class CommonOptions extends ServerOptions {
-  /**
-   * The command's environment and streams. {@code GleanerMain} sets it before the command runs.
-   */
+  /** The command's environment and streams. {@code GleanerMain} sets it before the command runs. */
   @SuppressWarnings("NullAway.Init")
   public CliContext context;
 
@@ -65,9 +60,7 @@ public class CommonOptions extends ServerOptions {
     return endpoints().or(() -> EmbeddedServers.find(ControlPlane.folder(context.env())));
   }
 
-  /**
-   * Returns a Job's state folder on this machine.
-   */
+  /** Returns a Job's state folder on this machine. */
   public StateFolder folder(JobName job) {
     return StateFolder.of(job, context.env());
   }
@@ -77,9 +70,7 @@ public class CommonOptions extends ServerOptions {
     JSON
   }
 
-  /**
-   * Throws a usage error with this message unless the condition holds.
-   */
+  /** Throws a usage error with this message unless the condition holds. */
   public static void require(boolean holds, String sentence) {
     GleanerException.refuseIf(!holds, sentence);
   }

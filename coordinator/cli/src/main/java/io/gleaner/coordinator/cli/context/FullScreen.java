@@ -10,12 +10,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Puts the terminal into full-screen mode, in which keys are read without Enter. The terminal is restored however the program ends or is paused.
+ * Puts the terminal into full-screen mode, in which keys are read without Enter. The terminal is
+ * restored however the program ends or is paused.
  */
 public final class FullScreen implements AutoCloseable {
-  /**
-   * Switches to the alternate screen, hides the cursor and turns off line wrapping.
-   */
+  /** Switches to the alternate screen, hides the cursor and turns off line wrapping. */
   private static final String ENTER = "\u001b[?1049h\u001b[?25l\u001b[?7l";
 
   private static final String LEAVE = "\u001b[?7h\u001b[?25h\u001b[?1049l";
@@ -28,18 +27,14 @@ public final class FullScreen implements AutoCloseable {
   private Terminal.Window window = Terminal.window();
   private boolean here;
 
-  /**
-   * Set by signal handlers when the screen must be redrawn, as after a resize.
-   */
+  /** Set by signal handlers when the screen must be redrawn, as after a resize. */
   private volatile boolean changed = true;
 
   private FullScreen(PrintStream out) throws IOException {
     this.out = out;
   }
 
-  /**
-   * Enters full-screen mode. Throws if there is no terminal.
-   */
+  /** Enters full-screen mode. Throws if there is no terminal. */
   public static FullScreen open(PrintStream out) throws IOException {
     FullScreen screen = new FullScreen(out);
     Runtime.getRuntime().addShutdownHook(screen.restoring);
@@ -51,7 +46,8 @@ public final class FullScreen implements AutoCloseable {
   }
 
   private synchronized void enter() {
-    // A read times out after a tenth of a second, which is enough for the rest of an escape sequence.
+    // A read times out after a tenth of a second, which is enough for the rest of an escape
+    // sequence.
     String unused = Terminal.stty("-icanon", "-echo", "min", "0", "time", "1");
     out.print(ENTER);
     out.flush();
@@ -83,9 +79,7 @@ public final class FullScreen implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the next key, or 0 if the signal comes or the window changes first.
-   */
+  /** Returns the next key, or 0 if the signal comes or the window changes first. */
   public char key(StopSignal until) throws IOException {
     do {
       if (here && keys.available() > 0) {

@@ -20,16 +20,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles Ctrl-C, SIGTERM and SIGHUP for a command in the foreground. The first signal asks the command to stop. A second Ctrl-C, or a timeout, ends the process even if it hangs.
+ * Handles Ctrl-C, SIGTERM and SIGHUP for a command in the foreground. The first signal asks the
+ * command to stop. A second Ctrl-C, or a timeout, ends the process even if it hangs.
  */
 public final class Interruption {
   /**
-   * How long to wait for the final message. It is short enough that a second Ctrl-C ends the program within two seconds.
+   * How long to wait for the final message. It is short enough that a second Ctrl-C ends the
+   * program within two seconds.
    */
   private static final Duration EXIT_MESSAGE_TIMEOUT = Duration.ofMillis(1_500);
 
   /**
-   * A signal without any effect. The JVM dispatches lower numbers first, so SIGINT, SIGTERM and SIGHUP come before it.
+   * A signal without any effect. The JVM dispatches lower numbers first, so SIGINT, SIGTERM and
+   * SIGHUP come before it.
    */
   private static final String HARMLESS = "URG";
 
@@ -44,13 +47,12 @@ public final class Interruption {
   private final AtomicBoolean signalled = new AtomicBoolean();
 
   /**
-   * The exit code after an interruption. SIGTERM gives 75, because stopping at a supervisor's request is not a failure.
+   * The exit code after an interruption. SIGTERM gives 75, because stopping at a supervisor's
+   * request is not a failure.
    */
   public volatile ExitCode code = ExitCode.INTERRUPTED;
 
-  /**
-   * Creates an instance that does not handle signals; {@link #listen} creates one that does.
-   */
+  /** Creates an instance that does not handle signals; {@link #listen} creates one that does. */
   Interruption(CliContext context, Duration patience, Supplier<String> exitMessage) {
     this.context = context;
     this.patience = patience;
@@ -58,7 +60,8 @@ public final class Interruption {
   }
 
   /**
-   * Starts handling signals. {@code exitMessage} supplies the final message, which says what is kept and how to resume.
+   * Starts handling signals. {@code exitMessage} supplies the final message, which says what is
+   * kept and how to resume.
    */
   public static Interruption listen(
       CliContext context, Duration patience, Supplier<String> exitMessage) {
@@ -76,15 +79,14 @@ public final class Interruption {
     kill = killing;
   }
 
-  /**
-   * Returns whether the program was asked to stop, by a signal or in another way.
-   */
+  /** Returns whether the program was asked to stop, by a signal or in another way. */
   public boolean came() {
     return stop.requested() || signalled();
   }
 
   /**
-   * Returns whether a signal has arrived, and waits briefly for one that is still on its way. A terminal sends Ctrl-C to the whole pipeline, so another process may be seen to die of it first.
+   * Returns whether a signal has arrived, and waits briefly for one that is still on its way. A
+   * terminal sends Ctrl-C to the whole pipeline, so another process may be seen to die of it first.
    */
   public boolean signalled() {
     if (!signalled.get()) {
@@ -94,7 +96,8 @@ public final class Interruption {
   }
 
   /**
-   * Runs the work and returns its exit code. An error after an interruption is reported, and gives the interruption's exit code.
+   * Runs the work and returns its exit code. An error after an interruption is reported, and gives
+   * the interruption's exit code.
    */
   public ExitCode over(Supplier<ExitCode> work) {
     try {
@@ -110,7 +113,8 @@ public final class Interruption {
   }
 
   private void tellUnlessOfStop(Throwable error) {
-    // Ctrl-C also kills programs that are just being started, which causes transient errors that are not worth reporting.
+    // Ctrl-C also kills programs that are just being started, which causes transient errors that
+    // are not worth reporting.
     if (error instanceof GleanerException known
         && known.kind() != ErrorKind.TRANSIENT
         && !(known instanceof StoppedException || known instanceof OutputClosedException)) {
@@ -120,9 +124,7 @@ public final class Interruption {
     List.of(error.getSuppressed()).forEach(this::tellUnlessOfStop);
   }
 
-  /**
-   * Runs the work like {@link #over}, and prints the final message if it was interrupted.
-   */
+  /** Runs the work like {@link #over}, and prints the final message if it was interrupted. */
   public ExitCode runWithExitMessage(Supplier<ExitCode> work) {
     ExitCode result = over(work);
     if (result == ExitCode.INTERRUPTED || result == ExitCode.STOPPED) {
@@ -132,7 +134,8 @@ public final class Interruption {
   }
 
   /**
-   * Throws if the program was interrupted. Call it at the end of a pipe, whose writer may have died of the same signal.
+   * Throws if the program was interrupted. Call it at the end of a pipe, whose writer may have died
+   * of the same signal.
    */
   public void checkEnd() {
     if (came()) {
@@ -145,7 +148,8 @@ public final class Interruption {
       ctrlC = true;
     }
     if (signalled.getAndSet(true)) {
-      // Closing a window sends several signals, and timeout sends each one twice. Only a second Ctrl-C means that the user wants to exit at once.
+      // Closing a window sends several signals, and timeout sends each one twice. Only a second
+      // Ctrl-C means that the user wants to exit at once.
       if (signal.equals("INT")) {
         end();
       }
@@ -160,7 +164,8 @@ public final class Interruption {
   private void end() {
     kill.run();
     // Printing blocks if nothing reads standard error, as behind a pager, so the wait is limited.
-    Background.join(Background.run("farewell", this::printExitMessage, failure -> {}), EXIT_MESSAGE_TIMEOUT);
+    Background.join(
+        Background.run("farewell", this::printExitMessage, failure -> {}), EXIT_MESSAGE_TIMEOUT);
     exit(code.code());
   }
 
@@ -170,7 +175,8 @@ public final class Interruption {
   }
 
   /**
-   * Sets the handler of a signal, or restores the default with null. Does nothing if the JVM cannot handle the signal.
+   * Sets the handler of a signal, or restores the default with null. Does nothing if the JVM cannot
+   * handle the signal.
    */
   static void onSignal(String name, @Nullable Runnable told) {
     // Without a handler, the first signal kills the program. Finished work is still kept.
@@ -178,7 +184,8 @@ public final class Interruption {
   }
 
   /**
-   * Exits with a code. After Ctrl-C the process dies of SIGINT instead, because only then does a shell stop its script or loop.
+   * Exits with a code. After Ctrl-C the process dies of SIGINT instead, because only then does a
+   * shell stop its script or loop.
    */
   public static void exit(int code) {
     if (ctrlC && code == ExitCode.INTERRUPTED.code()) {
@@ -188,9 +195,7 @@ public final class Interruption {
     System.exit(code);
   }
 
-  /**
-   * Makes Ctrl-C run an action and exit, in a command that does not call {@link #listen}.
-   */
+  /** Makes Ctrl-C run an action and exit, in a command that does not call {@link #listen}. */
   public static void exitAtCtrlC(Runnable last) {
     onSignal(
         "INT",
@@ -201,9 +206,7 @@ public final class Interruption {
         });
   }
 
-  /**
-   * Sends a signal to this process with its default action restored.
-   */
+  /** Sends a signal to this process with its default action restored. */
   private static void raiseWithDefaultAction(String signal) {
     onSignal(signal, null);
     long self = ProcessHandle.current().pid();
@@ -214,16 +217,16 @@ public final class Interruption {
     }
   }
 
-  /**
-   * Runs one action before Ctrl-Z stops the program, and another when it continues.
-   */
+  /** Runs one action before Ctrl-Z stops the program, and another when it continues. */
   public static void aroundCtrlZ(Runnable before, Runnable after) {
     onSignal(
         "TSTP",
         () -> {
-          // The action may wait for a child process that the same Ctrl-Z has stopped, so the wait is limited.
+          // The action may wait for a child process that the same Ctrl-Z has stopped, so the wait
+          // is limited.
           Background.join(Background.run("ctrl-z", before, failure -> {}), EXIT_MESSAGE_TIMEOUT);
-          // Unlike SIGSTOP, SIGTSTP is ignored when there is no shell that could continue the process.
+          // Unlike SIGSTOP, SIGTSTP is ignored when there is no shell that could continue the
+          // process.
           raiseWithDefaultAction("TSTP");
           aroundCtrlZ(before, after);
           after.run();
@@ -231,7 +234,8 @@ public final class Interruption {
   }
 
   /**
-   * Waits until any signal that is already pending has reached its handler. It raises a harmless signal, waits for that one, and then allows the other handler's thread a moment more.
+   * Waits until any signal that is already pending has reached its handler. It raises a harmless
+   * signal, waits for that one, and then allows the other handler's thread a moment more.
    */
   static void settle() {
     CountDownLatch told = new CountDownLatch(1);

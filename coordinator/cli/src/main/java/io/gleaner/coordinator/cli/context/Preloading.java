@@ -5,9 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * Loads slow libraries on a second thread while the options are parsed.
- */
+/** Loads slow libraries on a second thread while the options are parsed. */
 public final class Preloading {
   static final List<String> BESIDE =
       List.of(
@@ -19,7 +17,8 @@ public final class Preloading {
           "java.util.UUID$Holder");
 
   /**
-   * Classes that are needed a little later, by the first ledger connection and by an in-process worker.
+   * Classes that are needed a little later, by the first ledger connection and by an in-process
+   * worker.
    */
   public static final List<String> NEXT =
       List.of("io.gleaner.ledger.redis.LuaScript", "io.gleaner.worker.handler.posix.Libc");
@@ -27,7 +26,8 @@ public final class Preloading {
   private Preloading() {}
 
   /**
-   * Runs work that does not use the preloaded libraries, and returns its result once they are loaded.
+   * Runs work that does not use the preloaded libraries, and returns its result once they are
+   * loaded.
    */
   public static <T> T beside(Supplier<T> work) {
     Thread other = load(BESIDE);
@@ -37,7 +37,8 @@ public final class Preloading {
   }
 
   /**
-   * Starts loading classes. Join the returned thread before using them, or class initialization may deadlock.
+   * Starts loading classes. Join the returned thread before using them, or class initialization may
+   * deadlock.
    */
   public static Thread load(List<String> classes) {
     return Background.run("preloading", () -> classes.forEach(Preloading::load), error -> {});

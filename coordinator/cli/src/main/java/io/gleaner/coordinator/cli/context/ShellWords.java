@@ -8,29 +8,28 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/**
- * Quotes words so that they can be pasted into a shell.
- */
+/** Quotes words so that they can be pasted into a shell. */
 public final class ShellWords {
   /**
-   * Matches a word that needs no quotes. Braces are allowed only as placeholders without a comma, since shells expand others.
+   * Matches a word that needs no quotes. Braces are allowed only as placeholders without a comma,
+   * since shells expand others.
    */
   private static final Pattern PLAIN =
       Pattern.compile(
           "(?!=)([A-Za-z0-9_@%+=:,./-]+|([A-Za-z0-9_@%+=:./-]|\\{[A-Za-z0-9_]*(/?\\.?|//)\\})++)");
 
   /**
-   * Matches a word of an expanded command that needs no quotes. Each character stands for a byte, and all non-ASCII bytes are allowed.
+   * Matches a word of an expanded command that needs no quotes. Each character stands for a byte,
+   * and all non-ASCII bytes are allowed.
    */
   private static final Pattern PLAIN_BYTES = Pattern.compile("[\\w@%+=:,./\\x80-\\xff-]+");
 
-  /**
-   * Matches the parts of a URI that may hold a password: the user information and the query.
-   */
+  /** Matches the parts of a URI that may hold a password: the user information and the query. */
   private static final Pattern SECRETS = Pattern.compile("(?<=://)[^/]*(?=@)|(?<=\\?).*");
 
   /**
-   * Returns the command line that resumes a run: the given arguments without passwords, plus the Job's name.
+   * Returns the command line that resumes a run: the given arguments without passwords, plus the
+   * Job's name.
    */
   public static String resume(List<String> given, Optional<JobName> name, List<String> uris) {
     List<String> words = new ArrayList<>(List.of(CliContext.PROGRAM, "run"));
@@ -47,9 +46,7 @@ public final class ShellWords {
         : word;
   }
 
-  /**
-   * Joins words with spaces, and quotes those that need it.
-   */
+  /** Joins words with spaces, and quotes those that need it. */
   public static Bytes line(List<Bytes> words) {
     return Bytes.latin1(
         words.stream()

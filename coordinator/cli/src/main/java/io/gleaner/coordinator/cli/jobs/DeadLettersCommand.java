@@ -33,9 +33,7 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
       description = "Output format: table or json (JSON Lines). Default: table.")
   private Format format = Format.TABLE;
 
-  /**
-   * The index of the next dead letter to list. It is kept if the command has to reconnect.
-   */
+  /** The index of the next dead letter to list. It is kept if the command has to reconnect. */
   private long from;
 
   @Override

@@ -32,7 +32,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Lists the Jobs that have a state folder on this machine. A running Job's state comes from its servers, and any other's from the note that its last run left. Listing upgrades no Job, and starts servers only for folders of release c732534, which left no note.
+ * Lists the Jobs that have a state folder on this machine. A running Job's state comes from its
+ * servers, and any other's from the note that its last run left. Listing upgrades no Job, and
+ * starts servers only for folders of release c732534, which left no note.
  */
 public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   private static final String CALL = "call";
@@ -46,9 +48,7 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
     return new Table(List.of("NAME", "STATUS", "DONE", "AGE"), 0, rows);
   }
 
-  /**
-   * Returns the names of the Jobs that are running or suspended.
-   */
+  /** Returns the names of the Jobs that are running or suspended. */
   List<String> running() {
     return folders().stream()
         .filter(folder -> Set.of(RUNNING, "Suspended").contains(seen(folder).status()))
@@ -57,7 +57,9 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   }
 
   /**
-   * Records the command line of an unnamed run, and returns the latest unfinished Job with the same command line and folder. A user who repeats a command after Ctrl-C may wrongly expect it to resume.
+   * Records the command line of an unnamed run, and returns the latest unfinished Job with the same
+   * command line and folder. A user who repeats a command after Ctrl-C may wrongly expect it to
+   * resume.
    */
   public Optional<JobName> unfinishedTwin(StateFolder own, List<String> arguments) {
     // Only a digest is stored, because arguments may hold passwords.

@@ -41,7 +41,8 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
     if (!follow) {
       return show(new StopSignal()).code();
     }
-    // Signals are handled so that the lead is released. Otherwise the next command would wait for it to expire.
+    // Signals are handled so that the lead is released. Otherwise the next command would wait for
+    // it to expire.
     Interruption interruption =
         Interruption.listen(context, LONGEST_STOP, () -> "interrupted; what is collected is kept.");
     return interruption.over(() -> show(interruption.stop)).code();

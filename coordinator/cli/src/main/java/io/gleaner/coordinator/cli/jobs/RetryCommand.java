@@ -22,13 +22,15 @@ public final class RetryCommand extends CommonOptions implements Runnable {
   @Parameters(
       index = "1..*",
       paramLabel = "NUMBER",
-      description = "Numbers of the items to retry, as shown by gleaner dead-letters. Default: all failed items.")
+      description =
+          "Numbers of the items to retry, as shown by gleaner dead-letters. Default: all failed items.")
   private final List<Long> numbers = new ArrayList<>();
 
   @Option(
       names = "--queue-type",
       paramLabel = "TYPE",
-      description = "The RabbitMQ queue type that the Job was created with: quorum or classic. Default: quorum.")
+      description =
+          "The RabbitMQ queue type that the Job was created with: quorum or classic. Default: quorum.")
   private QueueType type = QueueType.QUORUM;
 
   @Override

@@ -105,7 +105,8 @@ public final class StatusCommand extends CommonOptions implements Runnable {
   }
 
   /**
-   * Adds the queue's depth. If the broker cannot be reached, it is left out and the rest is still shown.
+   * Adds the queue's depth. If the broker cannot be reached, it is left out and the rest is still
+   * shown.
    */
   private void addQueue(ObjectNode json, JobServers servers) {
     json.putNull("queue");

@@ -89,9 +89,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
     }
   }
 
-  /**
-   * Shows the Job in full-screen mode until it ends or the user quits.
-   */
+  /** Shows the Job in full-screen mode until it ends or the user quits. */
   private JobPicture onScreen(JobWatch watch, Keys keys) throws IOException {
     try (FullScreen screen = FullScreen.open(context.lines())) {
       String said = "";
@@ -116,9 +114,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
     }
   }
 
-  /**
-   * Shows the Job as plain lines, for a pipe or a file.
-   */
+  /** Shows the Job as plain lines, for a pipe or a file. */
   private JobPicture inLines(JobWatch watch) {
     PrintStream out = context.lines();
     Progress progress = context.progress(out, false);
@@ -133,9 +129,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
     }
   }
 
-  /**
-   * Performs the actions that keys stand for.
-   */
+  /** Performs the actions that keys stand for. */
   private record Keys(JobServers servers, JobSession session, boolean applied) {
     String help(JobPicture picture) {
       return (picture.job().view().suspended() ? "q quit   s resume" : "q quit   s suspend")

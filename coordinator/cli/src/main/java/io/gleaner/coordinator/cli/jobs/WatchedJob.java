@@ -13,7 +13,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A read-only view of a Job. Its statistics come from the log of results, if that is on this machine.
+ * A read-only view of a Job. Its statistics come from the log of results, if that is on this
+ * machine.
  */
 public final class WatchedJob implements AutoCloseable {
   private static final long PAGE_BYTES = 4L << 20;
@@ -49,9 +50,7 @@ public final class WatchedJob implements AutoCloseable {
     return watch;
   }
 
-  /**
-   * Closes this view if it has not been used for a while, and returns whether it did.
-   */
+  /** Closes this view if it has not been used for a while, and returns whether it did. */
   public boolean closeIfLeft() {
     boolean left = System.nanoTime() - watchedAt > LEFT_NANOS;
     if (left) {
@@ -67,7 +66,8 @@ public final class WatchedJob implements AutoCloseable {
   }
 
   /**
-   * Returns a snapshot that also covers uncollected results, without removing them from the ledger. Call it only once.
+   * Returns a snapshot that also covers uncollected results, without removing them from the ledger.
+   * Call it only once.
    */
   public JobPicture lookToEnd() {
     JobHistory known = history();

@@ -43,7 +43,8 @@ public final class CoordinatorCommand extends CommonOptions implements Runnable 
         Interruption.listen(context, LONGEST_STOP, () -> "interrupted; the workers run on.").stop;
     StateFolder folder = ControlPlane.folder(context.env());
     Optional<Endpoints> configured = endpoints();
-    // Waiting as a standby would be useless, because the other coordinator's embedded servers end with it.
+    // Waiting as a standby would be useless, because the other coordinator's embedded servers end
+    // with it.
     require(
         configured.isPresent() || EmbeddedServers.find(folder).isEmpty(),
         "A coordinator runs on this machine already, and runs all that is applied.");

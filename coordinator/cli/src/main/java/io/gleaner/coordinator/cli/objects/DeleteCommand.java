@@ -50,7 +50,9 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
           "What happens to the objects that a deleted object owns: background (delete them afterwards), foreground (delete them first) or orphan (keep them). Default: background.")
   private Deletion.Policy cascade = Deletion.Policy.BACKGROUND;
 
-  @Option(names = "--force", description = "Delete a Job started by run or fill even if it still has registered workers.")
+  @Option(
+      names = "--force",
+      description = "Delete a Job started by run or fill even if it still has registered workers.")
   private boolean force;
 
   @Mixin private final SelectorOption selector = new SelectorOption();
@@ -93,7 +95,8 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
   }
 
   /**
-   * Returns whether the arguments name the Jobs of runs. A single word without a slash always does, even if it is also a type.
+   * Returns whether the arguments name the Jobs of runs. A single word without a slash always does,
+   * even if it is also a type.
    */
   private boolean nameRuns() {
     return files.names.isEmpty()
@@ -154,7 +157,8 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
     servers.requireNotApplied("delete", Kind.WORK_QUEUE_JOB);
     boolean there = servers.summary("delete", new StopSignal()).isPresent();
     if (there) {
-      // The ledger is deleted first, which stops the workers. If the command is killed before the queues are gone, repeating it deletes them.
+      // The ledger is deleted first, which stops the workers. If the command is killed before the
+      // queues are gone, repeating it deletes them.
       try (JobSession session = servers.attach("delete")) {
         int workers = session.summary().workers().size();
         require(
@@ -165,7 +169,8 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
       }
     } else {
       servers.requireNotApplied("delete", Kind.JOB, Kind.CRON_JOB);
-      // Without configured servers or a folder, these are the coordinator's servers, where no run can have left queues.
+      // Without configured servers or a folder, these are the coordinator's servers, where no run
+      // can have left queues.
       if (endpoints().isEmpty() && !folder(name).exists()) {
         require(ignoreNotFound, "There is no job " + name + ".");
         return;

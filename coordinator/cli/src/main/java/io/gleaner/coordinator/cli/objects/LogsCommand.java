@@ -84,9 +84,7 @@ public final class LogsCommand extends CommonOptions implements Runnable {
   private final Map<String, Long> offsets = new HashMap<>();
   private final Set<String> reportedWaiting = new HashSet<>();
 
-  /**
-   * False once the reader of standard output has closed the pipe.
-   */
+  /** False once the reader of standard output has closed the pipe. */
   private boolean read = true;
 
   @Override
@@ -106,7 +104,8 @@ public final class LogsCommand extends CommonOptions implements Runnable {
         if (workers.isEmpty() && target != null && target.kind() == Kind.WORKER) {
           throw ObjectNames.notFound(target);
         }
-        // This is checked before reading the logs, so that nothing a worker wrote before its end is missed.
+        // This is checked before reading the logs, so that nothing a worker wrote before its end is
+        // missed.
         boolean ended =
             (workers.isEmpty() && target != null)
                 ? open.object(target).end().isPresent()

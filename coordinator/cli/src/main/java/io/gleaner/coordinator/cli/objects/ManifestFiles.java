@@ -86,7 +86,8 @@ public final class ManifestFiles {
   /** Reads a file, or standard input for "-", up to just beyond the largest size of a manifest. */
   static byte[] bytes(String name, CliContext context) {
     try (InputStream in = name.equals("-") ? context.in() : Files.newInputStream(Path.of(name))) {
-      // One byte beyond the limit proves that the file is too large. The buffer is needed because a file's own stream asks for its position, which a pipe does not have.
+      // One byte beyond the limit proves that the file is too large. The buffer is needed because a
+      // file's own stream asks for its position, which a pipe does not have.
       return new BufferedInputStream(in).readNBytes(YamlDocuments.MOST_BYTES + 1);
     } catch (NoSuchFileException e) {
       throw GleanerException.configuration("There is no file " + name + ".", e);
@@ -96,7 +97,9 @@ public final class ManifestFiles {
   }
 
   /**
-   * Makes the relative paths in a manifest absolute, starting from the manifest's folder (the current folder for standard input), so that they mean the same wherever the coordinator runs. Paths for workers in a cluster refer to their image, and are left alone.
+   * Makes the relative paths in a manifest absolute, starting from the manifest's folder (the
+   * current folder for standard input), so that they mean the same wherever the coordinator runs.
+   * Paths for workers in a cluster refer to their image, and are left alone.
    */
   public record RelativePaths(String name, boolean inCluster, Consumer<String> warnings) {
     private static final String CONTAINER = "/template/spec/containers/0";
@@ -137,7 +140,8 @@ public final class ManifestFiles {
     }
 
     /**
-     * Resolves a WorkQueueJob's paths. Its working directory defaults to the manifest's folder, because items often name files there.
+     * Resolves a WorkQueueJob's paths. Its working directory defaults to the manifest's folder,
+     * because items often name files there.
      */
     private void workQueue(ObjectNode spec) {
       if (spec.get("items") instanceof ObjectNode items && items.hasNonNull("file")) {
@@ -158,9 +162,7 @@ public final class ManifestFiles {
       }
     }
 
-    /**
-     * Makes the path in a field absolute. A missing field becomes the manifest's folder.
-     */
+    /** Makes the path in a field absolute. A missing field becomes the manifest's folder. */
     private void locate(ObjectNode json, String field) {
       json.put(field, absolute(json.path(field).asText("")));
     }

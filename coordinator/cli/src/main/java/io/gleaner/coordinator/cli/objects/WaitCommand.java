@@ -65,7 +65,8 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
   @Option(
       names = "--timeout",
       paramLabel = "D",
-      description = "Stop waiting after this duration, such as 10m, and exit with code 1. Default: no limit, or 30s with --for.")
+      description =
+          "Stop waiting after this duration, such as 10m, and exit with code 1. Default: no limit, or 30s with --for.")
   private @Nullable Duration timeout;
 
   private ExitCode verdict = ExitCode.COMPLETE;
@@ -130,7 +131,8 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
   }
 
   private void awaitRun(JobServers servers, StopSignal stop) {
-    // Starting the embedded servers may have used up the timeout, but they answer at once, so it is not applied to them.
+    // Starting the embedded servers may have used up the timeout, but they answer at once, so it is
+    // not applied to them.
     try (QueueAccess queue = servers.queue("wait");
         JobSession session = servers.attach("wait", servers.own() ? new StopSignal() : stop)) {
       servers.requireRun(session.summary());

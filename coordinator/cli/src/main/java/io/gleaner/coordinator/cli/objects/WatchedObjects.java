@@ -23,9 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Supplies the coordinator's web page with all applied objects.
- */
+/** Supplies the coordinator's web page with all applied objects. */
 record WatchedObjects(
     ControlPlane objects, Endpoints servers, CliContext context, Map<String, WatchedJob> open)
     implements Watched, AutoCloseable {

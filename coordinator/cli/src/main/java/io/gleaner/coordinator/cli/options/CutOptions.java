@@ -323,7 +323,9 @@ public final class CutOptions {
         hidden = true)
     private @Nullable String delimiter;
 
-    @Option(names = "--jsonl", description = "Read the input as JSON Lines: one JSON value per line.")
+    @Option(
+        names = "--jsonl",
+        description = "Read the input as JSON Lines: one JSON value per line.")
     private boolean jsonl;
 
     @Option(

@@ -9,9 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/**
- * The options that {@code run} and {@code fill} share.
- */
+/** The options that {@code run} and {@code fill} share. */
 public final class FillOptions {
   @Mixin public final ItemOptions items = new ItemOptions();
   @Mixin public final ResultOptions results = new ResultOptions();
@@ -31,7 +29,8 @@ public final class FillOptions {
   @Option(
       names = "--on-end-url",
       paramLabel = "URL",
-      description = "POST the Job's counts and first failures as JSON to this URL when the Job ends. The request is retried for about ten minutes until the response is 2xx.")
+      description =
+          "POST the Job's counts and first failures as JSON to this URL when the Job ends. The request is retried for about ten minutes until the response is 2xx.")
   private @Nullable URI onEndUrl;
 
   public void check() {
@@ -43,16 +42,12 @@ public final class FillOptions {
     job.check();
   }
 
-  /**
-   * Returns the URIs among these options, which may hold passwords.
-   */
+  /** Returns the URIs among these options, which may hold passwords. */
   public List<String> uris() {
     return onEndUrl == null ? List.of() : List.of(onEndUrl.toString());
   }
 
-  /**
-   * Returns the command or URL to notify of the Job's end, or null if there is none.
-   */
+  /** Returns the command or URL to notify of the Job's end, or null if there is none. */
   public @Nullable EndListener endListener() {
     return onEndUrl != null
         ? EndListener.url(onEndUrl)

@@ -38,9 +38,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/**
- * The options that say where the items come from. This class also opens that input.
- */
+/** The options that say where the items come from. This class also opens that input. */
 public final class ItemOptions {
   private static final String STANDARD_INPUT = "-";
   private static final String TYPING =
@@ -72,15 +70,14 @@ public final class ItemOptions {
   @Option(
       names = "--key",
       paramLabel = "COLUMN",
-      description = "With --update, identify each item by this column (a name or a number) instead of by its whole content.")
+      description =
+          "With --update, identify each item by this column (a name or a number) instead of by its whole content.")
   public @Nullable KeyColumn key;
 
   /** The input, if it can be read again. */
   private @Nullable ItemSource source;
 
-  /**
-   * The copy of an input that can be read only once, after it has been opened.
-   */
+  /** The copy of an input that can be read only once, after it has been opened. */
   private volatile @Nullable Spool spool;
 
   /** The only input, unless there are {@link #combined} ones. */
@@ -109,7 +106,8 @@ public final class ItemOptions {
   }
 
   /**
-   * Takes the words from the first {@code :::} on as sources of items, and checks that the input options agree.
+   * Takes the words from the first {@code :::} on as sources of items, and checks that the input
+   * options agree.
    */
   public void combine(List<String> words) {
     cutting.check();
@@ -181,7 +179,8 @@ public final class ItemOptions {
   }
 
   /**
-   * Returns whether a file is part of the input: an input file, redirected standard input, or a value after {@code :::}.
+   * Returns whether a file is part of the input: an input file, redirected standard input, or a
+   * value after {@code :::}.
    */
   boolean readFrom(Path file) {
     Stream<String> names =
@@ -236,7 +235,8 @@ public final class ItemOptions {
   }
 
   /**
-   * Registers a check of the first item. It runs now if the input can be read again, and otherwise when the item arrives.
+   * Registers a check of the first item. It runs now if the input can be read again, and otherwise
+   * when the item arrives.
    */
   public void check(CliContext context, Consumer<Bytes> first) {
     firstCheck = first;
@@ -252,7 +252,8 @@ public final class ItemOptions {
   }
 
   /**
-   * Warns if an uncleaned item has a carriage return or a byte order mark. They are invisible, and cause confusing failures.
+   * Warns if an uncleaned item has a carriage return or a byte order mark. They are invisible, and
+   * cause confusing failures.
    */
   private void warnIfNotCleaned(WorkItem first) {
     String text = first.body().text();
@@ -268,9 +269,7 @@ public final class ItemOptions {
     }
   }
 
-  /**
-   * Returns the input as a source. Call it only if {@link #canReadAgain} is true.
-   */
+  /** Returns the input as a source. Call it only if {@link #canReadAgain} is true. */
   private ItemSource source() {
     if (source == null) {
       source =
@@ -281,9 +280,7 @@ public final class ItemOptions {
     return source;
   }
 
-  /**
-   * Opens the input for a single pass.
-   */
+  /** Opens the input for a single pass. */
   ItemCursor read(CliContext context, LongConsumer endCheck) {
     notices.deliverTo(context::say);
     if (canReadAgain()) {
@@ -306,16 +303,12 @@ public final class ItemOptions {
     }
   }
 
-  /**
-   * Returns whether the items come from a terminal.
-   */
+  /** Returns whether the items come from a terminal. */
   public boolean typed() {
     return standardInput() && Terminal.isStandardInput();
   }
 
-  /**
-   * Opens the input for a caller that reads all of it before filling.
-   */
+  /** Opens the input for a caller that reads all of it before filling. */
   public ItemCursor readAll(CliContext context, LongConsumer endCheck) {
     if (typed()) {
       context.say(TYPING);
@@ -324,7 +317,10 @@ public final class ItemOptions {
   }
 
   /**
-   * Opens the input for filling; the caller closes it. An input that can be read only once is copied to a spool. If an earlier run completed the spool, the input may be left out, but must be the same if it is given. {@code endCheck} is called at the end of such an input, and throws if it was cut short.
+   * Opens the input for filling; the caller closes it. An input that can be read only once is
+   * copied to a spool. If an earlier run completed the spool, the input may be left out, but must
+   * be the same if it is given. {@code endCheck} is called at the end of such an input, and throws
+   * if it was cut short.
    */
   public ItemSource open(JobFiles files, CliContext context, LongConsumer endCheck) {
     notices.deliverTo(context::say);
@@ -363,7 +359,8 @@ public final class ItemOptions {
   }
 
   /**
-   * Returns the words that introduce the command for resuming. They ask for the input again if it was not all stored.
+   * Returns the words that introduce the command for resuming. They ask for the input again if it
+   * was not all stored.
    */
   public String toGoOn(StateFolder folder) {
     Spool begun = spool;

@@ -12,9 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The options for leases, retries and failure limits, which the ledger stores with the Job.
- */
+/** The options for leases, retries and failure limits, which the ledger stores with the Job. */
 public final class JobOptions {
   @Option(
       names = "--lease",
@@ -32,13 +30,15 @@ public final class JobOptions {
   @Option(
       names = "--retry-delay",
       paramLabel = "D",
-      description = "Delay before an item's first retry. It doubles with each further retry. Default: 1s.")
+      description =
+          "Delay before an item's first retry. It doubles with each further retry. Default: 1s.")
   private @Nullable Duration retryDelay;
 
   @Option(
       names = "--max-retry-delay",
       paramLabel = "D",
-      description = "Maximum delay between retries. Default: 1m, or --retry-delay if that is longer.")
+      description =
+          "Maximum delay between retries. Default: 1m, or --retry-delay if that is longer.")
   private @Nullable Duration maxRetryDelay;
 
   @Option(
@@ -58,19 +58,22 @@ public final class JobOptions {
   @Option(
       names = "--max-failed-items",
       paramLabel = "N",
-      description = "Fail the Job immediately when more than N items have failed permanently. Default: no limit.")
+      description =
+          "Fail the Job immediately when more than N items have failed permanently. Default: no limit.")
   @Nullable Long maxFailedItems;
 
   @Option(
       names = "--tolerate-failed-items",
       paramLabel = "N",
-      description = "Treat the Job as successful if at most N items failed permanently. Default: 0.")
+      description =
+          "Treat the Job as successful if at most N items failed permanently. Default: 0.")
   private @Nullable Long tolerateFailedItems;
 
   @Option(
       names = "--active-deadline",
       paramLabel = "D",
-      description = "Fail the Job if it is still running after this duration, such as 2h. Default: no limit.")
+      description =
+          "Fail the Job if it is still running after this duration, such as 2h. Default: no limit.")
   public @Nullable Duration activeDeadline;
 
   @Option(

@@ -33,16 +33,12 @@ public final class PageOptions {
     return wanted || address != null;
   }
 
-  /**
-   * Refuses an invalid address before anything is started.
-   */
+  /** Refuses an invalid address before anything is started. */
   void check() {
     InetSocketAddress unused = address();
   }
 
-  /**
-   * Starts serving the page, and prints its link.
-   */
+  /** Starts serving the page, and prints its link. */
   public PageServer serve(Watched watched, CliContext context) {
     PageServer server = PageServer.start(address(), key(context.env()), watched);
     context.say("watch it at " + server.link());
@@ -63,10 +59,12 @@ public final class PageOptions {
   }
 
   /**
-   * Returns the user's key for the page. It is reused, so that an open page keeps working with the next run or coordinator.
+   * Returns the user's key for the page. It is reused, so that an open page keeps working with the
+   * next run or coordinator.
    */
   private static String key(Map<String, String> env) {
-    // The key has a subfolder, because the state folder may be a volume that belongs to another user and cannot be made private.
+    // The key has a subfolder, because the state folder may be a volume that belongs to another
+    // user and cannot be made private.
     Path own = StateFolder.root(env).resolve("page");
     StateFolder folder = new StateFolder(new JobName("page"), own).create();
     if (folder.note("key").isEmpty()) {

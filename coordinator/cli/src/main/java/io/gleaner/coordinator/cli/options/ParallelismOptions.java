@@ -47,7 +47,8 @@ public final class ParallelismOptions {
   private int backoffLimit = JobSpec.DEFAULT_BACKOFF_LIMIT;
 
   /**
-   * Parses a number without a plus sign. Java reads +1 as 1, while GNU parallel means one more than the processors.
+   * Parses a number without a plus sign. Java reads +1 as 1, while GNU parallel means one more than
+   * the processors.
    */
   private static final class PlainNumber implements ITypeConverter<Integer> {
     @Override

@@ -92,7 +92,8 @@ public final class ResultOptions {
   }
 
   /**
-   * Refuses a file that a standard stream is also redirected to, because the two writers would overwrite each other.
+   * Refuses a file that a standard stream is also redirected to, because the two writers would
+   * overwrite each other.
    */
   private static void requireOwn(String option, @Nullable Path file, String stream) {
     require(
@@ -101,7 +102,8 @@ public final class ResultOptions {
   }
 
   /**
-   * Checks the options like {@link #check()}, and also refuses to replace the input file with the results.
+   * Checks the options like {@link #check()}, and also refuses to replace the input file with the
+   * results.
    */
   public void check(ItemOptions items) {
     check();
@@ -127,7 +129,8 @@ public final class ResultOptions {
   }
 
   /**
-   * Returns the shell redirection to append to the command for resuming, if standard output goes to a file.
+   * Returns the shell redirection to append to the command for resuming, if standard output goes to
+   * a file.
    */
   public String redirection() {
     return Terminal.standardOutputFile()
@@ -137,7 +140,8 @@ public final class ResultOptions {
   }
 
   /**
-   * Opens the destinations of a run's results. A terminal is shown each result only once over all runs.
+   * Opens the destinations of a run's results. A terminal is shown each result only once over all
+   * runs.
    */
   public Results openForRun(ShownJob job) {
     Path log = job.files().results();
@@ -174,16 +178,15 @@ public final class ResultOptions {
     return skipped != null && skipped.count() > 0;
   }
 
-  /**
-   * Opens the destinations of results for {@code fill --follow}, whose workers run elsewhere.
-   */
+  /** Opens the destinations of results for {@code fill --follow}, whose workers run elsewhere. */
   public Results openForFill(ShownJob job) {
     Path log = log(job.files());
     return shown(log, job.files().openResults(log), job, false);
   }
 
   /**
-   * Opens the destinations for {@code results}, which shows all results each time. Another process may be collecting them.
+   * Opens the destinations for {@code results}, which shows all results each time. Another process
+   * may be collecting them.
    */
   public Results openAgain(ShownJob job) {
     Path log = log(job.files());
@@ -191,7 +194,8 @@ public final class ResultOptions {
   }
 
   /**
-   * Returns the file that holds the log. For a Job that was not run here, that is the user's own file, because a pod may have no room for two copies.
+   * Returns the file that holds the log. For a Job that was not run here, that is the user's own
+   * file, because a pod may have no room for two copies.
    */
   private Path log(JobFiles files) {
     return results == null || table() || Files.exists(files.results()) ? files.results() : results;
@@ -255,13 +259,12 @@ public final class ResultOptions {
   }
 
   /**
-   * The Job whose results are shown, the screen that they share with the progress line, and each item's command for the job log.
+   * The Job whose results are shown, the screen that they share with the progress line, and each
+   * item's command for the job log.
    */
   public record ShownJob(
       JobFiles files, CliContext context, Screen screen, Function<ItemResult, Bytes> command) {
-    /**
-     * Returns a Job whose commands are unknown here, and which has no progress line.
-     */
+    /** Returns a Job whose commands are unknown here, and which has no progress line. */
     public static ShownJob of(JobFiles files, CliContext context) {
       return new ShownJob(files, context, Screen.NONE, ItemResult::item);
     }

@@ -30,9 +30,7 @@ import java.util.Set;
 import java.util.function.Function;
 import picocli.CommandLine.Option;
 
-/**
- * The options that say what runs for each item. They are passed on to the workers.
- */
+/** The options that say what runs for each item. They are passed on to the workers. */
 public final class WorkOptions extends HandlerOptions {
   @Option(
       names = "--drain",
@@ -42,7 +40,8 @@ public final class WorkOptions extends HandlerOptions {
   private Duration drain = Duration.ofSeconds(5);
 
   /**
-   * Passes the words from the first {@code :::} on to the item options, and turns on columns if the items have them.
+   * Passes the words from the first {@code :::} on to the item options, and turns on columns if the
+   * items have them.
    */
   public void fit(ItemOptions items) {
     List<String> words = super.decodedCommand();
@@ -104,7 +103,8 @@ public final class WorkOptions extends HandlerOptions {
   }
 
   /**
-   * Returns a function that formats an item's command line for display, with the final name of its output file.
+   * Returns a function that formats an item's command line for display, with the final name of its
+   * output file.
    */
   public Function<WorkItem, Bytes> lines() {
     CommandWords words = words();
@@ -117,16 +117,15 @@ public final class WorkOptions extends HandlerOptions {
     };
   }
 
-  /**
-   * Returns the command with its placeholders. It has no words for a Java handler.
-   */
+  /** Returns the command with its placeholders. It has no words for a Java handler. */
   CommandWords words() {
     return settings().words(command());
   }
 
   public void print(ItemOptions items, CliContext context) {
     OutputStream out = new BufferedOutputStream(context.out());
-    // The output is flushed even after an error in the input, so that the lines before it are printed.
+    // The output is flushed even after an error in the input, so that the lines before it are
+    // printed.
     try (Closeable unused = out::flush;
         ItemCursor cursor = items.read(context, bytes -> {})) {
       Function<WorkItem, Bytes> lines = lines();
@@ -165,9 +164,7 @@ public final class WorkOptions extends HandlerOptions {
     }
   }
 
-  /**
-   * Checks a command that runs on other machines, without checking that its program exists.
-   */
+  /** Checks a command that runs on other machines, without checking that its program exists. */
   public void checkWords() {
     if (ImpliedShell.isCertain(decodedCommand())) {
       useShell();
@@ -213,9 +210,7 @@ public final class WorkOptions extends HandlerOptions {
             : Set.of());
   }
 
-  /**
-   * Warns of command lines that are valid but probably mistaken.
-   */
+  /** Warns of command lines that are valid but probably mistaken. */
   public void warn(CliContext context, Set<String> options) {
     List<String> command = decodedCommand();
     if (!usesShell()) {

@@ -48,7 +48,9 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   @Option(names = "--job", required = true, paramLabel = "NAME", description = "The job's name.")
   private JobName job;
 
-  @Option(names = "--no-seal", description = "Leave the Job unsealed, so that more items can be added later.")
+  @Option(
+      names = "--no-seal",
+      description = "Leave the Job unsealed, so that more items can be added later.")
   private boolean noSeal;
 
   @Option(
@@ -168,7 +170,8 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   }
 
   /**
-   * Opens the destinations of results. If they are refused, as when they hold an earlier Job's results, a Job that was just created is deleted again.
+   * Opens the destinations of results. If they are refused, as when they hold an earlier Job's
+   * results, a Job that was just created is deleted again.
    */
   private Results results(ForegroundRun run) {
     try {

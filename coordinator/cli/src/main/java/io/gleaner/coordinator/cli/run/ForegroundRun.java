@@ -49,9 +49,7 @@ final class ForegroundRun {
   private final CliContext context;
   private final JobRun run;
 
-  /**
-   * Whether the Job has ended and that has been reported.
-   */
+  /** Whether the Job has ended and that has been reported. */
   volatile boolean ended;
 
   ForegroundRun(FillOptions options, CliContext context, JobRun run, Interruption interruption) {
@@ -155,7 +153,9 @@ final class ForegroundRun {
   }
 
   /**
-   * Returns the interruption's exit code instead of the verdict if results may have been lost in a pipe, whose reader died of the same Ctrl-C. A reader such as {@code head} that left by itself does not count.
+   * Returns the interruption's exit code instead of the verdict if results may have been lost in a
+   * pipe, whose reader died of the same Ctrl-C. A reader such as {@code head} that left by itself
+   * does not count.
    */
   private ExitCode unlessUnread(ExitCode verdict, boolean whole) {
     boolean missed =
@@ -166,14 +166,16 @@ final class ForegroundRun {
   }
 
   /**
-   * Sends the {@code --on-end} notification if the Job has ended. Returns the verdict, or an error code if the notification failed.
+   * Sends the {@code --on-end} notification if the Job has ended. Returns the verdict, or an error
+   * code if the notification failed.
    */
   ExitCode tellEnd(ExitCode verdict, Supplier<String> again) {
     EndListener listener = options.endListener();
     if (listener == null || (verdict != ExitCode.COMPLETE && verdict != ExitCode.JOB_FAILED)) {
       return verdict;
     }
-    // A reader such as head that closes the pipe also requests a stop, which must not cancel the notification.
+    // A reader such as head that closes the pipe also requests a stop, which must not cancel the
+    // notification.
     boolean left = interruption.stop.requested() && !interruption.signalled();
     StopSignal stop = left ? new StopSignal() : interruption.stop;
     if (new EndNotice(listener, stop, this::say).tell(session)) {
@@ -187,7 +189,8 @@ final class ForegroundRun {
   }
 
   /**
-   * Returns whether a usage error has hit a Job that this run created and in which no item has ended.
+   * Returns whether a usage error has hit a Job that this run created and in which no item has
+   * ended.
    */
   boolean isRefused(GleanerException error) {
     if (error.kind() != ErrorKind.CONFIGURATION
@@ -200,7 +203,8 @@ final class ForegroundRun {
   }
 
   /**
-   * Returns the screen that results share with the progress line if both reach the terminal, even through a pipe.
+   * Returns the screen that results share with the progress line if both reach the terminal, even
+   * through a pipe.
    */
   private Screen screen() {
     if (!options.results.toStandardOutput() || !Terminal.isStandardError()) {

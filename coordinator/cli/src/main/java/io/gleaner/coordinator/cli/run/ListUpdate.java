@@ -30,15 +30,15 @@ import java.time.Duration;
 import java.util.concurrent.FutureTask;
 
 /**
- * Opens a Job, and for {@code --update} first replaces the existing Job with one that has only the unfinished items of the new list. It can be repeated after a kill at any point, because the log of results always belongs to one of the two Jobs.
+ * Opens a Job, and for {@code --update} first replaces the existing Job with one that has only the
+ * unfinished items of the new list. It can be repeated after a kill at any point, because the log
+ * of results always belongs to one of the two Jobs.
  */
 record ListUpdate(
     FillOptions options, JobServers servers, CliContext context, Interruption interruption) {
   private static final Duration LOOK = Duration.ofMillis(100);
 
-  /**
-   * Refuses options of {@code run} that cannot be combined with {@code --update}.
-   */
+  /** Refuses options of {@code run} that cannot be combined with {@code --update}. */
   static void check(boolean named, boolean dryRun, WorkOptions work) {
     require(named, "--update goes by what was done under a name: add --job NAME.");
     OutputSettings output = work.settings().output();
@@ -106,7 +106,8 @@ record ListUpdate(
   }
 
   /**
-   * Refuses the update while items that other items added are unfinished. They are in no list, so they would be lost.
+   * Refuses the update while items that other items added are unfinished. They are in no list, so
+   * they would be lost.
    */
   private void requireNoneFound(JobSession session) {
     JobSummary seen = session.summary();
@@ -118,7 +119,8 @@ record ListUpdate(
   }
 
   /**
-   * Repeats an update that was killed between deleting one Job and creating the next, since the list may have changed.
+   * Repeats an update that was killed between deleting one Job and creating the next, since the
+   * list may have changed.
    */
   private void again(JobFiles files) {
     try (Results results = files.openResults(files.results())) {
@@ -127,7 +129,8 @@ record ListUpdate(
   }
 
   /**
-   * Ends the Job and waits until no item runs. With {@code others}, its workers were started by someone else and must have stopped already.
+   * Ends the Job and waits until no item runs. With {@code others}, its workers were started by
+   * someone else and must have stopped already.
    */
   private void end(JobSession session, boolean others) {
     if (servers.own()) {
@@ -162,7 +165,8 @@ record ListUpdate(
   }
 
   /**
-   * Refuses an empty pipe if there are results. An empty pipe is the only sign that its writer has failed.
+   * Refuses an empty pipe if there are results. An empty pipe is the only sign that its writer has
+   * failed.
    */
   private void checkEnd(long bytes, Results results) {
     interruption.checkEnd();
@@ -174,7 +178,8 @@ record ListUpdate(
   }
 
   /**
-   * Compares the new list with the results. It runs on its own thread, because a read from a terminal or a pipe cannot be interrupted.
+   * Compares the new list with the results. It runs on its own thread, because a read from a
+   * terminal or a pipe cannot be interrupted.
    */
   private NextList.Difference compare(JobFiles files, Results results) {
     FutureTask<NextList.Difference> comparing =

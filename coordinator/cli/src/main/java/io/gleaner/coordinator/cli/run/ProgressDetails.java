@@ -16,16 +16,15 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Shows the running and failed items below a run's progress line, as {@code top} does.
- */
+/** Shows the running and failed items below a run's progress line, as {@code top} does. */
 record ProgressDetails(StopSignal over, Thread drawing) implements AutoCloseable {
   private static final Duration EVERY = Duration.ofSeconds(1);
   private static final int FEWEST_ROWS = 20;
   private static final int FEWEST_COLUMNS = 70;
 
   /**
-   * Starts showing the details, or returns null without a terminal. Call it before collecting begins.
+   * Starts showing the details, or returns null without a terminal. Call it before collecting
+   * begins.
    */
   static @Nullable ProgressDetails show(Progress progress, JobSession session, Results results) {
     // A program that reads standard output would print over the details.

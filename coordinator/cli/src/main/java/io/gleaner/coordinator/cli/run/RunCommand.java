@@ -54,7 +54,8 @@ import picocli.CommandLine.Spec;
     })
 public final class RunCommand extends CommonOptions implements Callable<Integer> {
   /**
-   * The longest command for resuming that is printed. Longer ones, as with thousands of files after :::, are not useful.
+   * The longest command for resuming that is printed. Longer ones, as with thousands of files after
+   * :::, are not useful.
    */
   private static final int LONGEST_LINE = 4000;
 
@@ -67,7 +68,8 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   @Option(
       names = "--job",
       paramLabel = "NAME",
-      description = "Name of the Job. Repeat the command with the same name to resume an interrupted run. Default: a generated name.")
+      description =
+          "Name of the Job. Repeat the command with the same name to resume an interrupted run. Default: a generated name.")
   private @Nullable JobName job;
 
   @Mixin private final ParallelismOptions parallelism = new ParallelismOptions();
@@ -78,7 +80,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
           "Allow the Job to resume with a different command or working directory. Finished items are not run again.")
   private boolean newCommand;
 
-  @Option(names = "--dry-run", description = "Print the command for each item, one per line, without running anything.")
+  @Option(
+      names = "--dry-run",
+      description = "Print the command for each item, one per line, without running anything.")
   private boolean dryRun;
 
   @Mixin private final FillOptions options = new FillOptions();
@@ -88,14 +92,10 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
 
   private volatile @Nullable ForegroundRun opened;
 
-  /**
-   * True while the state folder holds nothing that a later run could resume.
-   */
+  /** True while the state folder holds nothing that a later run could resume. */
   private volatile boolean deleteFolderOnExit;
 
-  /**
-   * Whether an earlier run has left the Job's folder.
-   */
+  /** Whether an earlier run has left the Job's folder. */
   private volatile boolean folderExisted;
 
   @Override
@@ -135,7 +135,8 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     JobName name = folder.job();
     folderExisted = folder.exists();
 
-    // With configured servers, the folder is empty or another run's until the Job is open, so it is not deleted.
+    // With configured servers, the folder is empty or another run's until the Job is open, so it is
+    // not deleted.
     deleteFolderOnExit = !folderExisted && endpoints().isEmpty();
     Duration patience = description.handler().longestStop().plus(backend.stopOverhead());
     Interruption interruption = Interruption.listen(context, patience, () -> exitMessage(folder));
@@ -201,7 +202,8 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
               .ifPresent(twin -> context.say(UNFINISHED_RUN_NOTICE.formatted(twin)));
         }
         ExitCode code = run.tellEnd(run.run(work.lines(), backend), () -> resume(servers.job()));
-        deleteFolderOnExit = code == ExitCode.COMPLETE && servers.job().isUnchosen() && !options.items.update;
+        deleteFolderOnExit =
+            code == ExitCode.COMPLETE && servers.job().isUnchosen() && !options.items.update;
         return code;
       } catch (GleanerException e) {
         deleteFolderOnExit = !interruption.came() && run.isRefused(e);
@@ -213,7 +215,8 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   }
 
   /**
-   * Deletes a Job that is not worth keeping, or else records its state. A failure to delete it does not change the exit code.
+   * Deletes a Job that is not worth keeping, or else records its state. A failure to delete it does
+   * not change the exit code.
    */
   private void leave(JobRun open, StateFolder folder) {
     try {

@@ -15,9 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/**
- * Supplies the web page of a run, and performs the actions of its buttons.
- */
+/** Supplies the web page of a run, and performs the actions of its buttons. */
 final class RunPage implements Watched, AutoCloseable {
   private final JobSession session;
   private final JobWatch watch;
@@ -25,9 +23,7 @@ final class RunPage implements Watched, AutoCloseable {
   private final PageServer server;
   private volatile boolean over;
 
-  /**
-   * Starts serving the page. Call it before collecting begins.
-   */
+  /** Starts serving the page. Call it before collecting begins. */
   RunPage(
       ForegroundRun run, Results results, ItemSource input, Function<Watched, PageServer> serve) {
     JobHistory history = new JobHistory();
@@ -74,9 +70,7 @@ final class RunPage implements Watched, AutoCloseable {
     return "";
   }
 
-  /**
-   * Waits briefly until open browsers have seen the end, and stops serving.
-   */
+  /** Waits briefly until open browsers have seen the end, and stops serving. */
   @Override
   public void close() {
     over = true;

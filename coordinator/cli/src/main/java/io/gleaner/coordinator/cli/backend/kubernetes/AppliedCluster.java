@@ -16,7 +16,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The cluster that runs the workers of a Job from {@code apply --on kubernetes}. Later commands find it through their options, or through the note that {@code apply} left on this machine.
+ * The cluster that runs the workers of a Job from {@code apply --on kubernetes}. Later commands
+ * find it through their options, or through the note that {@code apply} left on this machine.
  */
 public final class AppliedCluster implements AutoCloseable {
   private static final Duration EVERY = Duration.ofSeconds(1);
@@ -36,9 +37,7 @@ public final class AppliedCluster implements AutoCloseable {
   private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
   private Instant next = Instant.MIN;
 
-  /**
-   * Creates the view of one Job's workers. The clock must be monotonic.
-   */
+  /** Creates the view of one Job's workers. The clock must be monotonic. */
   AppliedCluster(
       Cluster cluster, JobName job, String uid, Consumer<String> notices, InstantSource clock) {
     this.cluster = cluster;
@@ -59,7 +58,9 @@ public final class AppliedCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the reason why the cluster will start no more workers, or nothing while it may. Throws if the Kubernetes Job has been missing or stalled for too long. It asks the cluster at most once a second.
+   * Returns the reason why the cluster will start no more workers, or nothing while it may. Throws
+   * if the Kubernetes Job has been missing or stalled for too long. It asks the cluster at most
+   * once a second.
    */
   Optional<String> givenUp() {
     Instant now = clock.instant();

@@ -15,7 +15,8 @@ final class ClusterAddressOptions {
   @Option(
       names = {"-n", "--namespace"},
       paramLabel = "NAME",
-      description = "Kubernetes namespace, for --on kubernetes. Default: the namespace of the kubeconfig context.")
+      description =
+          "Kubernetes namespace, for --on kubernetes. Default: the namespace of the kubeconfig context.")
   private @Nullable String namespace;
 
   @Option(

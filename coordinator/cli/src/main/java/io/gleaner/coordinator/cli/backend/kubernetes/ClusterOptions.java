@@ -86,7 +86,8 @@ public final class ClusterOptions {
   }
 
   /**
-   * Returns a pool that only watches workers which others keep running. {@code lost} returns a reason if the Job can never end, whoever runs its workers.
+   * Returns a pool that only watches workers which others keep running. {@code lost} returns a
+   * reason if the Job can never end, whoever runs its workers.
    */
   public WorkerPool workers(
       JobServers servers, JobSession session, Function<JobSummary, Optional<String>> lost) {

@@ -20,9 +20,7 @@ import picocli.CommandLine.Option;
 
 /** Options that describe the pods in which workers run. */
 final class PodOptions {
-  /**
-   * Extra time for a stopping pod to return its items after the drain period has ended.
-   */
+  /** Extra time for a stopping pod to return its items after the drain period has ended. */
   private static final Duration RELEASE_TIME = Duration.ofSeconds(45);
 
   @Option(
@@ -34,7 +32,8 @@ final class PodOptions {
   @Option(
       names = "--image-pull-policy",
       paramLabel = "POLICY",
-      description = "When Kubernetes pulls the image: Always, IfNotPresent or Never. Default: ${DEFAULT-VALUE}.")
+      description =
+          "When Kubernetes pulls the image: Always, IfNotPresent or Never. Default: ${DEFAULT-VALUE}.")
   private String pullPolicy = "IfNotPresent";
 
   @Option(
@@ -65,7 +64,8 @@ final class PodOptions {
   @Option(
       names = "--cluster-ledger",
       paramLabel = "ADDRESS",
-      description = "HOST[:PORT] at which pods reach the ledger, if it differs from --ledger. Default: $GLEANER_CLUSTER_LEDGER.")
+      description =
+          "HOST[:PORT] at which pods reach the ledger, if it differs from --ledger. Default: $GLEANER_CLUSTER_LEDGER.")
   private @Nullable String clusterLedger;
 
   @Option(names = "--keep", description = "Do not delete the Kubernetes Job when it ends.")
@@ -74,7 +74,8 @@ final class PodOptions {
   @Option(
       names = "--ttl",
       paramLabel = "D",
-      description = "Let the cluster delete the Kubernetes Job this long after it ends, such as 1h.")
+      description =
+          "Let the cluster delete the Kubernetes Job this long after it ends, such as 1h.")
   private @Nullable Duration ttl;
 
   String image() {
@@ -91,9 +92,7 @@ final class PodOptions {
     return own || ofPods || keep;
   }
 
-  /**
-   * Returns the servers' addresses as pods see them. Throws if no servers are configured.
-   */
+  /** Returns the servers' addresses as pods see them. Throws if no servers are configured. */
   Endpoints servers(CommonOptions common) {
     Map<String, String> env = common.context.env();
     return PodEndpoints.inside(
@@ -118,7 +117,8 @@ final class PodOptions {
   }
 
   /**
-   * Returns the clean-up rule for an applied Job, which is always kept. {@code --ttl} overrides the manifest's value.
+   * Returns the clean-up rule for an applied Job, which is always kept. {@code --ttl} overrides the
+   * manifest's value.
    */
   ClusterJob.After afterApplied(@Nullable Duration ofManifest) {
     return new ClusterJob.After(true, ttl != null ? ttl : ofManifest);
@@ -129,7 +129,8 @@ final class PodOptions {
   }
 
   /**
-   * Describes the pods of an applied WorkQueueJob from its template. Command-line options override the template.
+   * Describes the pods of an applied WorkQueueJob from its template. Command-line options override
+   * the template.
    */
   WorkerPod pod(WorkQueueSpec spec, JsonNode template) {
     String inTemplate = template.at("/spec/containers/0/image").asText("");

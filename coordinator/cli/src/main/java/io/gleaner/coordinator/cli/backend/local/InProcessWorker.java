@@ -27,7 +27,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker that runs on a thread of this process, which saves the start of a second JVM. It ends with the run, as a worker process would.
+ * A worker that runs on a thread of this process, which saves the start of a second JVM. It ends
+ * with the run, as a worker process would.
  */
 final class InProcessWorker implements StartedWorker {
   private static final int KILLED = 137;
@@ -72,9 +73,7 @@ final class InProcessWorker implements StartedWorker {
     stop(run.handling().drain().toMillis());
   }
 
-  /**
-   * Kills the running commands and returns their items, but waits only briefly for that.
-   */
+  /** Kills the running commands and returns their items, but waits only briefly for that. */
   @Override
   public void kill() {
     // A negative drain time makes both the drain period and the grace period count as over.
@@ -82,7 +81,8 @@ final class InProcessWorker implements StartedWorker {
     try {
       ended.get(KILL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
-      // The worker is stuck, because the ledger does not answer or nothing reads its standard error.
+      // The worker is stuck, because the ledger does not answer or nothing reads its standard
+      // error.
       thread.interrupt();
     }
   }
