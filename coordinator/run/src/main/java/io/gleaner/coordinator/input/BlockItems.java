@@ -86,7 +86,7 @@ final class BlockItems implements ItemCursor {
         group.writeBytes(rule.recordEnd().array());
       }
       requireFit(group.size());
-      // Nothing stands before a record start at the very beginning.
+      // A record start at the very beginning does not end a record.
       count += group.size() > before ? 1 : 0;
     }
     return group.size() > 0;

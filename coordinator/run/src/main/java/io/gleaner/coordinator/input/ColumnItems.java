@@ -33,7 +33,9 @@ final class ColumnItems implements ItemCursor {
     this.separator = expression == null ? null : pattern(expression);
   }
 
-  /** Lines are bytes, and so is the expression. */
+  /**
+   * Compiles a separator's regular expression so that it matches bytes, as the lines are bytes.
+   */
   private static Pattern pattern(String expression) {
     try {
       Pattern pattern = Pattern.compile(Bytes.utf8(expression).latin1());

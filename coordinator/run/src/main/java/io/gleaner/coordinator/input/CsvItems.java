@@ -126,7 +126,9 @@ final class CsvItems implements ItemCursor {
     return trimmed;
   }
 
-  /** A single such space may be part of a value, so it takes at least two. */
+  /**
+   * Returns whether a space follows every separator in a row. One such space may be part of a value, so two are required.
+   */
   private boolean hasSpaceAfterEachSeparator(List<Bytes> values) {
     int spaces = 0;
     for (int i = 1; i < values.size(); i++) {

@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * The items of a regular file, read again each time from its beginning; nothing is copied. Whether
- * the file is still the same, {@link ItemDigest.HighWaterMark#check} tells: check before publishing
- * again.
+ * The items of a regular file, which is read from the start each time and never copied. Before publishing items again, use {@link ItemDigest.HighWaterMark#check} to verify that the file has not changed.
  */
 public final class FileItemSource implements ItemSource {
   private final Path file;
@@ -32,7 +30,7 @@ public final class FileItemSource implements ItemSource {
     FileItemSource source = new FileItemSource(file, cut);
     if (cut.canBeWrong()) {
       source.count();
-      // A program may well write no table at all where there are no rows; nobody keeps that.
+      // An empty pipe is accepted as a table without rows, but an empty file is probably a mistake.
       GleanerException.refuseIf(
           cut.format() == ItemFormat.CSV && file.toFile().length() == 0,
           file + " is empty: the first line of a table must name its columns.");
@@ -42,7 +40,9 @@ public final class FileItemSource implements ItemSource {
     return source;
   }
 
-  /** Counts the items on a thread of its own: {@link #total} is known before the last is taken. */
+  /**
+   * Starts counting the items in the background, so that {@link #total} is known early.
+   */
   public FileItemSource countingAhead() {
     if (total.isEmpty()) {
       DaemonThreads.start("item-counter", this::tryToCount);
@@ -54,7 +54,7 @@ public final class FileItemSource implements ItemSource {
     try {
       count();
     } catch (GleanerException e) {
-      // Whoever takes the items meets it too, and tells.
+      // The real reader will get the same error, and report it.
     }
   }
 
@@ -69,9 +69,7 @@ public final class FileItemSource implements ItemSource {
   }
 
   /**
-   * Whether items can be read from here more than once. They cannot from a pipe or a device, nor
-   * from {@code /dev/stdin}, which is something else in the next run: record these in a {@link
-   * Spool}. A missing file counts as a regular one, for {@link #open} to refuse.
+   * Returns whether a path can be read more than once. Pipes, devices and {@code /dev/stdin} cannot, and need a {@link Spool}. A missing file counts as readable, so that {@link #open} reports it.
    */
   public static boolean canReadAgain(Path file) {
     Path absolute = file.toAbsolutePath().normalize();
@@ -81,7 +79,9 @@ public final class FileItemSource implements ItemSource {
     return Files.isRegularFile(file) || Files.isDirectory(file) || !Files.exists(file);
   }
 
-  /** The content of a file, also of a named pipe; a configuration error if it cannot be read. */
+  /**
+   * Opens a file or a named pipe. Throws a configuration error if it cannot be read.
+   */
   public static InputStream stream(Path file) {
     GleanerException.refuseIf(
         Files.isDirectory(file),

@@ -3,9 +3,13 @@ package io.gleaner.coordinator.input;
 import io.gleaner.item.WorkItem;
 import org.jspecify.annotations.Nullable;
 
-/** A place in a sequence of items, moving forward. For one thread. */
+/**
+ * Iterates over a sequence of items. Not thread-safe.
+ */
 public interface ItemCursor extends AutoCloseable {
-  /** The next item, or null for good; may wait for it. Throws if the input is wrong. */
+  /**
+   * Returns the next item, waiting for it if necessary, or null at the end. Throws if the input is invalid.
+   */
   @Nullable WorkItem next();
 
   @Override

@@ -28,7 +28,9 @@ public record ItemCut(
     TableRule table,
     Batching batching,
     @Nullable BlockRule blocks) {
-  /** Makes each record an item, and cleans the input without telling anybody. */
+  /**
+   * Creates a rule that makes each record an item, and cleans the input without notices.
+   */
   public ItemCut(ItemFormat format, int maxItemBytes) {
     this(
         format,
@@ -65,14 +67,15 @@ public record ItemCut(
     return format == ItemFormat.CSV || table.separator() != null || table.header();
   }
 
-  /** Whether an input may be refused for what is in it, and not only for its size. */
+  /**
+   * Returns whether an input can be invalid because of its content, and not only its size.
+   */
   boolean canBeWrong() {
     return format == ItemFormat.JSONL || rowsHaveColumns();
   }
 
   /**
-   * An input whose end is no end, and its last item none, where {@code endCheck} throws, which is
-   * told how many bytes there were.
+   * Wraps a stream so that {@code endCheck} is called at its end, with the number of bytes read. The check can throw to reject an input that was cut short.
    */
   public static InputStream checked(InputStream in, LongConsumer endCheck) {
     return new FilterInputStream(in) {
@@ -91,7 +94,9 @@ public record ItemCut(
     };
   }
 
-  /** Cuts a stream, which the cursor closes; {@code first} may refuse its first item. */
+  /**
+   * Returns a cursor over a stream's items, which closes the stream. {@code first} is given the first item, and may throw to reject it.
+   */
   public ItemCursor read(InputStream in, String name, Consumer<WorkItem> first) {
     InputReport report = new InputReport(name, cleaning.notices());
     ItemCursor items = batches(rows(in, report), rowsHaveColumns(), name);
@@ -167,7 +172,9 @@ public record ItemCut(
     return batching.isNone() ? rows : new BatchItems(rows, haveColumns, name, this);
   }
 
-  /** An item that was made of several values; messages say where they are. */
+  /**
+   * Creates an item from several values, or throws if it is too large. {@code where} names their place in the input.
+   */
   WorkItem item(long index, Bytes body, String where) {
     if (body.size() > maxItemBytes) {
       throw GleanerException.configuration(

@@ -12,16 +12,16 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
 /**
- * A running checksum over items, each behind its length: the cuts count too. Two CRCs make its 64
- * bits; it is to notice a mistake, not a forgery, and SHA-256 took half of the filler's time. For
- * one thread.
+ * A running 64-bit checksum over a sequence of items, including their lengths. It uses two CRCs because it only has to detect mistakes, and SHA-256 took half of the filler's time. Not thread-safe.
  */
 public final class ItemDigest {
   private final Checksum[] sums = {new CRC32(), new CRC32C()};
   private final ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
   private long count;
 
-  /** The SHA-256 of one item, or whatever else must not be taken for another: 32 bytes. */
+  /**
+   * Returns the 32-byte SHA-256 digest of some bytes.
+   */
   public static byte[] sha256(Bytes bytes) {
     return newSha256().digest(bytes.array());
   }
@@ -34,7 +34,9 @@ public final class ItemDigest {
     }
   }
 
-  /** Takes the next item in. */
+  /**
+   * Adds the next item to the checksum.
+   */
   public void add(Bytes item) {
     length.putInt(0, item.size());
     for (Checksum sum : sums) {
@@ -44,24 +46,29 @@ public final class ItemDigest {
     count++;
   }
 
-  /** How many items were taken in. */
+  /**
+   * Returns how many items have been added.
+   */
   public long count() {
     return count;
   }
 
-  /** The digest of the items so far, as 16 hexadecimal digits; more items may follow. */
+  /**
+   * Returns the checksum of the items so far, as 16 hexadecimal digits.
+   */
   String hex() {
     return HexFormat.of().toHexDigits(sums[0].getValue() << Integer.SIZE | sums[1].getValue());
   }
 
-  /** The mark behind everything that was taken in. */
+  /**
+   * Returns the number and the checksum of the items so far.
+   */
   public HighWaterMark mark() {
     return new HighWaterMark(count, hex());
   }
 
   /**
-   * How far a Job was filled: how many items are published, and their {@link ItemDigest#hex}. The
-   * ledger keeps it, so that another run can go on from there and only from the same input.
+   * How far a Job has been filled: the number of published items and their checksum. The ledger stores it, so that a later run can continue from there and can verify that its input is the same.
    */
   public record HighWaterMark(long items, String digest) {
     /** Release c732534 stored a SHA-256 of the same bytes instead. The next mark replaces it. */
@@ -86,14 +93,16 @@ public final class ItemDigest {
         }
       }
       String found = sha256 == null ? read.hex() : HexFormat.of().formatHex(sha256.digest());
-      // Where nothing was taken, no digest was written down.
+      // A mark of zero items has no digest to compare.
       if (items > 0 && !found.equals(digest)) {
         throw otherInput("something differs among its first " + items + " items.");
       }
       return read;
     }
 
-    /** Refuses an input that is not that of the first run; a clause says how it differs. */
+    /**
+     * Returns the error for an input that differs from the first run's. {@code why} is a clause that says how.
+     */
     public static GleanerException otherInput(String why) {
       return GleanerException.configuration(
           ("This is not the input that this job was started with: " + why)

@@ -4,13 +4,21 @@ package io.gleaner.coordinator.input;
 public enum ItemFormat {
   /** Each line is an item. The last line counts even without its line end. */
   LINES,
-  /** An item up to each NUL byte, as {@code find -print0} writes them; newlines are part of it. */
+  /**
+   * Each item ends at a NUL byte, as {@code find -print0} writes them, and may contain newlines.
+   */
   NUL,
-  /** An item up to each occurrence of a delimiter that the user chose. */
+  /**
+   * Each item ends at a delimiter that the user chose.
+   */
   DELIMITED,
-  /** A JSON text a line, as it stands but for white space round it; blank lines are no items. */
+  /**
+   * Each line is a JSON text, which is kept unchanged except for surrounding white space. Blank lines are skipped.
+   */
   JSONL,
-  /** A table (RFC 4180) with a header; an item is a row, as {@link io.gleaner.item.Columns}. */
+  /**
+   * Each row of a table with a header (RFC 4180) is an item, encoded as {@link io.gleaner.item.Columns}.
+   */
   CSV,
   /** Each item is a block of whole records, with their line ends. */
   BLOCKS;

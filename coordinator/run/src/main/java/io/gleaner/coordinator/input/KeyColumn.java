@@ -7,9 +7,13 @@ import io.gleaner.item.WorkItem;
 import java.util.List;
 import java.util.Optional;
 
-/** The column by which an item is known in the next list: its name, or its number from 1. */
+/**
+ * The column that identifies an item for {@code --update}, given by its name or by its number from 1.
+ */
 public record KeyColumn(String name) {
-  /** What an item has there, if it has such a column; all of it, where that is empty. */
+  /**
+   * Returns the item's value in this column, or the whole item if that value is empty. Returns nothing if there is no such column.
+   */
   public Optional<Bytes> of(Bytes item) {
     Columns columns = Columns.of(item);
     int named = indexIn(columns.names());
@@ -26,7 +30,9 @@ public record KeyColumn(String name) {
     return names.indexOf(alike.size() == 1 ? alike.get(0) : name);
   }
 
-  /** The same of an item that must have it; a configuration error, if it has not. */
+  /**
+   * Returns the item's key, or throws a configuration error if it lacks the column.
+   */
   public Bytes require(WorkItem item) {
     String why = "--key: %s has no column '%s'. Give the name or the number of one that all have.";
     return of(item.body())

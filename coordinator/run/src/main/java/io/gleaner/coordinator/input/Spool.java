@@ -21,22 +21,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An input that can be read only once, made readable again: each item is in a file before it is
- * handed on, so that a kill of this process loses none. Once the input's end was seen the spool is
- * complete, and a resumed run needs no input. Killed before that, it has a prefix of the items; the
- * input must be given again, and repeat this prefix.
- *
- * <p>One line an item, in base64 behind a checksum, then one with the total and the digest. A line
- * that is not sound ends the spool: it is cut off with what follows when the spool is opened, and
- * the input is needed again. Safe for several threads, but one cursor at a time may read beyond
- * what was read before.
+ * A file that makes a pipe's items readable more than once. Each item is written before it is handed on, so a kill loses none. Once the end of the input is recorded, a resumed run needs no input. Before that, the input must be given again, and must begin with the recorded items.
+ * <p>Each line holds a checksum and one item in base64, and the last line holds the total and the digest. A damaged line, and everything after it, is removed when the spool is opened. The class is thread-safe, but only one cursor at a time may read new items from the input.
  */
 public final class Spool implements ItemSource {
   private static final byte[] TITLE = "gleaner-spool 2".getBytes(ISO_8859_1);
   private static final byte[] NEWLINE = {'\n'};
   private static final int CHECKSUM_DIGITS = 8;
 
-  /** Begins the last line, behind the checksum. No base64 begins so. */
+  /**
+   * Marks the last line, after its checksum. No base64 text begins with this character.
+   */
   private static final String END = "=";
 
   private static final int LONGEST_END = 100;
@@ -48,7 +43,9 @@ public final class Spool implements ItemSource {
   private volatile long count;
   private volatile boolean complete;
 
-  /** How many items can be read from the file: of an input only those that it has repeated. */
+  /**
+   * How many items may be read from the file. While an input is compared, these are only the ones that it has repeated.
+   */
   private volatile long taken;
 
   /** Opens or creates a spool, and reads it; throws if it is none, or in use by another run. */
@@ -71,7 +68,7 @@ public final class Spool implements ItemSource {
           lines.path() + " was not written by this version of Gleaner. Move it away.");
     }
     if (!titled) {
-      // Killed in the middle of its very first write.
+      // The previous run was killed during its first write.
       lines.truncate(0);
       lines.append(TITLE, NEWLINE);
       lines.flush();
@@ -84,7 +81,9 @@ public final class Spool implements ItemSource {
     lines.truncate(end);
   }
 
-  /** Takes in a line of the file; false if it is not sound. */
+  /**
+   * Processes a line of the file, and returns false if it is damaged.
+   */
   private boolean note(byte[] line) {
     String content = content(line);
     if (content == null || content.startsWith(END)) {
@@ -95,7 +94,9 @@ public final class Spool implements ItemSource {
     return true;
   }
 
-  /** Whether a file ends with the end of its input, by a quick look at its last bytes. */
+  /**
+   * Returns whether a spool file is complete, by reading only its last bytes.
+   */
   public static boolean hasEnd(Path file) {
     try (FileChannel channel = FileChannel.open(file)) {
       LineReader reader = new LineReader(file, channel, Math.max(0, channel.size() - LONGEST_END));
@@ -133,7 +134,9 @@ public final class Spool implements ItemSource {
     return (HexFormat.of().toHexDigits((int) checksum.getValue()) + content).getBytes(ISO_8859_1);
   }
 
-  /** What a line has behind its checksum; null if they do not go together. */
+  /**
+   * Returns a line's content after its checksum, or null if the checksum does not match.
+   */
   private static @Nullable String content(byte[] line) {
     int from = Math.min(CHECKSUM_DIGITS, line.length);
     String content = new String(line, from, line.length - from, ISO_8859_1);
@@ -150,17 +153,23 @@ public final class Spool implements ItemSource {
     count = digest.count();
   }
 
-  /** What the line has that ends a spool of the items so far. */
+  /**
+   * Returns the content of the last line for the items so far.
+   */
   private String summary() {
     return END + count + " " + digest.hex();
   }
 
-  /** Whether the end of the input was seen: if so the input is not needed any more. */
+  /**
+   * Returns whether the end of the input is recorded, so that the input is no longer needed.
+   */
   public boolean complete() {
     return complete;
   }
 
-  /** How many items are in the file. */
+  /**
+   * Returns how many items are in the file.
+   */
   public long count() {
     return count;
   }
@@ -171,9 +180,7 @@ public final class Spool implements ItemSource {
   }
 
   /**
-   * Has the items come from an input, recorded on the way, and closed with the spool. What an
-   * earlier run recorded must be repeated: else its cursors throw a configuration error. Where that
-   * was all, an empty input will do.
+   * Records the items of an input as they are read, and closes the input with the spool. The input must repeat what an earlier run recorded, or cursors throw a configuration error. If the spool is complete, the input may be empty.
    */
   public Spool record(ItemCursor from) {
     input = from;
@@ -187,7 +194,9 @@ public final class Spool implements ItemSource {
     return new SpoolCursor();
   }
 
-  /** The next item of the input: compared with what is in the file, or else recorded there. */
+  /**
+   * Reads the input's next item, and either compares it with the recorded one or records it.
+   */
   private synchronized @Nullable WorkItem read(ItemCursor from) {
     WorkItem item = from.next();
     if (item == null) {
@@ -226,7 +235,9 @@ public final class Spool implements ItemSource {
     }
   }
 
-  /** Hands what was recorded to the disk: it survives a power cut. */
+  /**
+   * Syncs the recorded items to the disk, so that they survive a power cut.
+   */
   @Override
   public synchronized void sync() {
     lines.sync();
@@ -241,7 +252,9 @@ public final class Spool implements ItemSource {
     }
   }
 
-  /** What was read before comes from the file, the rest from the input. */
+  /**
+   * Reads recorded items from the file, and further ones from the input.
+   */
   private final class SpoolCursor implements ItemCursor {
     private LineReader file = lines.lines(TITLE.length + 1);
     private long next;
@@ -260,7 +273,7 @@ public final class Spool implements ItemSource {
 
     WorkItem kept() {
       if (!file.next()) {
-        // Others have read on since.
+        // Another cursor has appended lines since this reader reached the end of the file.
         file = lines.lines(file.offset());
         if (!file.next()) {
           String why = "item " + (next + 1) + " is damaged";

@@ -36,10 +36,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a WorkQueueJob wants.
- *
- * @param job the Job of its workers, with defaults
- * @param command what runs for each, with its replacement strings; empty for a Java handler
+ * The spec of a WorkQueueJob, parsed and with defaults filled in.
+ * @param job the batch/v1 spec that governs its workers
+ * @param command the command for each item, with placeholders; empty for a Java handler
  * @param rule the input rule that the ledger stores
  */
 public record WorkQueueSpec(
@@ -50,17 +49,23 @@ public record WorkQueueSpec(
     InputRule rule,
     @Nullable String onEnd,
     @Nullable String onEndUrl) {
-  /** Its fields that are a Job's too. */
+  /**
+   * The fields that a WorkQueueJob shares with a batch/v1 Job.
+   */
   public static final Set<String> JOB_FIELDS =
       Set.of(
           ("activeDeadlineSeconds backoffLimit managedBy parallelism podFailurePolicy"
                   + " podReplacementPolicy suspend template ttlSecondsAfterFinished")
               .split(" ", -1));
 
-  /** The podFailurePolicy of one that has none: what workers' exit codes mean. */
+  /**
+   * The default podFailurePolicy, which interprets the exit codes of Gleaner's workers.
+   */
   private static final JsonNode WORKER_POLICY = GoJson.write(PodFailurePolicy.OF_WORKERS);
 
-  /** The items: of a file, null if there is a list, or of a list, empty if there is a file. */
+  /**
+   * The source of the items: either a file, with an empty list, or a list, with a null file.
+   */
   public record Items(@Nullable String file, List<String> list, ItemCut cut) {}
 
   /**
@@ -154,10 +159,12 @@ public record WorkQueueSpec(
     }
   }
 
-  /** The Job in it, as batch/v1 would have it: a work queue, of workers that never restart. */
+  /**
+   * Returns the batch/v1 spec for the workers: a Job with a work queue, whose pods are never restarted in place.
+   */
   public static ObjectNode job(ObjectNode json) {
     ObjectNode job = json.deepCopy().retain(JOB_FIELDS);
-    // Neither parallelism nor completions would be a Job of one completion.
+    // Without parallelism or completions, Kubernetes would default to a Job with one completion.
     job.putIfAbsent("parallelism", job.numberNode(1));
     job.putIfAbsent("podFailurePolicy", WORKER_POLICY);
     if (job.path("template").path("spec") instanceof ObjectNode pod) {
@@ -223,7 +230,9 @@ public record WorkQueueSpec(
         .toList();
   }
 
-  /** A rule in the words of {@code --on-exit}. */
+  /**
+   * Returns an {@code onExit} rule in the syntax of {@code --on-exit}.
+   */
   static String rule(JsonNode rule) {
     return rule.path("codes").asText() + "=" + rule.path("action").asText();
   }

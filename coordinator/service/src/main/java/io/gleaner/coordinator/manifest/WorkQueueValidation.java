@@ -17,7 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The rules of a WorkQueueJob: a Job's, and those of the options of {@code gleaner run}. */
+/**
+ * Validates a WorkQueueJob, by the rules of a batch/v1 Job and those of {@code gleaner run}.
+ */
 record WorkQueueValidation(ManifestField object, JsonNode spec) {
 
   private static final List<String> FORMATS = List.of("lines", "nul", "jsonl", "csv");
@@ -25,7 +27,7 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
   static void check(ManifestField object, String name) {
     ObjectNode json = (ObjectNode) object.get("spec").json();
     WorkQueueValidation check = new WorkQueueValidation(object, json);
-    // It is also the name of a queue and a folder.
+    // The name is also used for a queue and a folder.
     read(object.get("metadata").get("name"), () -> name.isEmpty() ? name : new JobName(name));
     ManifestReader.jobErrors(object, name, "spec", WorkQueueSpec.job(json));
     LocalPodValidation.ofTemplate(
@@ -38,7 +40,9 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
     check.retryRequest();
   }
 
-  /** Tells why a reading refuses a field. */
+  /**
+   * Runs a parser, and records its error as a problem of the field.
+   */
   private static void read(ManifestField field, Supplier<Object> reading) {
     try {
       var unused = reading.get();

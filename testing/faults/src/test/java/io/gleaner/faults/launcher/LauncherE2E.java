@@ -179,6 +179,14 @@ class LauncherE2E {
     } finally {
       run.signal("CONT");
     }
+    // A suspect's first death is not charged, so its next start is attempt 1 again and waits too.
+    Awaitility.await().atMost(Duration.ofMinutes(4)).pollInterval(Duration.ofSeconds(1)).ignoreExceptions().until(() -> {
+      if (run.said().stream().anyMatch(line -> line.contains("has failed, attempt"))) {
+        return true;
+      }
+      namespace().kubectl("exec", "job/strict", "--", "sh", "-c", "touch /tmp/go");
+      return false;
+    });
     assertThat(run.await()).as("%s", run.said()).isZero();
     assertThat(run.said()).anyMatch(line -> line.contains("creating it again"));
     assertThat(run.printed()).containsExactlyInAnyOrder("item 1", "item 3");

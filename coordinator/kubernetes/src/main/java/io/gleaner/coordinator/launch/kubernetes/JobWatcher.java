@@ -12,8 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Looks at a Job once a second, on a thread of its own, and tells what is new: workers that have
- * ended, and once each what keeps workers from working.
+ * Polls a Kubernetes Job about once a second on its own thread. It reports each worker that ends or is lost, and each problem that keeps pods from running, once.
  */
 final class JobWatcher implements AutoCloseable {
   private final Supplier<JobSnapshot> look;
@@ -57,14 +56,14 @@ final class JobWatcher implements AutoCloseable {
         }
         reachable = true;
       } catch (GleanerException e) {
-        // Closing interrupts a look, which the client takes for a broken connection.
+        // Closing interrupts a request, which the client reports as a broken connection.
         if (reachable && !closed) {
           listener.line("", e.getMessage() + again(e));
         }
         reachable = false;
       }
       try {
-        // A large Job is looked at less often: each look lists all of its pods.
+        // A large Job is polled less often, because each poll lists all its pods.
         var unused = wake.tryAcquire(1000 + 5L * snapshot.pods().size(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         return;
@@ -72,7 +71,9 @@ final class JobWatcher implements AutoCloseable {
     }
   }
 
-  /** The workers go on without being watched; the ledger knows when all is done. */
+  /**
+   * Returns the sentence that announces the retry. The workers do not depend on being watched.
+   */
   private static String again(GleanerException e) {
     return e.kind() == ErrorKind.TRANSIENT
         ? " Trying again until it works; the workers go on meanwhile."
@@ -93,7 +94,9 @@ final class JobWatcher implements AutoCloseable {
     seen = true;
   }
 
-  /** A pod that was running and is gone or failed without an exit code may be on a lost node. */
+  /**
+   * Reports pods that were running and are now gone or failed without an exit code. They may be on a lost node.
+   */
   private void reportLostPods(JobSnapshot now) {
     Set<String> alive =
         now.pods().stream()

@@ -16,11 +16,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Workers that a cluster's Job controller keeps running; this makes and deletes the Job. */
+/**
+ * The workers of a run on Kubernetes. This class creates and deletes the Kubernetes Job, whose controller keeps the pods running.
+ */
 final class KubernetesWorkerPool implements WorkerPool {
   /**
-   * How long a run that is over waits: for pods that do not count any more, whose node may be lost,
-   * and for a cluster that is away to delete the Job.
+   * How long a finished run waits for its last pods, whose node may be lost, and for an unreachable cluster to delete the Job.
    */
   static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -40,7 +41,9 @@ final class KubernetesWorkerPool implements WorkerPool {
 
   private Instant now = Instant.MIN;
 
-  /** A pod of a lost node is listed for ever: what it held goes to others by its lease. */
+  /**
+   * When to stop waiting for pods. A pod on a lost node stays listed forever, and its leases expire by themselves.
+   */
   private Instant givenUpAt = Instant.MAX;
 
   private volatile boolean deleted;
@@ -76,7 +79,9 @@ final class KubernetesWorkerPool implements WorkerPool {
     replacements.countExcused(workerId);
   }
 
-  /** A Job that has failed stays so: only a new one gets pods again. */
+  /**
+   * Deletes the Kubernetes Job and creates it again, because a failed Job never starts pods again.
+   */
   private void resubmit() {
     listener.line(
         "", "the Kubernetes Job counted a pod that an item may have killed: creating it again.");
@@ -138,10 +143,12 @@ final class KubernetesWorkerPool implements WorkerPool {
     return new Status(atWork, finished, failure);
   }
 
-  /** Makes the Job, once, and suspends or resumes it: its controller deletes or makes the pods. */
+  /**
+   * Creates the Kubernetes Job if necessary, and suspends or resumes it.
+   */
   private void tell(boolean suspend) {
     if (!begun) {
-      // Also where no answer comes: it may have been made.
+      // This is set first, because the Job may be created even if no answer arrives.
       begun = true;
       if (!cluster.submit(job)) {
         replacements.adopt();
@@ -185,7 +192,9 @@ final class KubernetesWorkerPool implements WorkerPool {
     }
   }
 
-  /** Whether it could be deleted. The run may have been asked to stop: this has its own time. */
+  /**
+   * Deletes the Kubernetes Job, and returns whether that worked. It retries with its own timeout, because the run may already be stopping.
+   */
   private boolean delete(DeletionPropagation how) {
     try {
       new RetryLoop(new StopSignal(patience), notice -> listener.line("", notice))
@@ -197,7 +206,9 @@ final class KubernetesWorkerPool implements WorkerPool {
     }
   }
 
-  /** The last try; if it fails too, that is told. */
+  /**
+   * Tries once to delete the Kubernetes Job, and reports a failure to the user.
+   */
   private boolean deleteNow(DeletionPropagation how) {
     deleted = true;
     try {

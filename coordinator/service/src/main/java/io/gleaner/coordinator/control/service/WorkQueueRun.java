@@ -38,13 +38,14 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One WorkQueueJob, on a thread of its own: runs it as {@code gleaner run} does until it has ended
- * or is suspended, and removes it when it is deleted. Begins again when something goes wrong.
+ * Runs one WorkQueueJob on its own thread, as {@code gleaner run} would, until it ends or is suspended. It removes the Job when that is deleted, and starts over after an error.
  */
 final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   private static final Duration EVERY = Duration.ofMillis(200);
 
-  /** After a problem, this many looks at the workers before the next try. */
+  /**
+   * How many times the workers are polled after an error before the next try.
+   */
   private static final int LOOKS_AFTER_PROBLEM = 25;
 
   private final Leader leader;
@@ -77,7 +78,9 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     stop.request();
   }
 
-  /** The Job as it was seen last; nothing before it was. From any thread. */
+  /**
+   * Returns the Job's last known state, or an empty list if it is not running. It is thread-safe.
+   */
   List<JobSummary> seen() {
     JobRun running = current;
     return over || running == null ? List.of() : running.seen();
@@ -87,7 +90,9 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     return over;
   }
 
-  /** Instead of running: brings the status of a Job up to date that has nothing to do now. */
+  /**
+   * Updates the status of a Job that is not to run now. {@code why} is the reason shown, or null.
+   */
   void rest(@Nullable String why) {
     pool.hold(why);
   }
@@ -196,8 +201,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   }
 
   /**
-   * Tells of the end before the status does: until then the next coordinator would tell it. One
-   * that nobody takes is given up after a while.
+   * Sends the end notification before the status shows the end, so that the next coordinator repeats it after a crash. It gives up after a while if delivery fails.
    */
   private void tellEnd(WorkQueueJob job, JobSession opened) {
     EndListener listener = job.endListener();
@@ -223,7 +227,9 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     return leader.find(key, uid).filter(object -> object.deletion() == null).isPresent();
   }
 
-  /** Killed in between, it is done again. */
+  /**
+   * Deletes the Job with its workers, queue and items. It is safe to repeat after a crash.
+   */
   private void delete(Deletion.Policy policy) {
     if (policy == Deletion.Policy.ORPHAN) {
       workers.orphan();
@@ -231,7 +237,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
       while (!workers.end(clock.instant())) {
         stop.goOnOrThrow(EVERY);
       }
-      // The ledger first, so that no worker goes on that nobody here knows of.
+      // The ledger is deleted first, which also stops workers that this coordinator does not know.
       if (deleteLedger()) {
         try (QueueAccess queue = context.servers().queue(name, notices)) {
           queue.admin().delete();
@@ -242,7 +248,9 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     leader.objects().remove(key, uid);
   }
 
-  /** False if the name is another Job's by now, and so is the queue. */
+  /**
+   * Deletes the Job from the ledger. Returns false if the name, and so the queue, now belongs to another Job.
+   */
   private boolean deleteLedger() {
     try (LedgerCalls calls = context.servers().ledger(name, stop, notices)) {
       Optional<String> found = calls.read(LedgerReading::summary).map(JobSummary::uid);
@@ -267,7 +275,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
 
   @Override
   public String putBack(List<Long> indexes) {
-    // A way to the queue of its own: one is for one thread.
+    // A queue connection is not thread-safe, so this call opens its own.
     try (QueueAccess queue = context.servers().queue(name, notices)) {
       return new Republisher(session(), queue, new RetryLoop(stop, sentence -> {})).retry(indexes);
     }
