@@ -67,7 +67,7 @@ public record JobServers(
    * already be in progress.
    */
   public String toGoOn() {
-    return own() ? " To go on, give its gleaner run again, with --job " + job + "." : "";
+    return own() ? " To continue, repeat its gleaner run command with --job " + job + "." : "";
   }
 
   /**

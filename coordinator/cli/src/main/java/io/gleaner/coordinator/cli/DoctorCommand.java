@@ -121,7 +121,7 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
       return effects.problems();
     } catch (IOException e) {
       context.say(
-          ("policies are not known, since RabbitMQ's management plugin does not tell (%s):"
+          ("policies are not known, because RabbitMQ's management plugin does not answer (%s):"
                   + " rabbitmqctl list_policies must show none for gleaner.* with a message-ttl,"
                   + " expires or delivery-limit, or with a max-length whose overflow is not"
                   + " reject-publish.")

@@ -54,7 +54,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  seq 100 | gleaner run -p 4 -- sh -c 'echo $(($1 * $1))' sh {}",
       "",
-      "gleaner COMMAND --help tells more. Exit codes: 0 complete, 1 error, 2 usage, 3 job failed."
+      "Run gleaner COMMAND --help for details. Exit codes: 0 complete, 1 error, 2 usage, 3 job failed."
     })
 final class GleanerCommand {
   private final CliContext context;

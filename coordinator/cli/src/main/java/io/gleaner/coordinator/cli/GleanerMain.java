@@ -192,7 +192,7 @@ public final class GleanerMain {
       }
       String hint = nearestOption(first, e);
       if (!inCommand && first.matches("-[jp].*")) {
-        hint = " It belongs behind a command: gleaner run " + first + " ...";
+        hint = " Options go after a command: gleaner run " + first + " ...";
       } else if (!inCommand && !first.startsWith("-")) {
         hint = Spelling.nearest(first, COMMANDS);
       }

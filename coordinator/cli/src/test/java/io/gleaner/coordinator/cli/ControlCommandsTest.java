@@ -288,7 +288,7 @@ class ControlCommandsTest {
         "get|2|Give a TYPE",
         "get frogs|2|There is no type 'frogs'",
         "get jobs -o xml|2|'xml' is not wide, json, yaml, name or jsonpath",
-        "suspend job|2|Which of the job?",
+        "suspend job|2|Which job?",
         "scale job/pi --parallelism -1|2|must not be negative",
         "delete job/x|1|not found",
         "delete job/x --cascade=all|2|expected one of [BACKGROUND, FOREGROUND, ORPHAN] (case-insensitive) but was 'all'",

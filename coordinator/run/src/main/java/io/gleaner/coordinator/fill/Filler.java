@@ -311,7 +311,7 @@ public final class Filler {
       if (item != null) {
         if (item.index() >= LedgerSpec.MAX_ITEMS) {
           throw GleanerException.configuration(
-              ("The input has more than %s items, the most that a job can have. Job %s has taken as"
+              ("The input has more than %s items, which is the limit for one job. Job %s has taken as"
                       + " many and is not sealed: delete it, and divide the input among several jobs.")
                   .formatted(LedgerSpec.MAX_ITEMS, session.job()));
         }

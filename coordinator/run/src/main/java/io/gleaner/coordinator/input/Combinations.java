@@ -57,7 +57,7 @@ public final class Combinations implements ItemSource {
       count *= axis.size();
       if (count > LedgerSpec.MAX_ITEMS) {
         throw GleanerException.configuration(
-            "There are more than %s combinations, the most that a job can have."
+            "There are more than %s combinations, which is the limit for one job."
                 .formatted(LedgerSpec.MAX_ITEMS));
       }
     }

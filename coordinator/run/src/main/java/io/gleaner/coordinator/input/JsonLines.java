@@ -34,7 +34,7 @@ final class JsonLines implements Records {
       List.of(
           Map.entry("Unexpected end-of-input", "the line ends in the middle of a value"),
           Map.entry("Non-standard token", "JSON has no NaN or Infinity; write null or a string"),
-          Map.entry("Unrecognized token", "text must stand in double quotes"),
+          Map.entry("Unrecognized token", "text must be in double quotes"),
           Map.entry("(non-standard) comment", "JSON has no comments"),
           Map.entry("character escape", "a backslash in a string must be written as \\\\"),
           Map.entry("Illegal unquoted character", "a control character must be escaped, as in \\t"),
@@ -107,13 +107,13 @@ final class JsonLines implements Records {
           + " jq -c '.[]'";
     }
     if (COMMA_BEFORE_BRACKET.matcher(json).results().anyMatch(it -> it.end() == offset + 1)) {
-      return "a comma stands before the closing bracket";
+      return "there is a comma before the closing bracket";
     }
     return CAUSES.stream()
         .filter(cause -> error.getOriginalMessage().contains(cause.getKey()))
         .map(Map.Entry::getValue)
         .findFirst()
-        .orElse("this character cannot stand here");
+        .orElse("this character is not allowed here");
   }
 
   private GleanerException invalid(String line, long offset, String cause) {

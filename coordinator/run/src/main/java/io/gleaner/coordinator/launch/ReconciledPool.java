@@ -126,7 +126,7 @@ public final class ReconciledPool implements WorkerPool {
     if (misconfigured && status().atWork() == 0) {
       String kept = job.done() > 0 ? " Then resume with --job " + job.job() + "." : "";
       throw GleanerException.configuration(
-          "No worker can go on until that is mended. No item has failed of it." + kept);
+          "No worker can run until that is fixed. No item has failed because of it." + kept);
     }
     boolean suspended = job.view().suspended() || misconfigured;
     int wanted = Math.max(spec.parallelism(), plan.workersFor(job.filled()));

@@ -36,7 +36,7 @@ final class Webhook implements EndNotice.EndListener {
             .flatMap(named -> Authority.parse(named, scheme.equals("https") ? 443 : 80));
     GleanerException.refuseIf(
         parsed.isEmpty(),
-        "The address that is told of the end must begin with http:// or https://, and a host.");
+        "The URL for the end notification must begin with http:// or https:// and name a host.");
     this.url = url;
     this.server = parsed.orElseThrow();
     this.env = env;

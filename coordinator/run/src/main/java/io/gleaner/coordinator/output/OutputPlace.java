@@ -210,7 +210,7 @@ public final class OutputPlace implements AutoCloseable {
     if (!whole && writer.position() >= length) {
       Objects.requireNonNull(note).truncate(0);
       throw GleanerException.permanent(
-          "The file behind > was emptied or overwritten, as by a second start of this command."
+          "The file that standard output is redirected to was emptied or overwritten, as by a second start of this command."
               + " Nothing is lost: resume with --job NAME, which gleaner status shows.");
     }
     length = writer.position();

@@ -131,15 +131,15 @@ class ItemReaderTest {
       quoteCharacter = '^',
       value = {
         "{\"a\":NaN}|JSON has no NaN or Infinity",
-        "{\"a\":n/a}|text must stand in double quotes",
+        "{\"a\":n/a}|text must be in double quotes",
         "```json|it is a Markdown code fence",
         "// exported today|JSON has no comments",
         "{'a':1}|need double quotes, not single ones",
         "{a:1}|a key in double quotes is expected",
         "{\"a\" 1}|a colon is expected",
         "{\"a\":1 \"b\":2}|a comma or a closing bracket is expected",
-        "{\"a\":1,}|a comma stands before the closing bracket",
-        "[1,]|a comma stands before the closing bracket",
+        "{\"a\":1,}|there is a comma before the closing bracket",
+        "[1,]|there is a comma before the closing bracket",
         "[1}|the closing bracket matches no opening one",
         "\"C:\\Users\"|a backslash in a string must be written as",
         "[\"a\tb\"]|a control character must be escaped",
@@ -148,7 +148,7 @@ class ItemReaderTest {
         "\"open|the line ends in the middle of a value",
         "[|convert it with jq -c '.[]'",
         "{\"a\":1},|convert it with jq -c '.[]'",
-        "{\"a\":}|this character cannot stand here"
+        "{\"a\":}|this character is not allowed here"
       })
   void aJsonErrorNamesItsCauseWithoutTheParsersWords(String line, String cause) {
     assertThatThrownBy(() -> read(ItemFormat.JSONL, line))

@@ -69,7 +69,7 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
     must(
         file == null || !file.equals("-"),
         "items.file",
-        "cannot be standard input: whoever reads the items does so later, and perhaps again.");
+        "cannot be standard input, because the coordinator reads the items later.");
     String format = items.path("format").textValue();
     if (format != null && !FORMATS.contains(format)) {
       wrong("items.format", "must be lines, nul, jsonl or csv, not %s.".formatted(format));
@@ -77,7 +77,7 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
     must(
         format == null || !items.has("list"),
         "items.format",
-        "says how a file is cut; each entry of a list is one item as it stands.");
+        "applies only to a file; each entry of a list is one item.");
     must(
         !items.has("raw") || !items.has("list"),
         "items.raw",
@@ -136,7 +136,7 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
     must(
         !spec.has("onEnd") || !spec.has("onEndUrl"),
         "onEnd",
-        "names a command, onEndUrl a web server: one of them is told of the end.");
+        "cannot be combined with onEndUrl: give one of them.");
     if (spec.has("onEndUrl")) {
       read(
           object.get("spec").get("onEndUrl"),

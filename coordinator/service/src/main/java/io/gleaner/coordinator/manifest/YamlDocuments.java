@@ -91,7 +91,7 @@ public final class YamlDocuments {
     if (file.length > MOST_BYTES) {
       String large =
           "the file has more than %s MiB, which no API server would take either. Items of a"
-              + " WorkQueueJob can stand in a file of their own (spec.items.file).";
+              + " WorkQueueJob can go in a separate file (spec.items.file).";
       findings.problem(Position.START, "", large.formatted(MOST_BYTES >> 20));
       return List.of();
     }
@@ -188,7 +188,7 @@ public final class YamlDocuments {
     Optional<Mark> start = node.getStartMark();
     if (node.isRecursive()) {
       String anchor = String.valueOf(node.getAnchor().orElseThrow());
-      throw unreadable(start, "*%s stands within itself.".formatted(anchor));
+      throw unreadable(start, "*%s refers to itself.".formatted(anchor));
     }
     if (!seen.add(node) && ++repeated > MAX_ALIASED_VALUES) {
       String many = "%s: up to here aliases repeat more than %s values; write them out.";
@@ -241,7 +241,7 @@ public final class YamlDocuments {
     ManifestField first =
         parts.putIfAbsent(name, field(tuple.getValueNode(), pathPrefix + name, name, at));
     if (first != null) {
-      String twice = "the field %s is there twice: here and in line %s. Which of them is meant?";
+      String twice = "the field %s appears twice: here and in line %s. Remove one of them.";
       findings.problem(at, "", twice.formatted(name, first.at().line()));
     }
   }

@@ -38,10 +38,10 @@ class ManifestMistakesTest {
         "  name: sleep\\n|  labels: {}\\n"
             + "|metadata.name: Required value: name or generateName is required",
         "  name: sleep\\n|  name: sleep\\n  name: again\\n"
-            + "|f.yaml:5:3: the field name is there twice: here and in line 4.",
+            + "|f.yaml:5:3: the field name appears twice: here and in line 4.",
         "kind: Job|kind: Deployment|f.yaml:2:1: kind: Deployment is not known here",
         "kind: Job|kind: job|Did you mean Job?",
-        "batch/v1|batch/v2|f.yaml:1:1: apiVersion: Job is of batch/v1, not of batch/v2.",
+        "batch/v1|batch/v2|f.yaml:1:1: apiVersion: Job needs apiVersion batch/v1, not batch/v2.",
         "Never|Always|spec.template.spec.restartPolicy: Required value: valid values",
         "spec:\\n  t|spec:\\n  backoffLimit: -1\\n  t"
             + "|f.yaml:6:3: spec.backoffLimit: Invalid value: -1: must be greater than or equal",
@@ -119,7 +119,7 @@ class ManifestMistakesTest {
         .matches(
             "f.yaml:1:\\d+: a3(\\[\\d])+: up to here aliases repeat more than 10000 values; .*");
     assertThat(Files.read("a: &a [*a]").problems())
-        .containsExactly("f.yaml:1:4: *a stands within itself.");
+        .containsExactly("f.yaml:1:4: *a refers to itself.");
   }
 
   @Test

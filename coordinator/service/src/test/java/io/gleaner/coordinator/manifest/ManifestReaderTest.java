@@ -144,9 +144,9 @@ class ManifestReaderTest {
         "concurrency: 2|output: '{}'\\n    stream: true|spec.handler.output: is for a command",
         "concurrency: 2|whenNewer: '{}'|spec.handler.whenNewer: compares a file with what output",
         "concurrency: 2|stream: true\\n    classpath: a.jar|spec.handler.stream: is about commands",
-        "lease: 30s|onEnd: make\\n  onEndUrl: http://a|spec.onEnd: names a command, onEndUrl a web",
+        "lease: 30s|onEnd: make\\n  onEndUrl: http://a|spec.onEnd: cannot be combined with onEndUrl",
         "lease: 30s|onEndUrl: a b|spec.onEndUrl: Illegal character",
-        "lease: 30s|onEndUrl: a/b|spec.onEndUrl: The address that is told of the end must begin",
+        "lease: 30s|onEndUrl: a/b|spec.onEndUrl: The URL for the end notification must begin",
         "labels: {team: images}|annotations: {gleaner.io/retry: all of them}|f.yaml:5:17: metadata.annotations.gleaner.io/retry: The annotation",
         "{.}.jpg|{output}|spec.handler.output: is missing, though the command has {output}",
         "name: thumbs|name: a.b|metadata.name: The Job name 'a.b' is not valid"

@@ -57,7 +57,7 @@ class RepeatedRunE2E extends ShellLines {
     List<String> said = lines("said");
     String resume =
         said.get(said.size() - 1).replaceFirst(".*Resume with: \\S+", "gleaner") + " 2>said";
-    assertThat(said).last().asString().contains("without --job would run all items anew");
+    assertThat(said).last().asString().contains("without --job would run all items again");
     write("quick", "");
     assertThat(exit(shell(resume))).as("%s", lines("said")).isZero();
     assertThat(exit(shell(resume))).isEqualTo(2);
@@ -77,12 +77,12 @@ class RepeatedRunE2E extends ShellLines {
     String name = String.join(" ", lines("said")).replaceFirst(".*--job (unnamed-\\w+).*", "$1");
     write("quick", "");
     assertThat(exit(shell(run))).isZero();
-    assertThat(lines("said").get(0)).contains("all items anew", "add --job " + name + ";");
+    assertThat(lines("said").get(0)).contains("all items again", "add --job " + name + ";");
     assertThat(exit(shell(run.replace("::: 1", "::: 2")))).isZero();
     assertThat(lines("said")).noneMatch(line -> line.contains(name));
     assertThat(exit(shell("gleaner delete " + name))).isZero();
     assertThat(exit(shell(run))).isZero();
-    assertThat(lines("said")).noneMatch(line -> line.contains("anew"));
+    assertThat(lines("said")).noneMatch(line -> line.contains("all items again"));
   }
 
   @Test
@@ -212,7 +212,7 @@ class RepeatedRunE2E extends ShellLines {
   @Test
   void aRunThatIsStoppedInAPipeSaysToRepeatThePipe() {
     assertThat(exit(shell("seq 100000 | gleaner run -p 1 -- echo 2>said | head -1 >few"))).isZero();
-    assertThat(lines("said")).last().asString().contains("Repeat the pipe behind it");
+    assertThat(lines("said")).last().asString().contains("Add the rest of the pipeline again");
   }
 
   @Test

@@ -179,7 +179,7 @@ class LauncherE2E {
     } finally {
       run.signal("CONT");
     }
-    // A suspect's first death is not charged, so its next start is attempt 1 again and waits too.
+    // A lost chunk costs no attempt, so the new pod may run attempt 1 again, and wait again.
     Awaitility.await().atMost(Duration.ofMinutes(4)).pollInterval(Duration.ofSeconds(1)).ignoreExceptions().until(() -> {
       if (run.said().stream().anyMatch(line -> line.contains("has failed, attempt"))) {
         return true;

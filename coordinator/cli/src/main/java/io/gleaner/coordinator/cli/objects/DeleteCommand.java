@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "delete",
     description = {
-      "NAME ...: delete the jobs of runs with their queues, also what is not done or not collected.",
+      "NAME ...: delete Jobs started by run or fill, with their unfinished items and their results.",
       "TYPE/NAME, TYPE NAME or -f FILE: delete what was applied, and what belongs to it."
     },
     footer = {

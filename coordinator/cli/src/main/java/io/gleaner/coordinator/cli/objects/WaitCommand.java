@@ -149,8 +149,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
         BitSet missing = session.read(LedgerReading::settled);
         missing.flip(0, Math.toIntExact(end.total()));
         context.say(
-            ("items were in neither the queue nor with a worker, and nobody was there to publish"
-                    + " them again: %s. If you have the input, gleaner retry %s opens the job again,"
+            ("items were in neither the queue nor with a worker, and no run was active to publish them again: %s. If you have the input, gleaner retry %s opens the job again,"
                     + " and gleaner fill --job %s --missing publishes them.")
                 .formatted(LostItemsCheck.ranges(missing), end.job(), end.job()));
       }

@@ -182,7 +182,7 @@ public final class CutOptions {
     String given = separator();
     require(
         csv() == null || given == null || given.matches("\\\\t|[^\"\r\n]"),
-        "With --csv one character stands between columns, as in --colsep ';'.");
+        "With --csv, the separator must be one character, as in --colsep ';'.");
   }
 
   /** Returns the file of {@code --csv}. */

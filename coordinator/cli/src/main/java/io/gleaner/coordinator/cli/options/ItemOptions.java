@@ -111,10 +111,10 @@ public final class ItemOptions {
    */
   public void combine(List<String> words) {
     cutting.check();
-    require(key == null || update, "--key tells what is new in a list: add --update.");
+    require(key == null || update, "--key only identifies items for an update: add --update.");
     require(
         key == null || !cutting.isBatched(),
-        "--key would stand for all lines of -N: leave one out.");
+        "--key cannot be combined with -N: leave one out.");
     require(
         files.isEmpty() || filesAlias.isEmpty(),
         "-a and --arg-file are the same option: use one of the two for all files.");
@@ -125,7 +125,7 @@ public final class ItemOptions {
           sweep.isEmpty(),
           words.isEmpty()
               ? "--csv names the file itself: leave -a out."
-              : "The items come from --csv or from what is behind :::, not from both.");
+              : "The items come from --csv or from the values after :::, not from both.");
       input = table;
     } else if (sweep.onlyFile().isPresent()) {
       input = sweep.onlyFile().get();

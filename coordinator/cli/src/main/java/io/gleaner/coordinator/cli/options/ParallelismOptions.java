@@ -55,7 +55,7 @@ public final class ParallelismOptions {
     public Integer convert(String text) {
       if (!text.matches("-?[0-9]{1,9}")) {
         throw new TypeConversionException(
-            "'%s' is no number. For a value that depends on the processors, such as 50%% or +1, use -j."
+            "'%s' is not a number. For a value that depends on the processors, such as 50%% or +1, use -j."
                 .formatted(text));
       }
       return Integer.valueOf(text);

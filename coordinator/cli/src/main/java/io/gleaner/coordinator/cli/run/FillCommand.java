@@ -109,7 +109,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
 
   private String exitMessage() {
     return "interrupted; what is published is kept%s. Resume with the same command and the same input."
-        .formatted(follow ? ", and workers go on with it" : "");
+        .formatted(follow ? ", and the workers continue" : "");
   }
 
   private ExitCode run(Interruption interruption) {

@@ -184,7 +184,7 @@ final class ForegroundRun {
     if (interruption.signalled()) {
       return interruption.code;
     }
-    context.sayVerbatim("nobody has taken the end of the job. To tell it again: " + again.get());
+    context.sayVerbatim("the --on-end notification could not be delivered. To try again, run: " + again.get());
     return ExitCode.ERROR;
   }
 
@@ -236,7 +236,7 @@ final class ForegroundRun {
               ? "The same command tries again."
               : "To try again: gleaner retry %s, then the same run with --job %s."
                   .formatted(session.job(), session.job());
-      say("gleaner dead-letters %s tells more. %s".formatted(session.job(), again));
+      say("gleaner dead-letters %s shows the details. %s".formatted(session.job(), again));
     }
     long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
     // An update or --resume that left no items has already said so.

@@ -44,11 +44,11 @@ record ListUpdate(
     OutputSettings output = work.settings().output();
     require(
         output == null || output.whenNewer() == null,
-        "With --update what is done stays done, however new its file: use --when-newer without it, and without --job.");
+        "--update never repeats a finished item, even if its file is newer: use --when-newer without it, and without --job.");
     require(!dryRun, "--dry-run looks at no earlier run: leave out --update to see all items.");
     require(
         work.command().stream().noneMatch(word -> word.text().contains("{#}")),
-        "With --update {#} would begin at 1 again for what is new: use the item itself.");
+        "With --update, {#} would begin at 1 again for the new items: use the item itself.");
   }
 
   /**
@@ -141,7 +141,7 @@ record ListUpdate(
     if (!seen.ended()) {
       require(
           !others || seen.workers().stream().noneMatch(seen::isLive),
-          "Workers are at work on job %s: gleaner wait %s tells when it has ended."
+          "Workers are still running job %s: use gleaner wait %s to wait for its end."
               .formatted(servers.job(), servers.job()));
       session.asLeader(token -> new LedgerRequest.Fail(token, "ListUpdated"));
     }

@@ -60,8 +60,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   private static final int LONGEST_LINE = 4000;
 
   private static final String UNFINISHED_RUN_NOTICE =
-      "this runs all items anew, although job %1$s of the same command is unfinished. To go on with"
-          + " that one instead, add --job %1$s; gleaner delete %1$s forgets it.";
+      "this runs all items again, although job %1$s of the same command is unfinished. To resume that one instead, add --job %1$s; to discard it, run gleaner delete %1$s.";
 
   @Spec private CommandSpec self;
 
@@ -182,7 +181,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
             || !job.isUnchosen()
             || folderExisted
             || servers.summary("run", interruption.stop).isPresent(),
-        "There is no job %s to resume: an unnamed one goes once it is complete. To run all items anew, leave --job out."
+        "There is no job %s to resume: an unnamed job is deleted once it is complete. To run all items again, leave --job out."
             .formatted(job));
     try (JobRun open =
         new ListUpdate(options, servers, context, interruption)
@@ -225,7 +224,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         return;
       }
     } catch (GleanerException e) {
-      context.say("%s Later, gleaner delete %s tidies up.".formatted(e.getMessage(), folder.job()));
+      context.say("%s Run gleaner delete %s later to remove what is left.".formatted(e.getMessage(), folder.job()));
       deleteFolderOnExit = false;
     }
     LastSeen.write(folder, open.session());
@@ -241,16 +240,16 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       return "interrupted when the job had ended already."
           + (deleteFolderOnExit
               ? ""
-              : " Who reads its results, or is told of its end, may have missed some. Resume"
+              : " Some results, or the --on-end notification, may not have been delivered. Resume"
                   + " with: "
                   + resume(folder.job()));
     }
     return "interrupted; what is done is kept. "
         + (job == null && !parallel.resumes()
-            ? "The same command without --job would run all items anew. "
+            ? "The same command without --job would run all items again. "
             : "")
         + (options.results.toPipe()
-            ? "Repeat the pipe behind it, which gets all results anew. "
+            ? "Add the rest of the pipeline again; it will receive all results from the start. "
             : "")
         + options.items.toGoOn(folder)
         + resume(folder.job());

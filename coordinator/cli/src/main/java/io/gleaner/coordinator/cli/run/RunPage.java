@@ -65,7 +65,7 @@ final class RunPage implements Watched, AutoCloseable {
         return "What has failed is put back.";
       }
       case "stop" -> stop.request();
-      default -> throw GleanerException.configuration("A run cannot be told to " + action + ".");
+      default -> throw GleanerException.configuration("A run does not support the action " + action + ".");
     }
     return "";
   }

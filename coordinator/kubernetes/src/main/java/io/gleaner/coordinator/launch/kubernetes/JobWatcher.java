@@ -76,7 +76,7 @@ final class JobWatcher implements AutoCloseable {
    */
   private static String again(GleanerException e) {
     return e.kind() == ErrorKind.TRANSIENT
-        ? " Trying again until it works; the workers go on meanwhile."
+        ? " Trying again until it works; the workers keep running."
         : " Trying again.";
   }
 

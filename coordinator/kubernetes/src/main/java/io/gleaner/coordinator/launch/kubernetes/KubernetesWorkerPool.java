@@ -111,15 +111,14 @@ final class KubernetesWorkerPool implements WorkerPool {
     }
     if (watcher.seen() && watcher.snapshot().job() == null && !over && !deleted) {
       throw GleanerException.permanent(
-          ("The Kubernetes Job %s is gone: somebody has deleted it. What is done is kept; the same"
-                  + " command goes on.")
+          ("The Kubernetes Job %s is gone: it was deleted from the cluster. What is done is kept; repeat the command to continue.")
               .formatted(job.name()));
     }
     boolean stalled = !over && !deleted && PodProblems.stalled(watcher.snapshot().pods());
     if (standstill.exceeded(stalled, time)) {
       throw GleanerException.configuration(
           ("No worker could be started for %s minutes, for the reason above. What is done is kept;"
-                  + " mend it, and the same command goes on.")
+                  + " fix the problem and repeat the command to continue.")
               .formatted(ProgressDeadline.STALLED.toMinutes()));
     }
   }

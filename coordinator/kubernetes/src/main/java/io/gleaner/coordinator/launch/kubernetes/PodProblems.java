@@ -78,7 +78,7 @@ final class PodProblems {
       return problem("image " + pod.image(), sentence.formatted(pod.image(), pod.name(), why));
     }
     String sentence =
-        "the container of pod %s cannot be started (%s). Mend the image or what it is given; the"
+        "the container of pod %s cannot be started (%s). Fix the image or its configuration; the"
             + " cluster keeps trying.";
     return CONTAINER_ERRORS.contains(reason)
         ? problem(reason, sentence.formatted(pod.name(), why))

@@ -119,7 +119,7 @@ class KubernetesWorkerPoolTest {
           .containsExactly(
               "the container of pod thumbs-a cannot be started (CreateContainerConfigError: "
                   + why
-                  + "). Mend the image or what it is given; the cluster keeps trying.");
+                  + "). Fix the image or its configuration; the cluster keeps trying.");
       assertThat(pool.status().atWork()).isZero();
       assertThat(pool.status().failure()).isEmpty();
     }

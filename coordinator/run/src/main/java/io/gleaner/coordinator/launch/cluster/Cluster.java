@@ -24,7 +24,7 @@ public interface Cluster extends AutoCloseable {
    * The notice to show when {@link #suspend} returns false because the cluster cannot suspend Jobs.
    */
   String NO_SUSPENSION =
-      "the cluster knows no spec.suspend (Kubernetes before 1.21): the Kubernetes Job's"
+      "the cluster does not support spec.suspend (Kubernetes before 1.21): the Kubernetes Job's"
           + " parallelism is 0 until the job is resumed.";
 
   /**

@@ -34,7 +34,7 @@ public final class ObjectNames {
    * {@code job first second}.
    */
   public static List<ObjectKey> keys(List<String> words) {
-    GleanerException.refuseIf(words.isEmpty(), "Name what is meant, as in job/pi.");
+    GleanerException.refuseIf(words.isEmpty(), "Name an object, as in job/pi.");
     String first = words.get(0);
     if (first.contains("/")) {
       return words.stream().map(ObjectNames::key).toList();
@@ -44,7 +44,7 @@ public final class ObjectNames {
     Kind kind = kind(first);
     GleanerException.refuseIf(
         words.size() == 1,
-        "Which of the %s? Give a name too, as in %s pi.".formatted(first, first));
+        "Which %s? Give its name too, as in %s pi.".formatted(first, first));
     return words.stream().skip(1).map(name -> new ObjectKey(kind, name)).toList();
   }
 

@@ -218,7 +218,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     if (!new EndNotice(listener, wanted, notices).tell(opened)) {
       stop.goOnOrThrow(Duration.ZERO);
       if (isWanted()) {
-        notices.accept("nobody has taken its end.");
+        notices.accept("the onEnd notification could not be delivered.");
       }
     }
   }

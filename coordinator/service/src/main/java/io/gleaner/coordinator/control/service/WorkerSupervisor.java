@@ -107,8 +107,7 @@ final class WorkerSupervisor {
     boolean here = worker.node().equals(leader.node()) && worker.logFile().equals(log);
     if (!here && reportedForeign.add(worker.uid())) {
       String other =
-          "Worker %s belongs to a coordinator on %s with another state folder (%s): only that one"
-              + " can go on with it.";
+          "Worker %s belongs to a coordinator on %s with another state folder (%s): only that coordinator can manage it.";
       leader.say(other.formatted(worker.name(), worker.node(), worker.logFile()));
     }
     return here;

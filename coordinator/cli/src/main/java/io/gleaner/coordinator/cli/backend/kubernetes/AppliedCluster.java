@@ -80,14 +80,12 @@ public final class AppliedCluster implements AutoCloseable {
     CommonOptions.require(
         !absence.exceeded(!state.there() || state.complete(), now),
         ("The cluster has no Kubernetes Job that starts workers for job %s, and not all items are"
-                + " done: it was deleted, or had ended before. What is done is kept; apply it again"
-                + " to go on.")
+                + " done: it was deleted, or had ended before. What is done is kept; apply it again to continue.")
             .formatted(job));
     String why = state.problems().stream().map(WorkerProblem::sentence).findFirst().orElse("");
     CommonOptions.require(
         !standstill.exceeded(state.stalled(), now),
-        ("No worker of job %s could be started for %s minutes: %s What is done is kept; apply it"
-                + " again to go on.")
+        ("No worker of job %s could be started for %s minutes: %s What is done is kept; apply it again to continue.")
             .formatted(job, ProgressDeadline.STALLED.toMinutes(), why));
     return state.failure();
   }

@@ -75,14 +75,14 @@ public final class ClusterApplier {
     String name = manifest.key().name();
     require(
         manifest.key().kind() == Kind.WORK_QUEUE_JOB,
-        name + " is no WorkQueueJob: kubectl applies it to a cluster.");
+        name + " is not a WorkQueueJob: use kubectl to apply it to a cluster.");
     ObjectNode json = manifest.spec();
     require(
         !json.path("suspend").asBoolean() && !json.has("podFailurePolicy"),
         name + " has suspend or podFailurePolicy, which --on kubernetes does not take.");
     require(
         !json.has("onEnd") && !json.has("onEndUrl"),
-        name + " has onEnd or onEndUrl, but with --on kubernetes nobody stays to tell of its end.");
+        name + " has onEnd or onEndUrl, but with --on kubernetes no process stays to send the notification.");
     WorkQueueSpec read = WorkQueueSpec.read(json, false);
     ItemSource items = items(read);
     WorkQueueSpec spec = read.withKeysOf(items);
