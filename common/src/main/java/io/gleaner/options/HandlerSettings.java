@@ -111,7 +111,7 @@ public record HandlerSettings(
     boolean longRunning = classpath != null || handler != null;
     String forEach = "is for a command that is started for each item: a stream or Java handler ";
     if (longRunning && stdin) {
-      problems.accept(Setting.STDIN, forEach + "is given its items anyway.");
+      problems.accept(Setting.STDIN, forEach + "receives its items directly.");
     }
     if (output == null) {
       // If items have columns, {output} may be a column. After a dollar sign, it is a shell

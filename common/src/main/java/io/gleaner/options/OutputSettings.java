@@ -41,7 +41,7 @@ public record OutputSettings(
       return Optional.of("must not have {%}: a retry of the item may run in a different slot.");
     }
     if (file.indexOf('\uFFFD') >= 0) {
-      return Optional.of("has letters that this locale does not know: set LC_ALL=C.UTF-8.");
+      return Optional.of("has characters that are invalid in this locale: set LC_ALL=C.UTF-8.");
     }
     if (file.endsWith("/")) {
       return Optional.of("must name a file, not a folder: " + file);
@@ -49,7 +49,7 @@ public record OutputSettings(
     return (columns ? BRACES : WHOLE_ITEM_PLACEHOLDER).matcher(file).find()
         ? Optional.empty()
         : Optional.of(
-            "must have something of the item in it: use a placeholder, as in {.}.out or"
+            "must contain a placeholder for the item, as in {.}.out or"
                 + " {#}.out, or all items would write the same file.");
   }
 

@@ -44,7 +44,7 @@ class WorkerMainTest {
         "--job j --completions 3 -- true|give --max-items too",
         "--job j --handler-classpath x.jar -- true|not both",
         "--job j --handler other -- true|needs --handler-classpath; a command can be --handler stream.",
-        "--job j --handler stream --stdin -- true|is given its items anyway",
+        "--job j --handler stream --stdin -- true|receives its items directly",
         "--job j --handler stream|What shall run for each item?",
         "--job j --handler stream -- no-such-command-here|no-such-command-here",
         "--job j --command-file no/such/file|The command file no/such/file cannot be read",

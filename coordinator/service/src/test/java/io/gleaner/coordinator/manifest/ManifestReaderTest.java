@@ -140,7 +140,7 @@ class ManifestReaderTest {
         "concurrency: 2|concurrency: 0|spec.handler.concurrency: must be between 1 and 1000",
         "concurrency: 2|classpath: a.jar|spec.handler.classpath: names a Java handler: give that or",
         "concurrency: 2|stream: true\\n    stdin: true|spec.handler.stdin: is for a command that is",
-        "concurrency: 2|output: a.txt|spec.handler.output: must have something of the item in it",
+        "concurrency: 2|output: a.txt|spec.handler.output: must contain a placeholder for the item",
         "concurrency: 2|output: '{}'\\n    stream: true|spec.handler.output: is for a command",
         "concurrency: 2|whenNewer: '{}'|spec.handler.whenNewer: compares a file with what output",
         "concurrency: 2|stream: true\\n    classpath: a.jar|spec.handler.stream: is about commands",
