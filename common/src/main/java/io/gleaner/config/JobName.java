@@ -47,7 +47,7 @@ public record JobName(String value) {
    * name. The form is unlikely to match a name that a user would choose, such as {@code
    * run-20260131}.
    */
-  public static JobName unchosen() {
+  public static JobName generate() {
     return new JobName("unnamed-" + UUID.randomUUID().toString().substring(0, 8));
   }
 
@@ -55,7 +55,7 @@ public record JobName(String value) {
    * Returns whether this name has the form of a generated one. A user is not expected to return to
    * such a Job after it has completed.
    */
-  public boolean isUnchosen() {
+  public boolean isGenerated() {
     return GENERATED.matcher(value).matches();
   }
 

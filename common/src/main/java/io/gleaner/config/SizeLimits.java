@@ -13,13 +13,13 @@ public final class SizeLimits {
    * in one Redis reply, and by default Redis disconnects a pub/sub client once 32 MB are waiting
    * for it. RabbitMQ 4 accepts messages of up to 16 MiB.
    */
-  public static final int LARGEST_ITEM = 8 << 20;
+  public static final int MAX_ITEM_BYTES = 8 << 20;
 
   /**
    * The upper bound, in bytes, for the configurable result size limit. The bound is lower for a
    * worker that runs more than four items at once.
    */
-  public static final int LARGEST_RESULT = 16 << 20;
+  public static final int MAX_RESULT_BYTES = 16 << 20;
 
   /**
    * The default size limit, in bytes, for both items and results. It is allowed however many items
@@ -39,19 +39,19 @@ public final class SizeLimits {
    * Checks an item size limit. Returns the error text, to be printed after the option's name, or
    * empty if the limit is valid.
    */
-  public static Optional<String> wrongItem(long bytes) {
+  public static Optional<String> checkItemLimit(long bytes) {
     return checkRange(
-        bytes, LARGEST_ITEM, ": put larger data in a file, and use its name as the item.");
+        bytes, MAX_ITEM_BYTES, ": put larger data in a file, and use its name as the item.");
   }
 
   /**
    * Checks a result size limit for workers that each run {@code slots} items at once. Returns the
    * error text, to be printed after the option's name, or empty if the limit is valid.
    */
-  public static Optional<String> wrongResult(long bytes, long slots) {
+  public static Optional<String> checkResultLimit(long bytes, long slots) {
     long max =
-        Math.max(DEFAULT, Math.min(LARGEST_RESULT, MAX_BYTES_PER_WORKER / Math.max(1, slots)));
-    String where = max < LARGEST_RESULT ? " with " + slots + " items at once in a worker" : "";
+        Math.max(DEFAULT, Math.min(MAX_RESULT_BYTES, MAX_BYTES_PER_WORKER / Math.max(1, slots)));
+    String where = max < MAX_RESULT_BYTES ? " with " + slots + " items at once in a worker" : "";
     return checkRange(bytes, max, where + ": write more to a file, and print only its name.");
   }
 

@@ -67,7 +67,7 @@ public record PrivateFile(Path path) {
    * folder remains, which means that it was already moved. Throws if the folder does not exist
    * either.
    */
-  public boolean moveHome() throws IOException {
+  public boolean moveToTarget() throws IOException {
     try {
       Path unused = Files.move(path, target(), StandardCopyOption.ATOMIC_MOVE);
       return true;

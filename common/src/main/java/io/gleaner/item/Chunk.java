@@ -21,7 +21,7 @@ public final class Chunk {
    * The chunk size when a new process is started for each item. A chunk must finish within a
    * second, which 32 items do if each takes up to 30 ms.
    */
-  public static final int OF_COMMANDS = 32;
+  public static final int COMMAND_SIZE = 32;
 
   private Chunk() {}
 

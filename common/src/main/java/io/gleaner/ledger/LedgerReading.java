@@ -25,7 +25,7 @@ public interface LedgerReading {
    * Returns the items and chunks that workers hold now, in no particular order. Returns an empty
    * list if there are more than {@code maxLeases} leases.
    */
-  List<ItemInHand> inHand(int maxLeases);
+  List<LeasedItem> leasedItems(int maxLeases);
 
   /**
    * Returns up to {@code max} dead letters in index order, starting at index {@code from}. Returns
@@ -68,5 +68,5 @@ public interface LedgerReading {
    * @param grantedAt when it was granted, in milliseconds on the ledger's clock
    * @param backup true for a backup attempt, which runs while the first attempt is still running
    */
-  record ItemInHand(long index, String worker, int attempt, long grantedAt, boolean backup) {}
+  record LeasedItem(long index, String worker, int attempt, long grantedAt, boolean backup) {}
 }

@@ -53,7 +53,7 @@ public record LedgerSpec(
    * The minimum lease duration. AMQP heartbeat intervals are whole seconds, and three of them must
    * fit into one lease.
    */
-  public static final Duration SHORTEST_LEASE = Duration.ofSeconds(3);
+  public static final Duration MIN_LEASE = Duration.ofSeconds(3);
 
   /** The default limit on uncollected results: 64 MiB. */
   public static final long DEFAULT_MAX_WAITING_RESULT_BYTES = 64L << 20;

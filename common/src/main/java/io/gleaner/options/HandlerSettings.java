@@ -100,7 +100,7 @@ public record HandlerSettings(
       String range = "must be between 1 and %s, not %s.".formatted(MAX_CONCURRENCY, concurrency);
       problems.accept(Setting.CONCURRENCY, range);
     }
-    SizeLimits.wrongResult(maxResult, concurrency)
+    SizeLimits.checkResultLimit(maxResult, concurrency)
         .ifPresent(why -> problems.accept(Setting.MAX_RESULT, why));
     if (itemTimeout != null && itemTimeout.toMillis() <= 0) {
       problems.accept(Setting.ITEM_TIMEOUT, "must be more than 0; leave it out for no limit.");
@@ -144,7 +144,7 @@ public record HandlerSettings(
 
   /** How many items a {@link Chunk} should have for such a handler. */
   public int chunk() {
-    return classpath == null && handler == null ? Chunk.OF_COMMANDS : Chunk.SIZE;
+    return classpath == null && handler == null ? Chunk.COMMAND_SIZE : Chunk.SIZE;
   }
 
   /**
@@ -222,7 +222,7 @@ public record HandlerSettings(
    * Returns the maximum time that a worker needs after it has been asked to stop: the drain time
    * plus the grace period.
    */
-  public Duration longestStop() {
+  public Duration maxStopTime() {
     return drain.plus(grace);
   }
 

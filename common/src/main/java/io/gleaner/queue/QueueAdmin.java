@@ -21,7 +21,7 @@ public interface QueueAdmin extends AutoCloseable {
    * Verifies that the broker keeps a message that is requeued twice, and throws if it does not.
    * Waits while the broker blocks publishers.
    */
-  default void proveReturns() {}
+  default void verifyRedelivery() {}
 
   /**
    * Counts the messages that are ready for delivery. Throws a permanent error if the queue does not

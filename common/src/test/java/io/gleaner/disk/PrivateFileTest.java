@@ -35,11 +35,11 @@ class PrivateFileTest {
     assertThat(PrivateFile.at(file.path(), "thumbs", 18)).isEmpty();
     assertThat(PrivateFile.at(target, "thumbs", 17)).isEmpty();
 
-    assertThatThrownBy(file::moveHome).isInstanceOf(NoSuchFileException.class);
+    assertThatThrownBy(file::moveToTarget).isInstanceOf(NoSuchFileException.class);
     file.makeFolders();
     Files.writeString(file.path(), "whole");
-    assertThat(file.moveHome()).isTrue();
-    assertThat(file.moveHome()).isFalse();
+    assertThat(file.moveToTarget()).isTrue();
+    assertThat(file.moveToTarget()).isFalse();
     assertThat(target).hasContent("whole");
   }
 

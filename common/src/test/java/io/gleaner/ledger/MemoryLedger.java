@@ -2,7 +2,7 @@ package io.gleaner.ledger;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
-import io.gleaner.ledger.LedgerReading.ItemInHand;
+import io.gleaner.ledger.LedgerReading.LeasedItem;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -119,24 +119,24 @@ public final class MemoryLedger implements Ledger, LedgerReading {
   }
 
   @Override
-  public List<ItemInHand> inHand(int most) {
+  public List<LeasedItem> leasedItems(int most) {
     LedgerState state = read();
-    List<ItemInHand> found = new ArrayList<>();
+    List<LeasedItem> found = new ArrayList<>();
     if (state.leases.size() > most) {
       return found;
     }
-    state.leases.forEach((index, lease) -> found.add(inHand(index, lease, false)));
+    state.leases.forEach((index, lease) -> found.add(leasedItems(index, lease, false)));
     state.backups.forEach(
         (index, backup) -> {
           if (backup instanceof Backup.Running running) {
-            found.add(inHand(index, running.lease(), true));
+            found.add(leasedItems(index, running.lease(), true));
           }
         });
     return found;
   }
 
-  private static ItemInHand inHand(long index, Lease lease, boolean backup) {
-    return new ItemInHand(index, lease.worker(), lease.attempt(), lease.token() / 1_000, backup);
+  private static LeasedItem leasedItems(long index, Lease lease, boolean backup) {
+    return new LeasedItem(index, lease.worker(), lease.attempt(), lease.token() / 1_000, backup);
   }
 
   @Override

@@ -12,7 +12,7 @@ import io.gleaner.ledger.ClaimOutcome.HeldByAnother;
 import io.gleaner.ledger.CommitOutcome.Committed;
 import io.gleaner.ledger.CommitOutcome.Refused;
 import io.gleaner.ledger.CommitOutcome.RetryAfter;
-import io.gleaner.ledger.LedgerReading.ItemInHand;
+import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.LedgerReply.Sought;
 import io.gleaner.retry.RetryPolicy;
 import java.util.List;
@@ -129,8 +129,8 @@ abstract class SpeculatingRules extends FindingRules {
     assertThat(granted(ledger, "a", 0)).isEqualTo(first);
     assertThat(sought(ledger, "c", 0).found()).isFalse();
     assertThat(claimed(ledger, "c", claim(0))).isInstanceOf(HeldByAnother.class);
-    assertThat(reading(ledger).inHand(10))
-        .extracting(ItemInHand::worker, ItemInHand::backup)
+    assertThat(reading(ledger).leasedItems(10))
+        .extracting(LeasedItem::worker, LeasedItem::backup)
         .containsExactlyInAnyOrder(tuple("a", false), tuple("b", true));
   }
 

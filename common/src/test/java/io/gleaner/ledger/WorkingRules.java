@@ -20,7 +20,7 @@ import io.gleaner.ledger.ClaimOutcome.Terminal;
 import io.gleaner.ledger.CommitOutcome.Committed;
 import io.gleaner.ledger.CommitOutcome.Refused;
 import io.gleaner.ledger.CommitOutcome.RetryAfter;
-import io.gleaner.ledger.LedgerReading.ItemInHand;
+import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import io.gleaner.ledger.LedgerReply.Exchanged;
 import io.gleaner.ledger.LedgerReply.Released;
@@ -94,13 +94,13 @@ abstract class WorkingRules extends FillingRules {
     long before = summary(ledger).now();
     Grant grant = granted(ledger, "a", 7);
     claimed(ledger, "b", new Claim(8, 0, null, true));
-    assertThat(reading(ledger).inHand(10))
+    assertThat(reading(ledger).leasedItems(10))
         .allSatisfy(held -> assertThat(held.grantedAt()).isBetween(before, before + LEASE))
-        .extracting(ItemInHand::index, ItemInHand::worker, ItemInHand::attempt)
+        .extracting(LeasedItem::index, LeasedItem::worker, LeasedItem::attempt)
         .containsExactlyInAnyOrder(tuple(7L, "a", 1), tuple(8L, "b", 1));
-    assertThat(reading(ledger).inHand(1)).isEmpty();
+    assertThat(reading(ledger).leasedItems(1)).isEmpty();
     committed(ledger, "a", commit(grant));
-    assertThat(reading(ledger).inHand(10)).extracting(ItemInHand::index).containsExactly(8L);
+    assertThat(reading(ledger).leasedItems(10)).extracting(LeasedItem::index).containsExactly(8L);
   }
 
   @Test

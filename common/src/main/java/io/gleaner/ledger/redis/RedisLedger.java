@@ -6,7 +6,7 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
-import io.gleaner.ledger.LedgerReading.ItemInHand;
+import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ResultPage;
@@ -166,14 +166,14 @@ public final class RedisLedger implements Ledger, LedgerReading {
   }
 
   @Override
-  public List<ItemInHand> inHand(int maxLeases) {
+  public List<LeasedItem> leasedItems(int maxLeases) {
     byte[] leases = keys.named("leases");
     return command(redis -> redis.hlen(leases)) > maxLeases
         ? List.of()
         : Stream.concat(held(leases, false), held(keys.named("backups"), true)).toList();
   }
 
-  private Stream<ItemInHand> held(byte[] hash, boolean backup) {
+  private Stream<LeasedItem> held(byte[] hash, boolean backup) {
     return command(redis -> redis.hgetall(hash)).entrySet().stream()
         // A lease is "token attempt expiresAt batch worker". The length check skips the backup
         // markers "wanted" and "spent".
@@ -181,11 +181,11 @@ public final class RedisLedger implements Ledger, LedgerReading {
         .map(each -> held(index(each.getKey()), Bytes.wrap(each.getValue()).text(), backup));
   }
 
-  private static ItemInHand held(long index, String value, boolean backup) {
+  private static LeasedItem held(long index, String value, boolean backup) {
     String[] lease = value.split(" ", 5);
     // A token is the time of its grant, in microseconds.
     long since = Long.parseLong(lease[0]) / 1_000;
-    return new ItemInHand(index, lease[4], Integer.parseInt(lease[1]), since, backup);
+    return new LeasedItem(index, lease[4], Integer.parseInt(lease[1]), since, backup);
   }
 
   @Override

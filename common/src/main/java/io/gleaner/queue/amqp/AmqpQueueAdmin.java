@@ -69,7 +69,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
   }
 
   @Override
-  public void proveReturns() {
+  public void verifyRedelivery() {
     new RedeliveryCheck(connections, traits().companionArguments(type)).run(notices);
   }
 
@@ -99,7 +99,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     }
     // This throws if a new queue does not work either, as when most nodes are down. The Job's queue
     // may then still recover.
-    proveReturns();
+    verifyRedelivery();
     if (ready(names.items()) == UNRESPONSIVE) {
       notices.accept(
           "The queue %s stays silent, a new one works: deleting it.".formatted(names.items()));

@@ -70,8 +70,8 @@ abstract class RabbitContract extends AmqpContract {
   @Test
   void theProofLeavesNoScratchQueueAndNoMessageBehind() {
     admin.create();
-    admin.proveReturns();
-    admin.proveReturns();
+    admin.verifyRedelivery();
+    admin.verifyRedelivery();
     assertThat(admin.depth()).isEqualTo(new QueueAdmin.Depth(0, 0, 0));
   }
 

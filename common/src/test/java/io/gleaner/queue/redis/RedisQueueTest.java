@@ -155,7 +155,7 @@ class RedisQueueTest extends QueueContract {
     admin.create();
     ItemPublisher publisher = closedAtEnd(backend.publisher(UID, 100));
     for (int i = 0; i < 5; i++) {
-      publisher.publish(new WorkItem(i, Bytes.wrap(new byte[SizeLimits.LARGEST_ITEM])));
+      publisher.publish(new WorkItem(i, Bytes.wrap(new byte[SizeLimits.MAX_ITEM_BYTES])));
     }
     publisher.flush();
     started().open(1, 5);

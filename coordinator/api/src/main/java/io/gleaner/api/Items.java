@@ -67,7 +67,7 @@ sealed interface Items {
             ? Bytes.wrap(bytes.clone())
             : value instanceof Bytes bytes ? bytes : Bytes.utf8(value.toString());
     GleanerException.refuseIf(
-        item.size() > SizeLimits.LARGEST_ITEM,
+        item.size() > SizeLimits.MAX_ITEM_BYTES,
         "The item at index "
             + index
             + " is larger than 8 MiB: write it to a file, and use the file's name as the item.");
@@ -134,7 +134,7 @@ sealed interface Items {
         return Optional.empty();
       }
       try (ItemCursor cursor =
-          FileItemSource.open(file, new ItemCut(format, SizeLimits.LARGEST_ITEM)).items()) {
+          FileItemSource.open(file, new ItemCut(format, SizeLimits.MAX_ITEM_BYTES)).items()) {
         return Optional.ofNullable(cursor.next()).map(WorkItem::body);
       }
     }
@@ -144,7 +144,7 @@ sealed interface Items {
       InputNotices cleaned = new InputNotices("items(Collection)");
       cleaned.deliverTo(notices);
       ItemCut cut =
-          new ItemCut(format, SizeLimits.LARGEST_ITEM).with(Cleaning.of(rule.cleaned(), cleaned));
+          new ItemCut(format, SizeLimits.MAX_ITEM_BYTES).with(Cleaning.of(rule.cleaned(), cleaned));
       if (FileItemSource.canReadAgain(file)) {
         return FileItemSource.open(file, cut);
       }

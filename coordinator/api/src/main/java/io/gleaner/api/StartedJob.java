@@ -102,7 +102,7 @@ final class StartedJob implements Job, ResultIterator.Source {
                     .handler()
                     .checkFirst(description.command(), first)
                     .forEach(caller::say));
-    JobName name = given != null ? given : JobName.unchosen();
+    JobName name = given != null ? given : JobName.generate();
     StateFolder folder = locator.folder(name);
     GleanerException.refuseIf(
         !CLAIMED.add(folder.path()),
@@ -155,7 +155,7 @@ final class StartedJob implements Job, ResultIterator.Source {
               stop,
               resources);
       resources.add(
-          () -> job.stopRun(description.handler().longestStop().plus(backend.stopOverhead())));
+          () -> job.stopRun(description.handler().maxStopTime().plus(backend.stopOverhead())));
       job.begin();
       OPEN.put(folder.path(), job);
       resources.add(() -> OPEN.remove(folder.path()));

@@ -49,7 +49,7 @@ record StopSignals(
   private void terminated() {
     if (!ended.isDone()) {
       worker.stop(handling.drain().toMillis());
-      Runtime.getRuntime().halt(await(handling.longestStop().plus(RELEASE_TIMEOUT)).code());
+      Runtime.getRuntime().halt(await(handling.maxStopTime().plus(RELEASE_TIMEOUT)).code());
     }
   }
 
@@ -66,7 +66,7 @@ record StopSignals(
     worker.stop(0);
     ExitCode code = await(TIMEOUT_AFTER_LAUNCHER_EXIT);
     if (!ended.isDone()) {
-      worker.startNoMore();
+      worker.stopStartingHandlers();
       handler.close();
       Runtime.getRuntime().halt(code.code());
     }

@@ -139,7 +139,7 @@ public final class Worker {
    * Prevents any further handler from starting, because the process is about to halt. May be called
    * from any thread.
    */
-  public void startNoMore() {
+  public void stopStartingHandlers() {
     slots.close();
   }
 

@@ -76,16 +76,16 @@ record Prefetch(
    * deliver as many chunks, which would all have to be requeued.
    *
    * @param items the number of items per message: 1, or the chunk size
-   * @param inHand the number of messages that the worker holds now
+   * @param leasedItems the number of messages that the worker holds now
    */
-  Prefetch fitted(int items, int inHand, WorkerSettings settings) {
+  Prefetch fitted(int items, int leasedItems, WorkerSettings settings) {
     if (meanNanos < 0) {
       return this;
     }
     boolean chunks = items > 1;
     long room = settings.batchMillis() * NANOS_PER_MILLI * settings.slots();
     long fitting = Math.min(room / Math.max(1, meanNanos), MAX_BYTES / Math.max(1, meanBytes));
-    int used = Math.max(FIRST_STEP, inHand > ahead / 2 ? GROWTH_FACTOR * ahead : ahead);
+    int used = Math.max(FIRST_STEP, leasedItems > ahead / 2 ? GROWTH_FACTOR * ahead : ahead);
     int singles = Math.min(used, maxSingleItems(settings.slots()));
     int max = Math.min(chunks ? MAX_CHUNKS : singles, settings.maxAhead());
     int next = chunks ? ahead(fitting / items, 1, max) : ahead(fitting, FIRST_STEP, max);

@@ -125,7 +125,7 @@ class WorkerChunkTest extends WorkerCase {
     Worker worker = worker(handler, 1);
     var unused = run(worker);
     await().until(() -> !handler.attemptsOf(3).isEmpty());
-    worker.startNoMore();
+    worker.stopStartingHandlers();
     handler.attemptsOf(3).get(0).done();
     assertThat(handler.attempts()).hasSize(4);
   }

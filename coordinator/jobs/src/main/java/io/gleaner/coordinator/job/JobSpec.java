@@ -142,7 +142,7 @@ public record JobSpec(
 
   /**
    * Returns the spec of a work queue that runs Gleaner's own workers under {@link
-   * PodFailurePolicy#OF_WORKERS}, with Kubernetes' defaults otherwise.
+   * PodFailurePolicy#GLEANER_WORKERS}, with Kubernetes' defaults otherwise.
    */
   public static JobSpec workQueue(int parallelism) {
     return new JobSpec(
@@ -152,7 +152,7 @@ public record JobSpec(
         DEFAULT_BACKOFF_LIMIT,
         null,
         null,
-        PodFailurePolicy.OF_WORKERS,
+        PodFailurePolicy.GLEANER_WORKERS,
         null,
         PodReplacementPolicy.FAILED,
         RestartPolicy.NEVER,

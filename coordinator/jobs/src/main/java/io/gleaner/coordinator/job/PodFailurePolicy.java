@@ -23,7 +23,7 @@ public record PodFailurePolicy(List<Rule> rules) {
    * Job, because a new worker would end in the same way. A worker that stopped gracefully (75) or
    * was disrupted is replaced without being counted.
    */
-  public static final PodFailurePolicy OF_WORKERS =
+  public static final PodFailurePolicy GLEANER_WORKERS =
       new PodFailurePolicy(
           List.of(
               Rule.exitCodes(

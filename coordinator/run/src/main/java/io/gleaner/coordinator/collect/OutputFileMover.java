@@ -87,7 +87,7 @@ final class OutputFileMover {
       if (result.file().isSent()) {
         receive(result.file(), temporary);
       }
-      if (DiskSpace.insist(target, temporary::moveHome) && overwrites && ++replaced == 1) {
+      if (DiskSpace.insist(target, temporary::moveToTarget) && overwrites && ++replaced == 1) {
         session.tell(
             "%s has replaced %s, which was written while the job ran: do several items have that --output?"
                 .formatted(new WorkItem(result.index(), result.item()), target));

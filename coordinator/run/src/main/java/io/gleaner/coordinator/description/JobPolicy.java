@@ -37,7 +37,7 @@ public record JobPolicy(
 
   /** Reports each invalid setting, with a phrase that completes a sentence about it. */
   public void check(BiConsumer<Setting, String> invalid) {
-    if (lease != null && lease.compareTo(LedgerSpec.SHORTEST_LEASE) < 0) {
+    if (lease != null && lease.compareTo(LedgerSpec.MIN_LEASE) < 0) {
       invalid.accept(Setting.LEASE, "must be at least 3s.");
     }
     if (maxAttempts != null && maxAttempts < 1) {

@@ -94,7 +94,8 @@ public final class Filler {
     this.files = files;
     this.retry = new RetryLoop(stopToken, notices);
     this.audit = new Audit(queue.admin());
-    this.returnCheck = new FutureTask<>(() -> retry.insistOn(queue.admin()::proveReturns), true);
+    this.returnCheck =
+        new FutureTask<>(() -> retry.insistOn(queue.admin()::verifyRedelivery), true);
     this.mark = new HighWaterMark(session.opened().mark(), session.opened().digest());
     this.checked = mark.items() > 0 ? 0 : -1;
   }

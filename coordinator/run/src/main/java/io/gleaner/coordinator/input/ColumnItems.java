@@ -33,9 +33,7 @@ final class ColumnItems implements ItemCursor {
     this.separator = expression == null ? null : pattern(expression);
   }
 
-  /**
-   * Compiles a separator's regular expression so that it matches bytes, as the lines are bytes.
-   */
+  /** Compiles a separator's regular expression so that it matches bytes, as the lines are bytes. */
   private static Pattern pattern(String expression) {
     try {
       Pattern pattern = Pattern.compile(Bytes.utf8(expression).latin1());

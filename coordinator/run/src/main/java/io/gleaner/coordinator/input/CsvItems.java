@@ -127,7 +127,8 @@ final class CsvItems implements ItemCursor {
   }
 
   /**
-   * Returns whether a space follows every separator in a row. One such space may be part of a value, so two are required.
+   * Returns whether a space follows every separator in a row. One such space may be part of a
+   * value, so two are required.
    */
   private boolean hasSpaceAfterEachSeparator(List<Bytes> values) {
     int spaces = 0;

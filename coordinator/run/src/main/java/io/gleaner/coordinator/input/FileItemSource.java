@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * The items of a regular file, which is read from the start each time and never copied. Before publishing items again, use {@link ItemDigest.HighWaterMark#check} to verify that the file has not changed.
+ * The items of a regular file, which is read from the start each time and never copied. Before
+ * publishing items again, use {@link ItemDigest.HighWaterMark#check} to verify that the file has
+ * not changed.
  */
 public final class FileItemSource implements ItemSource {
   private final Path file;
@@ -40,9 +42,7 @@ public final class FileItemSource implements ItemSource {
     return source;
   }
 
-  /**
-   * Starts counting the items in the background, so that {@link #total} is known early.
-   */
+  /** Starts counting the items in the background, so that {@link #total} is known early. */
   public FileItemSource countingAhead() {
     if (total.isEmpty()) {
       DaemonThreads.start("item-counter", this::tryToCount);
@@ -69,7 +69,9 @@ public final class FileItemSource implements ItemSource {
   }
 
   /**
-   * Returns whether a path can be read more than once. Pipes, devices and {@code /dev/stdin} cannot, and need a {@link Spool}. A missing file counts as readable, so that {@link #open} reports it.
+   * Returns whether a path can be read more than once. Pipes, devices and {@code /dev/stdin}
+   * cannot, and need a {@link Spool}. A missing file counts as readable, so that {@link #open}
+   * reports it.
    */
   public static boolean canReadAgain(Path file) {
     Path absolute = file.toAbsolutePath().normalize();
@@ -79,9 +81,7 @@ public final class FileItemSource implements ItemSource {
     return Files.isRegularFile(file) || Files.isDirectory(file) || !Files.exists(file);
   }
 
-  /**
-   * Opens a file or a named pipe. Throws a configuration error if it cannot be read.
-   */
+  /** Opens a file or a named pipe. Throws a configuration error if it cannot be read. */
   public static InputStream stream(Path file) {
     GleanerException.refuseIf(
         Files.isDirectory(file),

@@ -28,9 +28,7 @@ public record ItemCut(
     TableRule table,
     Batching batching,
     @Nullable BlockRule blocks) {
-  /**
-   * Creates a rule that makes each record an item, and cleans the input without notices.
-   */
+  /** Creates a rule that makes each record an item, and cleans the input without notices. */
   public ItemCut(ItemFormat format, int maxItemBytes) {
     this(
         format,
@@ -67,15 +65,14 @@ public record ItemCut(
     return format == ItemFormat.CSV || table.separator() != null || table.header();
   }
 
-  /**
-   * Returns whether an input can be invalid because of its content, and not only its size.
-   */
+  /** Returns whether an input can be invalid because of its content, and not only its size. */
   boolean canBeWrong() {
     return format == ItemFormat.JSONL || rowsHaveColumns();
   }
 
   /**
-   * Wraps a stream so that {@code endCheck} is called at its end, with the number of bytes read. The check can throw to reject an input that was cut short.
+   * Wraps a stream so that {@code endCheck} is called at its end, with the number of bytes read.
+   * The check can throw to reject an input that was cut short.
    */
   public static InputStream checked(InputStream in, LongConsumer endCheck) {
     return new FilterInputStream(in) {
@@ -95,7 +92,8 @@ public record ItemCut(
   }
 
   /**
-   * Returns a cursor over a stream's items, which closes the stream. {@code first} is given the first item, and may throw to reject it.
+   * Returns a cursor over a stream's items, which closes the stream. {@code first} is given the
+   * first item, and may throw to reject it.
    */
   public ItemCursor read(InputStream in, String name, Consumer<WorkItem> first) {
     InputReport report = new InputReport(name, cleaning.notices());
@@ -173,7 +171,8 @@ public record ItemCut(
   }
 
   /**
-   * Creates an item from several values, or throws if it is too large. {@code where} names their place in the input.
+   * Creates an item from several values, or throws if it is too large. {@code where} names their
+   * place in the input.
    */
   WorkItem item(long index, Bytes body, String where) {
     if (body.size() > maxItemBytes) {

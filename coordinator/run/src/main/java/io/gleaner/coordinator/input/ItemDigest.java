@@ -12,16 +12,16 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
 /**
- * A running 64-bit checksum over a sequence of items, including their lengths. It uses two CRCs because it only has to detect mistakes, and SHA-256 took half of the filler's time. Not thread-safe.
+ * A running 64-bit checksum over a sequence of items, including their lengths. It uses two CRCs
+ * because it only has to detect mistakes, and SHA-256 took half of the filler's time. Not
+ * thread-safe.
  */
 public final class ItemDigest {
   private final Checksum[] sums = {new CRC32(), new CRC32C()};
   private final ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
   private long count;
 
-  /**
-   * Returns the 32-byte SHA-256 digest of some bytes.
-   */
+  /** Returns the 32-byte SHA-256 digest of some bytes. */
   public static byte[] sha256(Bytes bytes) {
     return newSha256().digest(bytes.array());
   }
@@ -34,9 +34,7 @@ public final class ItemDigest {
     }
   }
 
-  /**
-   * Adds the next item to the checksum.
-   */
+  /** Adds the next item to the checksum. */
   public void add(Bytes item) {
     length.putInt(0, item.size());
     for (Checksum sum : sums) {
@@ -46,29 +44,25 @@ public final class ItemDigest {
     count++;
   }
 
-  /**
-   * Returns how many items have been added.
-   */
+  /** Returns how many items have been added. */
   public long count() {
     return count;
   }
 
-  /**
-   * Returns the checksum of the items so far, as 16 hexadecimal digits.
-   */
+  /** Returns the checksum of the items so far, as 16 hexadecimal digits. */
   String hex() {
     return HexFormat.of().toHexDigits(sums[0].getValue() << Integer.SIZE | sums[1].getValue());
   }
 
-  /**
-   * Returns the number and the checksum of the items so far.
-   */
+  /** Returns the number and the checksum of the items so far. */
   public HighWaterMark mark() {
     return new HighWaterMark(count, hex());
   }
 
   /**
-   * How far a Job has been filled: the number of published items and their checksum. The ledger stores it, so that a later run can continue from there and can verify that its input is the same.
+   * How far a Job has been filled: the number of published items and their checksum. The ledger
+   * stores it, so that a later run can continue from there and can verify that its input is the
+   * same.
    */
   public record HighWaterMark(long items, String digest) {
     /** Release c732534 stored a SHA-256 of the same bytes instead. The next mark replaces it. */
@@ -101,7 +95,8 @@ public final class ItemDigest {
     }
 
     /**
-     * Returns the error for an input that differs from the first run's. {@code why} is a clause that says how.
+     * Returns the error for an input that differs from the first run's. {@code why} is a clause
+     * that says how.
      */
     public static GleanerException otherInput(String why) {
       return GleanerException.configuration(

@@ -4,31 +4,21 @@ import io.gleaner.item.Bytes;
 import java.util.List;
 import java.util.OptionalLong;
 
-/**
- * Items that can be read more than once, so that a run can resume and publish lost items again.
- */
+/** Items that can be read more than once, so that a run can resume and publish lost items again. */
 public interface ItemSource extends AutoCloseable {
-  /**
-   * Returns a cursor over all items from the first one. The caller closes it.
-   */
+  /** Returns a cursor over all items from the first one. The caller closes it. */
   ItemCursor items();
 
-  /**
-   * Returns the number of items, once the end of the input has been read.
-   */
+  /** Returns the number of items, once the end of the input has been read. */
   OptionalLong total();
 
-  /**
-   * Makes the items read so far durable, so that they can be read again after a power cut.
-   */
+  /** Makes the items read so far durable, so that they can be read again after a power cut. */
   default void sync() {}
 
   @Override
   default void close() {}
 
-  /**
-   * Returns a source with exactly these items.
-   */
+  /** Returns a source with exactly these items. */
   static ItemSource of(List<String> items) {
     List<Bytes> values = items.stream().map(Bytes::utf8).toList();
     ItemCut cut = new ItemCut(ItemFormat.LINES, Integer.MAX_VALUE);

@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The column that identifies an item for {@code --update}, given by its name or by its number from 1.
+ * The column that identifies an item for {@code --update}, given by its name or by its number from
+ * 1.
  */
 public record KeyColumn(String name) {
   /**
-   * Returns the item's value in this column, or the whole item if that value is empty. Returns nothing if there is no such column.
+   * Returns the item's value in this column, or the whole item if that value is empty. Returns
+   * nothing if there is no such column.
    */
   public Optional<Bytes> of(Bytes item) {
     Columns columns = Columns.of(item);
@@ -30,9 +32,7 @@ public record KeyColumn(String name) {
     return names.indexOf(alike.size() == 1 ? alike.get(0) : name);
   }
 
-  /**
-   * Returns the item's key, or throws a configuration error if it lacks the column.
-   */
+  /** Returns the item's key, or throws a configuration error if it lacks the column. */
   public Bytes require(WorkItem item) {
     String why = "--key: %s has no column '%s'. Give the name or the number of one that all have.";
     return of(item.body())

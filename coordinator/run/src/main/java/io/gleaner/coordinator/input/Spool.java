@@ -21,17 +21,20 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file that makes a pipe's items readable more than once. Each item is written before it is handed on, so a kill loses none. Once the end of the input is recorded, a resumed run needs no input. Before that, the input must be given again, and must begin with the recorded items.
- * <p>Each line holds a checksum and one item in base64, and the last line holds the total and the digest. A damaged line, and everything after it, is removed when the spool is opened. The class is thread-safe, but only one cursor at a time may read new items from the input.
+ * A file that makes a pipe's items readable more than once. Each item is written before it is
+ * handed on, so a kill loses none. Once the end of the input is recorded, a resumed run needs no
+ * input. Before that, the input must be given again, and must begin with the recorded items.
+ *
+ * <p>Each line holds a checksum and one item in base64, and the last line holds the total and the
+ * digest. A damaged line, and everything after it, is removed when the spool is opened. The class
+ * is thread-safe, but only one cursor at a time may read new items from the input.
  */
 public final class Spool implements ItemSource {
   private static final byte[] TITLE = "gleaner-spool 2".getBytes(ISO_8859_1);
   private static final byte[] NEWLINE = {'\n'};
   private static final int CHECKSUM_DIGITS = 8;
 
-  /**
-   * Marks the last line, after its checksum. No base64 text begins with this character.
-   */
+  /** Marks the last line, after its checksum. No base64 text begins with this character. */
   private static final String END = "=";
 
   private static final int LONGEST_END = 100;
@@ -44,7 +47,8 @@ public final class Spool implements ItemSource {
   private volatile boolean complete;
 
   /**
-   * How many items may be read from the file. While an input is compared, these are only the ones that it has repeated.
+   * How many items may be read from the file. While an input is compared, these are only the ones
+   * that it has repeated.
    */
   private volatile long taken;
 
@@ -81,9 +85,7 @@ public final class Spool implements ItemSource {
     lines.truncate(end);
   }
 
-  /**
-   * Processes a line of the file, and returns false if it is damaged.
-   */
+  /** Processes a line of the file, and returns false if it is damaged. */
   private boolean note(byte[] line) {
     String content = content(line);
     if (content == null || content.startsWith(END)) {
@@ -94,9 +96,7 @@ public final class Spool implements ItemSource {
     return true;
   }
 
-  /**
-   * Returns whether a spool file is complete, by reading only its last bytes.
-   */
+  /** Returns whether a spool file is complete, by reading only its last bytes. */
   public static boolean hasEnd(Path file) {
     try (FileChannel channel = FileChannel.open(file)) {
       LineReader reader = new LineReader(file, channel, Math.max(0, channel.size() - LONGEST_END));
@@ -134,9 +134,7 @@ public final class Spool implements ItemSource {
     return (HexFormat.of().toHexDigits((int) checksum.getValue()) + content).getBytes(ISO_8859_1);
   }
 
-  /**
-   * Returns a line's content after its checksum, or null if the checksum does not match.
-   */
+  /** Returns a line's content after its checksum, or null if the checksum does not match. */
   private static @Nullable String content(byte[] line) {
     int from = Math.min(CHECKSUM_DIGITS, line.length);
     String content = new String(line, from, line.length - from, ISO_8859_1);
@@ -153,23 +151,17 @@ public final class Spool implements ItemSource {
     count = digest.count();
   }
 
-  /**
-   * Returns the content of the last line for the items so far.
-   */
+  /** Returns the content of the last line for the items so far. */
   private String summary() {
     return END + count + " " + digest.hex();
   }
 
-  /**
-   * Returns whether the end of the input is recorded, so that the input is no longer needed.
-   */
+  /** Returns whether the end of the input is recorded, so that the input is no longer needed. */
   public boolean complete() {
     return complete;
   }
 
-  /**
-   * Returns how many items are in the file.
-   */
+  /** Returns how many items are in the file. */
   public long count() {
     return count;
   }
@@ -180,7 +172,9 @@ public final class Spool implements ItemSource {
   }
 
   /**
-   * Records the items of an input as they are read, and closes the input with the spool. The input must repeat what an earlier run recorded, or cursors throw a configuration error. If the spool is complete, the input may be empty.
+   * Records the items of an input as they are read, and closes the input with the spool. The input
+   * must repeat what an earlier run recorded, or cursors throw a configuration error. If the spool
+   * is complete, the input may be empty.
    */
   public Spool record(ItemCursor from) {
     input = from;
@@ -194,9 +188,7 @@ public final class Spool implements ItemSource {
     return new SpoolCursor();
   }
 
-  /**
-   * Reads the input's next item, and either compares it with the recorded one or records it.
-   */
+  /** Reads the input's next item, and either compares it with the recorded one or records it. */
   private synchronized @Nullable WorkItem read(ItemCursor from) {
     WorkItem item = from.next();
     if (item == null) {
@@ -235,9 +227,7 @@ public final class Spool implements ItemSource {
     }
   }
 
-  /**
-   * Syncs the recorded items to the disk, so that they survive a power cut.
-   */
+  /** Syncs the recorded items to the disk, so that they survive a power cut. */
   @Override
   public synchronized void sync() {
     lines.sync();
@@ -252,9 +242,7 @@ public final class Spool implements ItemSource {
     }
   }
 
-  /**
-   * Reads recorded items from the file, and further ones from the input.
-   */
+  /** Reads recorded items from the file, and further ones from the input. */
   private final class SpoolCursor implements ItemCursor {
     private LineReader file = lines.lines(TITLE.length + 1);
     private long next;

@@ -9,7 +9,7 @@ import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.page.Watched.OfJob;
 import io.gleaner.coordinator.picture.FailedItems;
-import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.picture.Timeline.Block;
 import io.gleaner.coordinator.picture.Timeline.Lane;
 import io.gleaner.coordinator.terminal.Texts;
@@ -30,7 +30,7 @@ public final class HtmlReport {
   private HtmlReport() {}
 
   /** Returns an HTML document that loads nothing from any server. */
-  public static String of(JobPicture picture) {
+  public static String of(JobOverview picture) {
     String style = file("uplot/uPlot.min.css") + file("page.css");
     String library = "/*\n" + file("uplot/LICENSE") + "*/\n" + file("uplot/uPlot.iife.min.js");
     String script = file("plots.js") + file("picture.js");
@@ -65,7 +65,7 @@ public final class HtmlReport {
    * already has their version {@code known}.
    */
   static ObjectNode json(OfJob sight, String known) {
-    JobPicture picture = sight.picture();
+    JobOverview picture = sight.picture();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     figures(picture, json);
     json.putPOJO("durations", picture.durations());
@@ -75,7 +75,7 @@ public final class HtmlReport {
     return json.putPOJO("actions", sight.actions()).put("last", sight.last());
   }
 
-  private static void figures(JobPicture picture, ObjectNode json) {
+  private static void figures(JobOverview picture, ObjectNode json) {
     JobSummary job = picture.job();
     json.put("job", job.job()).put("status", Texts.status(job));
     json.put("reason", job.view().reason()).put("over", job.ended());

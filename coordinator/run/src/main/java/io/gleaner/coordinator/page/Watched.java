@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.page;
 
-import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.picture.JobOverview;
 import java.util.List;
 
 /**
@@ -30,7 +30,7 @@ public interface Watched {
    * The view of a Job with items. The actions are among suspend, resume, retry, scale, stop and
    * delete. {@code last} marks the final snapshot.
    */
-  record OfJob(JobPicture picture, List<String> actions, boolean last) implements Sight {}
+  record OfJob(JobOverview picture, List<String> actions, boolean last) implements Sight {}
 
   /** The view of an object that is shown only as text. The status is a single word. */
   record InWords(String name, String status, String text, List<String> actions) implements Sight {}

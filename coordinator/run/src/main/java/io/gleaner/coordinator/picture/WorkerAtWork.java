@@ -3,7 +3,7 @@ package io.gleaner.coordinator.picture;
 import io.gleaner.coordinator.picture.Durations.Spread;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.LedgerReading.ItemInHand;
+import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.WorkerInfo;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +41,7 @@ public record WorkerAtWork(
     private static final long NOTICEABLE_MILLIS = 1_000;
 
     private static Running of(
-        ItemInHand held, WorkerInfo worker, JobSummary job, Spread durations) {
+        LeasedItem held, WorkerInfo worker, JobSummary job, Spread durations) {
       boolean chunk = Chunk.is(held.index());
       long millis = Math.max(0, job.now() - held.grantedAt());
       double times = chunk || durations.median() == 0 ? 0 : (double) millis / durations.median();
@@ -59,11 +59,11 @@ public record WorkerAtWork(
     }
   }
 
-  static List<WorkerAtWork> all(JobSummary job, List<ItemInHand> inHand, Spread durations) {
-    Map<String, List<ItemInHand>> byWorker =
-        inHand.stream()
-            .sorted(Comparator.comparingLong(ItemInHand::grantedAt))
-            .collect(Collectors.groupingBy(ItemInHand::worker));
+  static List<WorkerAtWork> all(JobSummary job, List<LeasedItem> leasedItems, Spread durations) {
+    Map<String, List<LeasedItem>> byWorker =
+        leasedItems.stream()
+            .sorted(Comparator.comparingLong(LeasedItem::grantedAt))
+            .collect(Collectors.groupingBy(LeasedItem::worker));
     return job.workers().stream()
         .map(
             worker -> {

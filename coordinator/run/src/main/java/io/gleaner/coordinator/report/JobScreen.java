@@ -2,7 +2,7 @@ package io.gleaner.coordinator.report;
 
 import io.gleaner.coordinator.picture.FailedItems;
 import io.gleaner.coordinator.picture.FailedItems.Group;
-import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.picture.WorkerAtWork;
 import io.gleaner.coordinator.picture.WorkerAtWork.Running;
 import io.gleaner.coordinator.terminal.Texts;
@@ -31,7 +31,7 @@ public final class JobScreen {
    * Returns the lines of a screen of this size, with {@code last} at the bottom. The items that
    * have run longest come first, so they stay visible when there are many workers.
    */
-  public static List<String> lines(JobPicture picture, int width, int height, String last) {
+  public static List<String> lines(JobOverview picture, int width, int height, String last) {
     List<String> lines = new ArrayList<>(List.of(bar(picture, width), figures(picture)));
     lines.addAll(details(picture, height - FRAME));
     lines.addAll(List.of("", last));
@@ -46,7 +46,7 @@ public final class JobScreen {
    * Returns at most {@code height} lines on running and failed items. Each section follows an empty
    * line.
    */
-  public static List<String> details(JobPicture picture, int height) {
+  public static List<String> details(JobOverview picture, int height) {
     List<String> failed = failed(picture.failed());
     int room = height - (failed.isEmpty() ? 0 : failed.size() + 1);
     List<String> running = room > 2 ? cut(running(picture), room - 1) : List.of();
@@ -91,7 +91,7 @@ public final class JobScreen {
     return cut;
   }
 
-  private static String bar(JobPicture picture, int width) {
+  private static String bar(JobOverview picture, int width) {
     JobSummary job = picture.job();
     String name = job.job() + " ";
     if (picture.total().isEmpty()) {
@@ -103,7 +103,7 @@ public final class JobScreen {
     return name + Texts.bar(room, job.done() + job.failed(), total) + percent;
   }
 
-  private static String figures(JobPicture picture) {
+  private static String figures(JobOverview picture) {
     JobSummary job = picture.job();
     List<String> parts = new ArrayList<>();
     switch (job.view().phase()) {
@@ -126,7 +126,7 @@ public final class JobScreen {
     return String.join(", ", parts);
   }
 
-  private static List<String> running(JobPicture picture) {
+  private static List<String> running(JobOverview picture) {
     record ItemAtWorker(WorkerAtWork worker, Running item) {}
     List<ItemAtWorker> rows =
         picture.workers().stream()

@@ -3,11 +3,11 @@ package io.gleaner.coordinator.session;
 import io.gleaner.coordinator.picture.FailedItems;
 import io.gleaner.coordinator.picture.FailedItems.FailedItem;
 import io.gleaner.coordinator.picture.JobHistory;
-import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.picture.RateMeter;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.LedgerReading.ItemInHand;
+import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class JobWatch {
   private long generation;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private @Nullable JobPicture last;
+  private @Nullable JobOverview last;
   private long lastTakenAt;
 
   /**
@@ -54,14 +54,16 @@ public final class JobWatch {
    * Returns a snapshot of the Job, waiting for the ledger if necessary. Throws a permanent error if
    * the Job no longer exists.
    */
-  public JobPicture look() {
+  public JobOverview look() {
     JobSummary job = session.summary();
-    List<ItemInHand> inHand =
-        job.leased() == 0 ? List.of() : session.read(ledger -> ledger.inHand(MAX_LEASED_ITEMS));
+    List<LeasedItem> leasedItems =
+        job.leased() == 0
+            ? List.of()
+            : session.read(ledger -> ledger.leasedItems(MAX_LEASED_ITEMS));
     updateFailedItems(job);
     long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     OptionalDouble recentRate = rate.update(now, job.done() + job.failed());
-    return JobPicture.of(job, total.get(), inHand, failed, recentRate, history.get());
+    return JobOverview.of(job, total.get(), leasedItems, failed, recentRate, history.get());
   }
 
   /**
@@ -69,7 +71,7 @@ public final class JobWatch {
    * be called from any thread. Throws a transient error after waiting two seconds for another
    * thread's call to the ledger.
    */
-  public JobPicture share(boolean refresh) {
+  public JobOverview share(boolean refresh) {
     try {
       if (!lock.tryLock(LOCK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw GleanerException.unreachable("The ledger does not answer; trying again.", null);

@@ -37,7 +37,7 @@ record ResultLine(String uid, long index, long number, String status) {
   /** Returns whether the line belongs to a Job with a generated name. */
   static boolean isUnnamed(byte[] line) {
     try {
-      return new JobName(Trees.JSON.readTree(line).path("job").asText()).isUnchosen();
+      return new JobName(Trees.JSON.readTree(line).path("job").asText()).isGenerated();
     } catch (IOException e) {
       throw new UncheckedIOException("reading from memory", e);
     }

@@ -80,14 +80,14 @@ class OutputFileMoverTest {
     PrivateFile moved = written(folder.resolve("moved"), 0, 1, "moved");
     done(0, 1, OutputFile.at(name(moved.path())));
     // Killed before the result was kept.
-    assertThat(moved.moveHome()).isTrue();
+    assertThat(moved.moveToTarget()).isTrue();
     collect();
     assertThat(moved.target()).hasContent("moved");
 
     PrivateFile kept = written(folder.resolve("kept"), 1, 1, "kept");
     done(1, 1, OutputFile.at(name(kept.path())));
     List<ItemResult> waiting = session.read(ledger -> ledger.results(1, 1)).stream().toList();
-    assertThat(kept.moveHome()).isTrue();
+    assertThat(kept.moveToTarget()).isTrue();
     // Killed when it was kept, but not discarded.
     try (Results results = results()) {
       waiting.forEach(results::add);

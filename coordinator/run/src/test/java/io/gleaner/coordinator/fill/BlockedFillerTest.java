@@ -65,7 +65,7 @@ class BlockedFillerTest {
     QueueAdmin blocked =
         new ForwardingAdmin(stage.queue.admin()) {
           @Override
-          public void proveReturns() {
+          public void verifyRedelivery() {
             reached.countDown();
             try {
               new CountDownLatch(1).await();
@@ -105,8 +105,8 @@ class BlockedFillerTest {
     }
 
     @Override
-    public void proveReturns() {
-      admin.proveReturns();
+    public void verifyRedelivery() {
+      admin.verifyRedelivery();
     }
 
     @Override

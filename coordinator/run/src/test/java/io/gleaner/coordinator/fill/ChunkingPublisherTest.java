@@ -56,11 +56,11 @@ class ChunkingPublisherTest {
   @Test
   void aShortListOfCommandsIsSpreadItemByItem() {
     queue.admin().create();
-    try (ItemPublisher small = ChunkingPublisher.of(queue.publisher("uid"), Chunk.OF_COMMANDS)) {
-      publish(small, 0, FIRST + Chunk.OF_COMMANDS, 9);
+    try (ItemPublisher small = ChunkingPublisher.of(queue.publisher("uid"), Chunk.COMMAND_SIZE)) {
+      publish(small, 0, FIRST + Chunk.COMMAND_SIZE, 9);
       List<Long> messages = published();
       assertThat(messages.subList(0, 1_024)).isEqualTo(indexes(0, 1_024));
-      assertThat(messages).hasSize(1_025).endsWith(Chunk.of(FIRST, Chunk.OF_COMMANDS));
+      assertThat(messages).hasSize(1_025).endsWith(Chunk.of(FIRST, Chunk.COMMAND_SIZE));
     }
   }
 

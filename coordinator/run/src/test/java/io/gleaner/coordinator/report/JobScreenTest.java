@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.coordinator.picture.FailedItems;
 import io.gleaner.coordinator.picture.FailedItems.FailedItem;
 import io.gleaner.coordinator.picture.JobHistory;
-import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.JobView;
-import io.gleaner.ledger.LedgerReading.ItemInHand;
+import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WorkerInfo;
@@ -68,11 +68,11 @@ class JobScreenTest {
         .contains("w1      2 " + "写".repeat(16) + "…  1               2.0 s");
   }
 
-  private static JobPicture picture(int running) {
+  private static JobOverview picture(int running) {
     return picture(running, "b.png");
   }
 
-  private static JobPicture picture(int running, String second) {
+  private static JobOverview picture(int running, String second) {
     List<RegisteredWorker> workers =
         IntStream.range(0, running)
             .mapToObj(
@@ -81,9 +81,9 @@ class JobScreenTest {
                         "w" + i, "host", i, "working", 0, 1, 1, new TreeMap<>(Map.of(1L, second))))
             .map(info -> new RegisteredWorker(info, 0, 60_000))
             .toList();
-    List<ItemInHand> held =
+    List<LeasedItem> held =
         IntStream.range(0, running)
-            .mapToObj(i -> new ItemInHand(i, "w" + i, 1, 57_000 + Math.min(i, 3) * 1_000, false))
+            .mapToObj(i -> new LeasedItem(i, "w" + i, 1, 57_000 + Math.min(i, 3) * 1_000, false))
             .toList();
     JobSummary job =
         new JobSummary(
@@ -108,7 +108,7 @@ class JobScreenTest {
             60_000,
             workers);
     FailedItem failed = new FailedItem(7, "x", 1, 1, "exited with 1", "a\nno such file\n", 0);
-    return JobPicture.of(
+    return JobOverview.of(
         job,
         OptionalLong.empty(),
         held,

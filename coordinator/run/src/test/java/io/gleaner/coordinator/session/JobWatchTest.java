@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.gleaner.coordinator.picture.FailedItems.FailedItem;
 import io.gleaner.coordinator.picture.JobHistory;
-import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
@@ -37,12 +37,12 @@ class JobWatchTest {
               new WorkerInfo("a", "host", 1, "running", 0, 1, 1, Collections.emptySortedMap())));
       Grant first = claim(worker, 0);
       stage.server.advance(2_000);
-      JobPicture running = watch.look();
+      JobOverview running = watch.look();
       assertThat(running.total()).hasValue(3);
       assertThat(running.workers().get(0).items().get(0).millis()).isEqualTo(2_000);
       assertThat(running.failed().items()).isEmpty();
       fail(worker, first);
-      JobPicture failed = watch.look();
+      JobOverview failed = watch.look();
       assertThat(failed.workers().get(0).items()).isEmpty();
       assertThat(failed.failed().items())
           .extracting(FailedItem::index, FailedItem::lastLine)

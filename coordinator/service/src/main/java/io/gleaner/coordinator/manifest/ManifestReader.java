@@ -202,7 +202,8 @@ public final class ManifestReader {
       word.problem(word.text() + known + meant);
     } else if (!kind.apiVersions().contains(version.text())) {
       String versions = String.join(" or ", kind.apiVersions());
-      version.problem("%s needs apiVersion %s, not %s.".formatted(word.text(), versions, version.text()));
+      version.problem(
+          "%s needs apiVersion %s, not %s.".formatted(word.text(), versions, version.text()));
     }
     return kind;
   }

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The spec of a WorkQueueJob, parsed and with defaults filled in.
+ *
  * @param job the batch/v1 spec that governs its workers
  * @param command the command for each item, with placeholders; empty for a Java handler
  * @param rule the input rule that the ledger stores
@@ -49,23 +50,17 @@ public record WorkQueueSpec(
     InputRule rule,
     @Nullable String onEnd,
     @Nullable String onEndUrl) {
-  /**
-   * The fields that a WorkQueueJob shares with a batch/v1 Job.
-   */
+  /** The fields that a WorkQueueJob shares with a batch/v1 Job. */
   public static final Set<String> JOB_FIELDS =
       Set.of(
           ("activeDeadlineSeconds backoffLimit managedBy parallelism podFailurePolicy"
                   + " podReplacementPolicy suspend template ttlSecondsAfterFinished")
               .split(" ", -1));
 
-  /**
-   * The default podFailurePolicy, which interprets the exit codes of Gleaner's workers.
-   */
-  private static final JsonNode WORKER_POLICY = GoJson.write(PodFailurePolicy.OF_WORKERS);
+  /** The default podFailurePolicy, which interprets the exit codes of Gleaner's workers. */
+  private static final JsonNode WORKER_POLICY = GoJson.write(PodFailurePolicy.GLEANER_WORKERS);
 
-  /**
-   * The source of the items: either a file, with an empty list, or a list, with a null file.
-   */
+  /** The source of the items: either a file, with an empty list, or a list, with a null file. */
   public record Items(@Nullable String file, List<String> list, ItemCut cut) {}
 
   /**
@@ -160,7 +155,8 @@ public record WorkQueueSpec(
   }
 
   /**
-   * Returns the batch/v1 spec for the workers: a Job with a work queue, whose pods are never restarted in place.
+   * Returns the batch/v1 spec for the workers: a Job with a work queue, whose pods are never
+   * restarted in place.
    */
   public static ObjectNode job(ObjectNode json) {
     ObjectNode job = json.deepCopy().retain(JOB_FIELDS);
@@ -230,9 +226,7 @@ public record WorkQueueSpec(
         .toList();
   }
 
-  /**
-   * Returns an {@code onExit} rule in the syntax of {@code --on-exit}.
-   */
+  /** Returns an {@code onExit} rule in the syntax of {@code --on-exit}. */
   static String rule(JsonNode rule) {
     return rule.path("codes").asText() + "=" + rule.path("action").asText();
   }

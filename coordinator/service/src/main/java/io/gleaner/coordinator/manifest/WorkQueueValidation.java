@@ -17,9 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * Validates a WorkQueueJob, by the rules of a batch/v1 Job and those of {@code gleaner run}.
- */
+/** Validates a WorkQueueJob, by the rules of a batch/v1 Job and those of {@code gleaner run}. */
 record WorkQueueValidation(ManifestField object, JsonNode spec) {
 
   private static final List<String> FORMATS = List.of("lines", "nul", "jsonl", "csv");
@@ -40,9 +38,7 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
     check.retryRequest();
   }
 
-  /**
-   * Runs a parser, and records its error as a problem of the field.
-   */
+  /** Runs a parser, and records its error as a problem of the field. */
   private static void read(ManifestField field, Supplier<Object> reading) {
     try {
       var unused = reading.get();
@@ -83,7 +79,7 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
         "items.raw",
         "turns off the cleaning of a file; the entries of a list are never cleaned.");
     long most = bytes(spec.path("maxItemBytes"), SizeLimits.DEFAULT);
-    SizeLimits.wrongItem(most).ifPresent(why -> wrong("maxItemBytes", why));
+    SizeLimits.checkItemLimit(most).ifPresent(why -> wrong("maxItemBytes", why));
     List<String> list = texts(items.path("list"));
     for (int i = 0; i < list.size(); i++) {
       int bytes = list.get(i).getBytes(StandardCharsets.UTF_8).length;

@@ -180,13 +180,18 @@ class LauncherE2E {
       run.signal("CONT");
     }
     // A lost chunk costs no attempt, so the new pod may run attempt 1 again, and wait again.
-    Awaitility.await().atMost(Duration.ofMinutes(4)).pollInterval(Duration.ofSeconds(1)).ignoreExceptions().until(() -> {
-      if (run.said().stream().anyMatch(line -> line.contains("has failed, attempt"))) {
-        return true;
-      }
-      namespace().kubectl("exec", "job/strict", "--", "sh", "-c", "touch /tmp/go");
-      return false;
-    });
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(4))
+        .pollInterval(Duration.ofSeconds(1))
+        .ignoreExceptions()
+        .until(
+            () -> {
+              if (run.said().stream().anyMatch(line -> line.contains("has failed, attempt"))) {
+                return true;
+              }
+              namespace().kubectl("exec", "job/strict", "--", "sh", "-c", "touch /tmp/go");
+              return false;
+            });
     assertThat(run.await()).as("%s", run.said()).isZero();
     assertThat(run.said()).anyMatch(line -> line.contains("creating it again"));
     assertThat(run.printed()).containsExactlyInAnyOrder("item 1", "item 3");

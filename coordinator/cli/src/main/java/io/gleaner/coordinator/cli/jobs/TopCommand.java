@@ -11,7 +11,7 @@ import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.fill.Republisher;
-import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.report.JobScreen;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.session.JobSession;
@@ -79,7 +79,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
     applied = servers.haveApplied();
     try (WatchedJob seen = new WatchedJob(servers, "top")) {
       servers.requireRun(seen.session.summary());
-      JobPicture last =
+      JobOverview last =
           Terminal.isStandardOutput()
               ? onScreen(seen.watch(), new Keys(servers, seen.session, applied))
               : inLines(seen.watch());
@@ -90,11 +90,11 @@ public final class TopCommand extends CommonOptions implements Runnable {
   }
 
   /** Shows the Job in full-screen mode until it ends or the user quits. */
-  private JobPicture onScreen(JobWatch watch, Keys keys) throws IOException {
+  private JobOverview onScreen(JobWatch watch, Keys keys) throws IOException {
     try (FullScreen screen = FullScreen.open(context.lines())) {
       String said = "";
       while (true) {
-        JobPicture picture = watch.look();
+        JobOverview picture = watch.look();
         if (picture.job().ended()) {
           return picture;
         }
@@ -115,12 +115,12 @@ public final class TopCommand extends CommonOptions implements Runnable {
   }
 
   /** Shows the Job as plain lines, for a pipe or a file. */
-  private JobPicture inLines(JobWatch watch) {
+  private JobOverview inLines(JobWatch watch) {
     PrintStream out = context.lines();
     Progress progress = context.progress(out, false);
     StopSignal never = new StopSignal();
     while (true) {
-      JobPicture picture = watch.look();
+      JobOverview picture = watch.look();
       JobSummary job = picture.job();
       progress.update(job, picture.total());
       if (job.ended() || out.checkError() || !never.pause(EVERY)) {
@@ -131,13 +131,13 @@ public final class TopCommand extends CommonOptions implements Runnable {
 
   /** Performs the actions that keys stand for. */
   private record Keys(JobServers servers, JobSession session, boolean applied) {
-    String help(JobPicture picture) {
+    String help(JobOverview picture) {
       return (picture.job().view().suspended() ? "q quit   s resume" : "q quit   s suspend")
           + (picture.job().failed() > 0 ? "   r put failed items back" : "")
           + (applied ? "   + - workers" : "");
     }
 
-    String press(char key, JobPicture picture) {
+    String press(char key, JobOverview picture) {
       boolean suspended = picture.job().view().suspended();
       if (key == 'r' && picture.job().failed() > 0) {
         return retry(picture.job());

@@ -4,7 +4,7 @@ import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.picture.JobHistory;
-import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.JobWatch;
@@ -69,7 +69,7 @@ public final class WatchedJob implements AutoCloseable {
    * Returns a snapshot that also covers uncollected results, without removing them from the ledger.
    * Call it only once.
    */
-  public JobPicture lookToEnd() {
+  public JobOverview lookToEnd() {
     JobHistory known = history();
     OptionalLong rest = OptionalLong.of(kept.next());
     while (rest.isPresent()) {

@@ -87,7 +87,7 @@ public final class BlockOptions {
   long resultBytes() {
     String given = givenSize();
     boolean small = given == null || (!dependsOnSlots() && parse(given) <= DEFAULT_BYTES);
-    return small ? 4 * DEFAULT_BYTES : SizeLimits.LARGEST_RESULT;
+    return small ? 4 * DEFAULT_BYTES : SizeLimits.MAX_RESULT_BYTES;
   }
 
   /**

@@ -223,9 +223,9 @@ public final class CutOptions {
    * @param inputBytes the size of the input, or -1 if it is not a regular file
    */
   ItemCut cut(InputRule rule, InputNotices notices, long inputBytes) {
-    long fallback = blocks.enabled() ? SizeLimits.LARGEST_ITEM : SizeLimits.DEFAULT;
+    long fallback = blocks.enabled() ? SizeLimits.MAX_ITEM_BYTES : SizeLimits.DEFAULT;
     long limit = Objects.requireNonNullElse(maxItem, fallback);
-    SizeLimits.require("--max-item", SizeLimits.wrongItem(limit));
+    SizeLimits.require("--max-item", SizeLimits.checkItemLimit(limit));
     int slots = rule.slots() > 0 ? rule.slots() : parallelism;
     Cleaning cleaning =
         new Cleaning(

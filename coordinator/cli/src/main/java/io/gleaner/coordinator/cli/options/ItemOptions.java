@@ -113,8 +113,7 @@ public final class ItemOptions {
     cutting.check();
     require(key == null || update, "--key only identifies items for an update: add --update.");
     require(
-        key == null || !cutting.isBatched(),
-        "--key cannot be combined with -N: leave one out.");
+        key == null || !cutting.isBatched(), "--key cannot be combined with -N: leave one out.");
     require(
         files.isEmpty() || filesAlias.isEmpty(),
         "-a and --arg-file are the same option: use one of the two for all files.");

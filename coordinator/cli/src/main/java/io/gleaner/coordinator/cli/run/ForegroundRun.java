@@ -184,7 +184,8 @@ final class ForegroundRun {
     if (interruption.signalled()) {
       return interruption.code;
     }
-    context.sayVerbatim("the --on-end notification could not be delivered. To try again, run: " + again.get());
+    context.sayVerbatim(
+        "the --on-end notification could not be delivered. To try again, run: " + again.get());
     return ExitCode.ERROR;
   }
 

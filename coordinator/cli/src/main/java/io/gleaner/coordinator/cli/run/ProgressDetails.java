@@ -5,7 +5,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.picture.JobHistory;
-import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.report.JobScreen;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.session.JobSession;
@@ -51,7 +51,7 @@ record ProgressDetails(StopSignal over, Thread drawing) implements AutoCloseable
     return new ProgressDetails(over, Background.run("details", draw, error -> hide.run()));
   }
 
-  private static List<String> lines(JobPicture picture) {
+  private static List<String> lines(JobOverview picture) {
     Terminal.Window window = Terminal.window();
     boolean room = window.rows() >= FEWEST_ROWS && window.columns() >= FEWEST_COLUMNS;
     // Until the input has ended, the user or the program that writes it may be using the terminal.

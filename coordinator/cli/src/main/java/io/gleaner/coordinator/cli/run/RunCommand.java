@@ -123,7 +123,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       return ExitCode.COMPLETE.code();
     }
     // The printed command for resuming repeats a generated name.
-    StateFolder folder = folder(job != null ? job : JobName.unchosen());
+    StateFolder folder = folder(job != null ? job : JobName.generate());
     work.learnKeptKeys(items, folder);
     JobDescription description =
         new JobDescription(items.format(), work.command(), work.settings(), options.job.policy());
@@ -137,7 +137,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     // With configured servers, the folder is empty or another run's until the Job is open, so it is
     // not deleted.
     deleteFolderOnExit = !folderExisted && endpoints().isEmpty();
-    Duration patience = description.handler().longestStop().plus(backend.stopOverhead());
+    Duration patience = description.handler().maxStopTime().plus(backend.stopOverhead());
     Interruption interruption = Interruption.listen(context, patience, () -> exitMessage(folder));
     try {
       return interruption
@@ -178,7 +178,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     // Starting a new Job under a generated name would run all items a second time.
     require(
         job == null
-            || !job.isUnchosen()
+            || !job.isGenerated()
             || folderExisted
             || servers.summary("run", interruption.stop).isPresent(),
         "There is no job %s to resume: an unnamed job is deleted once it is complete. To run all items again, leave --job out."
@@ -202,7 +202,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         }
         ExitCode code = run.tellEnd(run.run(work.lines(), backend), () -> resume(servers.job()));
         deleteFolderOnExit =
-            code == ExitCode.COMPLETE && servers.job().isUnchosen() && !options.items.update;
+            code == ExitCode.COMPLETE && servers.job().isGenerated() && !options.items.update;
         return code;
       } catch (GleanerException e) {
         deleteFolderOnExit = !interruption.came() && run.isRefused(e);
@@ -224,7 +224,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         return;
       }
     } catch (GleanerException e) {
-      context.say("%s Run gleaner delete %s later to remove what is left.".formatted(e.getMessage(), folder.job()));
+      context.say(
+          "%s Run gleaner delete %s later to remove what is left."
+              .formatted(e.getMessage(), folder.job()));
       deleteFolderOnExit = false;
     }
     LastSeen.write(folder, open.session());

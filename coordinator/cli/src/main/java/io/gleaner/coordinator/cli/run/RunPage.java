@@ -7,7 +7,7 @@ import io.gleaner.coordinator.page.PageServer;
 import io.gleaner.coordinator.page.Watched;
 import io.gleaner.coordinator.page.Watched.OfJob;
 import io.gleaner.coordinator.picture.JobHistory;
-import io.gleaner.coordinator.picture.JobPicture;
+import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.JobWatch;
 import io.gleaner.failure.GleanerException;
@@ -39,11 +39,11 @@ final class RunPage implements Watched, AutoCloseable {
   @Override
   public Sight look(String at) {
     boolean last = over;
-    JobPicture picture = watch.share(last);
+    JobOverview picture = watch.share(last);
     return new OfJob(picture, last ? List.of() : actions(picture), last);
   }
 
-  private static List<String> actions(JobPicture picture) {
+  private static List<String> actions(JobOverview picture) {
     List<String> actions = new ArrayList<>();
     if (!picture.job().ended()) {
       if (picture.job().failed() > 0) {
@@ -65,7 +65,8 @@ final class RunPage implements Watched, AutoCloseable {
         return "What has failed is put back.";
       }
       case "stop" -> stop.request();
-      default -> throw GleanerException.configuration("A run does not support the action " + action + ".");
+      default ->
+          throw GleanerException.configuration("A run does not support the action " + action + ".");
     }
     return "";
   }

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.launch.kubernetes;
 
-import static io.gleaner.coordinator.job.PodFailurePolicy.OF_WORKERS;
+import static io.gleaner.coordinator.job.PodFailurePolicy.GLEANER_WORKERS;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
@@ -181,7 +181,7 @@ final class JobResources {
   }
 
   private static PodFailurePolicy failurePolicy(String container) {
-    ObjectNode policy = GoJson.write(OF_WORKERS);
+    ObjectNode policy = GoJson.write(GLEANER_WORKERS);
     policy
         .findValues("onExitCodes")
         .forEach(it -> ((ObjectNode) it).put("containerName", container));

@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Polls a Kubernetes Job about once a second on its own thread. It reports each worker that ends or is lost, and each problem that keeps pods from running, once.
+ * Polls a Kubernetes Job about once a second on its own thread. It reports each worker that ends or
+ * is lost, and each problem that keeps pods from running, once.
  */
 final class JobWatcher implements AutoCloseable {
   private final Supplier<JobSnapshot> look;
@@ -71,9 +72,7 @@ final class JobWatcher implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the sentence that announces the retry. The workers do not depend on being watched.
-   */
+  /** Returns the sentence that announces the retry. The workers do not depend on being watched. */
   private static String again(GleanerException e) {
     return e.kind() == ErrorKind.TRANSIENT
         ? " Trying again until it works; the workers keep running."
@@ -95,7 +94,8 @@ final class JobWatcher implements AutoCloseable {
   }
 
   /**
-   * Reports pods that were running and are now gone or failed without an exit code. They may be on a lost node.
+   * Reports pods that were running and are now gone or failed without an exit code. They may be on
+   * a lost node.
    */
   private void reportLostPods(JobSnapshot now) {
     Set<String> alive =

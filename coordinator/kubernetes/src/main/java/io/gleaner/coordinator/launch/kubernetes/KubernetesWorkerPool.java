@@ -17,11 +17,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The workers of a run on Kubernetes. This class creates and deletes the Kubernetes Job, whose controller keeps the pods running.
+ * The workers of a run on Kubernetes. This class creates and deletes the Kubernetes Job, whose
+ * controller keeps the pods running.
  */
 final class KubernetesWorkerPool implements WorkerPool {
   /**
-   * How long a finished run waits for its last pods, whose node may be lost, and for an unreachable cluster to delete the Job.
+   * How long a finished run waits for its last pods, whose node may be lost, and for an unreachable
+   * cluster to delete the Job.
    */
   static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -42,7 +44,8 @@ final class KubernetesWorkerPool implements WorkerPool {
   private Instant now = Instant.MIN;
 
   /**
-   * When to stop waiting for pods. A pod on a lost node stays listed forever, and its leases expire by themselves.
+   * When to stop waiting for pods. A pod on a lost node stays listed forever, and its leases expire
+   * by themselves.
    */
   private Instant givenUpAt = Instant.MAX;
 
@@ -142,9 +145,7 @@ final class KubernetesWorkerPool implements WorkerPool {
     return new Status(atWork, finished, failure);
   }
 
-  /**
-   * Creates the Kubernetes Job if necessary, and suspends or resumes it.
-   */
+  /** Creates the Kubernetes Job if necessary, and suspends or resumes it. */
   private void tell(boolean suspend) {
     if (!begun) {
       // This is set first, because the Job may be created even if no answer arrives.
@@ -192,7 +193,8 @@ final class KubernetesWorkerPool implements WorkerPool {
   }
 
   /**
-   * Deletes the Kubernetes Job, and returns whether that worked. It retries with its own timeout, because the run may already be stopping.
+   * Deletes the Kubernetes Job, and returns whether that worked. It retries with its own timeout,
+   * because the run may already be stopping.
    */
   private boolean delete(DeletionPropagation how) {
     try {
@@ -205,9 +207,7 @@ final class KubernetesWorkerPool implements WorkerPool {
     }
   }
 
-  /**
-   * Tries once to delete the Kubernetes Job, and reports a failure to the user.
-   */
+  /** Tries once to delete the Kubernetes Job, and reports a failure to the user. */
   private boolean deleteNow(DeletionPropagation how) {
     deleted = true;
     try {

@@ -31,7 +31,7 @@ public record LocalBackend(
         new ProcessLauncher(
             program.apply(job),
             job.files().folder().createFolder("logs"),
-            ProcessLauncher.grace(description.handler().longestStop()),
+            ProcessLauncher.grace(description.handler().maxStopTime()),
             listener);
     return new ReconciledPool(
         launcher,

@@ -43,8 +43,7 @@ public final class ObjectNames {
         first.contains(",") || first.equals("all"), "Name one type, not '%s'.".formatted(first));
     Kind kind = kind(first);
     GleanerException.refuseIf(
-        words.size() == 1,
-        "Which %s? Give its name too, as in %s pi.".formatted(first, first));
+        words.size() == 1, "Which %s? Give its name too, as in %s pi.".formatted(first, first));
     return words.stream().skip(1).map(name -> new ObjectKey(kind, name)).toList();
   }
 

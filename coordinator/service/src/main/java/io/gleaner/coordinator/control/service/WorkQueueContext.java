@@ -66,7 +66,7 @@ public record WorkQueueContext(
   }
 
   private static long graceSeconds(WorkQueueJob job) {
-    Duration grace = ProcessLauncher.grace(job.spec().handler().longestStop());
+    Duration grace = ProcessLauncher.grace(job.spec().handler().maxStopTime());
     return Math.max(job.container().graceSeconds(), grace.toSeconds() + 1);
   }
 

@@ -38,14 +38,13 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one WorkQueueJob on its own thread, as {@code gleaner run} would, until it ends or is suspended. It removes the Job when that is deleted, and starts over after an error.
+ * Runs one WorkQueueJob on its own thread, as {@code gleaner run} would, until it ends or is
+ * suspended. It removes the Job when that is deleted, and starts over after an error.
  */
 final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   private static final Duration EVERY = Duration.ofMillis(200);
 
-  /**
-   * How many times the workers are polled after an error before the next try.
-   */
+  /** How many times the workers are polled after an error before the next try. */
   private static final int LOOKS_AFTER_PROBLEM = 25;
 
   private final Leader leader;
@@ -201,7 +200,8 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   }
 
   /**
-   * Sends the end notification before the status shows the end, so that the next coordinator repeats it after a crash. It gives up after a while if delivery fails.
+   * Sends the end notification before the status shows the end, so that the next coordinator
+   * repeats it after a crash. It gives up after a while if delivery fails.
    */
   private void tellEnd(WorkQueueJob job, JobSession opened) {
     EndListener listener = job.endListener();
@@ -227,9 +227,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     return leader.find(key, uid).filter(object -> object.deletion() == null).isPresent();
   }
 
-  /**
-   * Deletes the Job with its workers, queue and items. It is safe to repeat after a crash.
-   */
+  /** Deletes the Job with its workers, queue and items. It is safe to repeat after a crash. */
   private void delete(Deletion.Policy policy) {
     if (policy == Deletion.Policy.ORPHAN) {
       workers.orphan();
@@ -249,7 +247,8 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   }
 
   /**
-   * Deletes the Job from the ledger. Returns false if the name, and so the queue, now belongs to another Job.
+   * Deletes the Job from the ledger. Returns false if the name, and so the queue, now belongs to
+   * another Job.
    */
   private boolean deleteLedger() {
     try (LedgerCalls calls = context.servers().ledger(name, stop, notices)) {

@@ -82,7 +82,8 @@ public final class ClusterApplier {
         name + " has suspend or podFailurePolicy, which --on kubernetes does not take.");
     require(
         !json.has("onEnd") && !json.has("onEndUrl"),
-        name + " has onEnd or onEndUrl, but with --on kubernetes no process stays to send the notification.");
+        name
+            + " has onEnd or onEndUrl, but with --on kubernetes no process stays to send the notification.");
     WorkQueueSpec read = WorkQueueSpec.read(json, false);
     ItemSource items = items(read);
     WorkQueueSpec spec = read.withKeysOf(items);

@@ -5,7 +5,7 @@ import io.gleaner.coordinator.picture.JobHistory.Course;
 import io.gleaner.coordinator.picture.Timeline.Lane;
 import io.gleaner.coordinator.picture.WorkerAtWork.Running;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.LedgerReading.ItemInHand;
+import io.gleaner.ledger.LedgerReading.LeasedItem;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -22,7 +22,7 @@ import java.util.OptionalLong;
  *     when only stragglers are left
  * @param workers the registered workers, ordered by id
  */
-public record JobPicture(
+public record JobOverview(
     JobSummary job,
     OptionalLong total,
     OptionalLong elapsed,
@@ -43,10 +43,10 @@ public record JobPicture(
    * @param recentRate how many items per second ended recently, if that is known
    * @param history the statistics of the results so far, which may be empty
    */
-  public static JobPicture of(
+  public static JobOverview of(
       JobSummary job,
       OptionalLong total,
-      List<ItemInHand> inHand,
+      List<LeasedItem> leasedItems,
       FailedItems failed,
       OptionalDouble recentRate,
       JobHistory history) {
@@ -54,7 +54,7 @@ public record JobPicture(
     Course course = history.course();
     boolean over = job.ended();
     OptionalLong all = job.total() < 0 ? total : OptionalLong.of(job.total());
-    List<WorkerAtWork> workers = WorkerAtWork.all(job, inHand, durations);
+    List<WorkerAtWork> workers = WorkerAtWork.all(job, leasedItems, durations);
     long slow = workers.stream().flatMap(it -> it.items().stream()).filter(Running::slow).count();
     long end = over ? course.from() + course.width() * course.done().size() : job.now();
     OptionalLong elapsed =
@@ -65,7 +65,7 @@ public record JobPicture(
         over
             ? OptionalDouble.empty()
             : rate(job.running() - slow, recentRate, durations.mean(), job.spec().stepMicros());
-    return new JobPicture(
+    return new JobOverview(
         job,
         all,
         elapsed,

@@ -10,7 +10,7 @@ import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.JobView;
-import io.gleaner.ledger.LedgerReading.ItemInHand;
+import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.Specs;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
-class JobPictureTest {
+class JobOverviewTest {
   private static final long OPENED = 1_700_000_000_000L;
   private static final long NOW = OPENED + 60_000;
 
@@ -49,7 +49,7 @@ class JobPictureTest {
 
   @Test
   void ofWhatWasTakenAheadOnlyThatIsShownWhichCanRun() {
-    List<ItemInHand> many = IntStream.range(0, 9).mapToObj(i -> held(i, 9 - i)).toList();
+    List<LeasedItem> many = IntStream.range(0, 9).mapToObj(i -> held(i, 9 - i)).toList();
     assertThat(picture(many).workers().get(0).items())
         .extracting(Running::index)
         .containsExactly(0L, 1L);
@@ -58,7 +58,7 @@ class JobPictureTest {
   @Test
   void theForecastOfLongItemsGoesByHowLongTheyTake() {
     ended(4, 600_000);
-    JobPicture picture = picture(List.of(held(7, 1), held(8, 1)));
+    JobOverview picture = picture(List.of(held(7, 1), held(8, 1)));
     assertThat(picture.perSecond()).hasValue(2 / 600.0);
     assertThat(picture.left()).hasValue(96 * 300_000L);
   }
@@ -125,7 +125,7 @@ class JobPictureTest {
     }
   }
 
-  private JobPicture picture(List<ItemInHand> inHand) {
+  private JobOverview picture(List<LeasedItem> leasedItems) {
     long done = history.spread().count();
     JobSummary job =
         new JobSummary(
@@ -140,7 +140,7 @@ class JobPictureTest {
             100,
             done,
             0,
-            inHand.size(),
+            leasedItems.size(),
             0,
             0,
             0,
@@ -154,12 +154,12 @@ class JobPictureTest {
                         "w", "h", 1, "running", done, 2, 2, Collections.emptySortedMap()),
                     0,
                     NOW)));
-    return JobPicture.of(
-        job, OptionalLong.empty(), inHand, FailedItems.NONE, OptionalDouble.of(0), history);
+    return JobOverview.of(
+        job, OptionalLong.empty(), leasedItems, FailedItems.NONE, OptionalDouble.of(0), history);
   }
 
-  private static ItemInHand held(long index, long forMillis) {
-    return new ItemInHand(index, "w", 1, NOW - forMillis, false);
+  private static LeasedItem held(long index, long forMillis) {
+    return new LeasedItem(index, "w", 1, NOW - forMillis, false);
   }
 
   private static FailedItem failed(long index, int exitCode, String errorTail) {
