@@ -73,6 +73,36 @@ public record LedgerSpec(
         stepMicros);
   }
 
+  /** Returns a copy whose chunks have this many items; 0 means no chunks. */
+  public LedgerSpec withChunk(int items) {
+    return new LedgerSpec(
+        parameters,
+        leaseMillis,
+        retry,
+        maxFailedItems,
+        tolerateFailedItems,
+        activeDeadlineMillis,
+        maxWaitingResultBytes,
+        speculate,
+        items,
+        stepMicros);
+  }
+
+  /** Returns a copy with this time between two starts; 0 means no rate limit. */
+  public LedgerSpec withStepMicros(long micros) {
+    return new LedgerSpec(
+        parameters,
+        leaseMillis,
+        retry,
+        maxFailedItems,
+        tolerateFailedItems,
+        activeDeadlineMillis,
+        maxWaitingResultBytes,
+        speculate,
+        chunk,
+        micros);
+  }
+
   /**
    * Returns true if the Job has a rate limit or a failure rule that pauses it. The items of such a
    * Job are published and claimed one at a time, so that the ledger controls every start.

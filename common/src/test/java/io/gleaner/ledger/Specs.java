@@ -45,31 +45,25 @@ public final class Specs {
 
   /** The same, with or without backup attempts. */
   public static LedgerSpec speculating(LedgerSpec spec, boolean whether) {
-    return changed(spec, whether, whether ? 0 : Chunk.SIZE, spec.stepMicros());
+    return of(
+            spec.parameters(),
+            spec.leaseMillis(),
+            spec.retry(),
+            spec.maxFailedItems(),
+            spec.tolerateFailedItems(),
+            spec.activeDeadlineMillis(),
+            spec.maxWaitingResultBytes(),
+            whether)
+        .withStepMicros(spec.stepMicros());
   }
 
   /** The same, with chunks of so many items. */
   public static LedgerSpec chunksOf(LedgerSpec spec, int items) {
-    return changed(spec, spec.speculate(), items, spec.stepMicros());
+    return spec.withChunk(items);
   }
 
   /** The same, with so many microseconds from one start to the next. */
   public static LedgerSpec paced(LedgerSpec spec, long stepMicros) {
-    return changed(spec, spec.speculate(), spec.chunk(), stepMicros);
-  }
-
-  private static LedgerSpec changed(
-      LedgerSpec spec, boolean speculate, int chunk, long stepMicros) {
-    return new LedgerSpec(
-        spec.parameters(),
-        spec.leaseMillis(),
-        spec.retry(),
-        spec.maxFailedItems(),
-        spec.tolerateFailedItems(),
-        spec.activeDeadlineMillis(),
-        spec.maxWaitingResultBytes(),
-        speculate,
-        chunk,
-        stepMicros);
+    return spec.withStepMicros(stepMicros);
   }
 }

@@ -4,7 +4,6 @@ import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
-import io.gleaner.ledger.LedgerSpec;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -84,25 +83,12 @@ public record Halt(boolean waits, long failures, boolean percent) {
     }
     boolean held = job.spec().stepMicros() == NO_STARTS_MICROS;
     if (waits && !held) {
-      session.asLeader(token -> new LedgerRequest.Amend(token, withoutStarts(session.spec())));
+      session.asLeader(
+          token -> new LedgerRequest.Amend(token, session.spec().withStepMicros(NO_STARTS_MICROS)));
       session.tell("--halt: starting no more items, and waiting for those that are running.");
     } else if (!waits || job.running() == 0) {
       // The next run that opens the Job restores its own interval between starts.
       session.asLeader(token -> new LedgerRequest.Fail(token, "MaxFailedItemsExceeded"));
     }
-  }
-
-  private static LedgerSpec withoutStarts(LedgerSpec spec) {
-    return new LedgerSpec(
-        spec.parameters(),
-        spec.leaseMillis(),
-        spec.retry(),
-        spec.maxFailedItems(),
-        spec.tolerateFailedItems(),
-        spec.activeDeadlineMillis(),
-        spec.maxWaitingResultBytes(),
-        spec.speculate(),
-        spec.chunk(),
-        NO_STARTS_MICROS);
   }
 }

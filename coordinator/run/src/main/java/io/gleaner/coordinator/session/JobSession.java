@@ -54,7 +54,7 @@ public record JobSession(
     boolean amended = false;
     while (reply instanceof LedgerReply.Taken taken) {
       // A Job from before chunks existed has none, whatever size its command gets by default.
-      spec = taken.spec().chunk() == 0 ? withoutChunks(asked) : asked;
+      spec = taken.spec().chunk() == 0 ? asked.withChunk(0) : asked;
       SpecDifference.check(job, taken.spec(), spec, newCommand);
       amended = !taken.spec().equals(spec);
       reply = openDurably(calls, uid, taken.spec());
@@ -67,20 +67,6 @@ public record JobSession(
       session.asLeaderDurably(token -> new LedgerRequest.Amend(token, session.spec()));
     }
     return session;
-  }
-
-  private static LedgerSpec withoutChunks(LedgerSpec spec) {
-    return new LedgerSpec(
-        spec.parameters(),
-        spec.leaseMillis(),
-        spec.retry(),
-        spec.maxFailedItems(),
-        spec.tolerateFailedItems(),
-        spec.activeDeadlineMillis(),
-        spec.maxWaitingResultBytes(),
-        spec.speculate(),
-        0,
-        spec.stepMicros());
   }
 
   private static LedgerReply openDurably(LedgerCalls calls, String uid, LedgerSpec spec) {
