@@ -140,7 +140,7 @@ final class RedisSession {
               ReplyFields in = new ReplyFields(answer);
               if (!in.text().equals(runId)) {
                 throw GleanerException.unreachable(
-                    "the barrier is void: Redis was restarted", null);
+                    "the latest writes are not confirmed as durable: Redis was restarted", null);
               }
               StartedBarrier begun =
                   new StartedBarrier(runId, in.text(), in.number(), in.number(), in.integer());
@@ -214,7 +214,7 @@ final class RedisSession {
   private static void requireInTime(long count, int wanted, String what) {
     if (count < wanted) {
       throw GleanerException.unreachable(
-          "the barrier is void: Redis has not " + what + " in time", null);
+          "the latest writes are not confirmed as durable: Redis has not " + what + " in time", null);
     }
   }
 

@@ -177,7 +177,7 @@ final class SessionKeeper implements AutoCloseable {
           if (before != null && before != current) {
             return CompletableFuture.failedFuture(
                 GleanerException.unreachable(
-                    "the barrier is void: the connection was lost since the previous barrier",
+                    "the latest writes are not confirmed as durable: the connection was lost since the previous barrier",
                     null));
           }
           return current.pass();

@@ -120,9 +120,10 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
         .orElseThrow(
             () ->
                 GleanerException.configuration(
-                    ("Job %s is not known on this machine: gleaner status lists those that are; one without"
-                            + " --job goes once it is complete. If it is on servers, give --broker and --ledger, or set"
-                            + " GLEANER_BROKER and GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
+                    ("Job %s is not known on this machine; gleaner status lists the known jobs. A"
++ " job run without --job is removed once it is complete. If the job is on other"
++ " servers, give --broker and --ledger, or set GLEANER_BROKER and"
++ " GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
                         .formatted(job)));
   }
 
@@ -164,7 +165,7 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
       // It is permanent because a retry with the same servers cannot succeed.
       super(
           ErrorKind.PERMANENT,
-          "Job %s is not running any more: what ran it has ended, and its servers with it."
+          "Job %s is not running any more: the process that ran it has exited, and its embedded servers have stopped."
               .formatted(job));
     }
   }

@@ -74,8 +74,8 @@ public record JobRetry(JobServers servers, QueueType type) {
           servers
               .caller()
               .say(
-                  "asked the coordinator, which has not answered yet"
-                      + (trouble.isEmpty() ? " (does one run?): waiting." : ": " + trouble));
+                  "the coordinator has not answered the retry request yet"
+                      + (trouble.isEmpty() ? "; still waiting. Check that gleaner coordinator is running." : ": " + trouble));
         }
         version = control.objects().awaitChange(version, POLL_INTERVAL);
       }
@@ -95,7 +95,7 @@ public record JobRetry(JobServers servers, QueueType type) {
         }
         GleanerException.refuseIf(
             !failed.contains(index),
-            "Item %s is not among those that failed: gleaner dead-letters %s lists them."
+            "Item %s is not a failed item. To list the failed items, run: gleaner dead-letters %s"
                 .formatted(index + 1, servers.job()));
       }
     }

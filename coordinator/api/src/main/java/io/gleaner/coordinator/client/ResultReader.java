@@ -87,7 +87,7 @@ public final class ResultReader implements AutoCloseable {
       uid = files.uid();
     }
     GleanerException.refuseIf(
-        !uid.equals(files.uid()), "Job " + job + " was replaced meanwhile: ask again.");
+        !uid.equals(files.uid()), "Job " + job + " was replaced by a new job of the same name. Run the command again.");
     return results;
   }
 
@@ -105,7 +105,7 @@ public final class ResultReader implements AutoCloseable {
         if (files != null) {
           GleanerException.refuseIf(
               opened == null && !Files.exists(files.results()),
-              "The results are not here (%s): ask on the coordinator's machine."
+              "The results file %s is not on this machine. Run this command on the coordinator's machine."
                   .formatted(files.results()));
           Results collected = open(files);
           collected.refresh();

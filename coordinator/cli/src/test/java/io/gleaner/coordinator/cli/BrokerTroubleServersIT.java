@@ -174,7 +174,7 @@ class BrokerTroubleServersIT {
     assertThat(run("fill", job, redis + "/3")).as("%s", said()).isZero();
     Objects.requireNonNull(BrokerTroubleServersIT.redis).cli("flushdb");
     assertThat(run("fill", job, redis)).isEqualTo(2);
-    assertThat(said()).contains("this ledger knows no such Job", "gleaner delete twins");
+    assertThat(said()).contains("this ledger has no such Job", "gleaner delete twins");
   }
 
   private int run(String command, List<String> options, String ledger) {

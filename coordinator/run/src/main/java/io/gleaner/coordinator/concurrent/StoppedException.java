@@ -12,6 +12,6 @@ public final class StoppedException extends GleanerException {
 
   public StoppedException() {
     // The error is permanent so that retry loops do not retry it.
-    super(ErrorKind.PERMANENT, "Stopped before the end.");
+    super(ErrorKind.PERMANENT, "Stopped before the work was finished.");
   }
 }

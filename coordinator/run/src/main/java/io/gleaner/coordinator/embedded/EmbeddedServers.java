@@ -136,7 +136,7 @@ public final class EmbeddedServers implements AutoCloseable {
         StateLock lock = StateLock.take(folder);
         folder.remove(lock::close);
       } catch (GleanerException e) {
-        LOG.debug("The folder {} stays", folder.path(), e);
+        LOG.debug("Could not remove the folder {}", folder.path(), e);
       }
     }
   }
@@ -169,7 +169,7 @@ public final class EmbeddedServers implements AutoCloseable {
     }
     if (!process.stop()) {
       LOG.warn(
-          "The embedded Redis (pid {}) did not stop when asked to, and was ended", process.pid());
+          "The embedded Redis (pid {}) did not stop in time and was killed", process.pid());
     }
     lock.close();
   }
@@ -178,7 +178,7 @@ public final class EmbeddedServers implements AutoCloseable {
     try {
       while (true) {
         process.guard().waitFor();
-        LOG.debug("The embedded Redis has ended; it is started again");
+        LOG.debug("The embedded Redis has exited; restarting it");
         if (!DiskSpace.insist(folder.path(), this::restart)) {
           throw notStarted(folder);
         }
@@ -240,7 +240,7 @@ public final class EmbeddedServers implements AutoCloseable {
     try {
       Files.move(log, folder.file("redis.log.1"), StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      LOG.debug("There is no old log {}, or it stays", log, e);
+      LOG.debug("The old log {} does not exist or could not be renamed", log, e);
     }
   }
 

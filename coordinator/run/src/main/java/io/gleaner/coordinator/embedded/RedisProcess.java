@@ -62,7 +62,7 @@ record RedisProcess(Process guard, long pid) {
       String pid = guard.inputReader(StandardCharsets.UTF_8).readLine();
       if (pid == null) {
         guard.destroyForcibly();
-        throw new IOException("the guard ended at once");
+        throw new IOException("its wrapper script exited immediately");
       }
       return new RedisProcess(guard, Long.parseLong(pid));
     } catch (IOException e) {

@@ -84,7 +84,7 @@ record StateLock(StateFolder folder, Path realPath, FileChannel channel) impleme
   private static GleanerException alreadyRunning(StateFolder folder) {
     String owner = folder.note(OWNER).map(" (pid %s)"::formatted).orElse("");
     return new FolderInUseException(
-        "Job %s is already running here%s: wait for it, or take another --job name."
+        "Job %s is already running here%s: wait for it to finish, or choose another --job name."
             .formatted(folder.job(), owner));
   }
 }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Filler {
   private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
-  private static final String QUEUE_RECREATED = "The queue was gone. It was made again, and %s";
+  private static final String QUEUE_RECREATED = "The queue no longer existed. It was recreated, and %s";
   private static final long ITEMS_PER_MARK = 1_000;
   private static final long MIN_MARK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long MAX_MARK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -186,7 +186,7 @@ public final class Filler {
     // Start the workers before publishing, because a full queue gets room only when they consume.
     declared.run();
     if (files.mayMissItems()) {
-      retry.insistOn(() -> restore("The queue was new: %s"));
+      retry.insistOn(() -> restore("The queue had to be recreated: %s"));
     }
     new Republisher(session, queue, retry).resume();
   }
@@ -276,7 +276,7 @@ public final class Filler {
       // A false alarm does little harm: a worker sets a duplicate aside, or acknowledges it if the
       // item has finished.
       audit.reset();
-      String why = "Items were missing, in the queue and with the workers: %s" + audit.cause();
+      String why = "Some items were neither in the queue nor with a worker: %s" + audit.cause();
       files.mayMissItems(true);
       auditRetry.insistOn(() -> restore(why));
     }
@@ -312,8 +312,9 @@ public final class Filler {
       if (item != null) {
         if (item.index() >= LedgerSpec.MAX_ITEMS) {
           throw GleanerException.configuration(
-              ("The input has more than %s items, which is the limit for one job. Job %s has taken as"
-                      + " many and is not sealed: delete it, and divide the input among several jobs.")
+              ("The input has more than %s items, the maximum for one job. Job %s has taken"
++ " that many and cannot finish: delete it, and split the input among several"
++ " jobs.")
                   .formatted(LedgerSpec.MAX_ITEMS, session.job()));
         }
         if (item.index() >= confirmed && !settled.get(Math.toIntExact(item.index()))) {
@@ -361,7 +362,7 @@ public final class Filler {
       if (refused.total() >= 0 || refused.mark() > total) {
         String what = refused.total() >= 0 ? "is sealed with" : "has taken";
         throw GleanerException.configuration(
-            "Job %s %s %s items already, and this input has %s: another filler had another input."
+            "Job %s %s %s items already, but this input has %s: another process filled it from a different input. Use that input, or another job name."
                 .formatted(session.job(), what, refused.mark(), total));
       }
       // A restart of Redis has lost the latest mark. The broker did confirm those items, so record

@@ -77,7 +77,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
       lastNotice = "";
     } else if (missing >= Audit.toleranceMillis(job) && missing < enough) {
       reportOnce(
-          "%s of the items are neither done, nor in the queue, nor with a worker. Waiting until it is sure that they are lost."
+          "%s of the items are unfinished, but neither in the queue nor with a worker. Waiting to confirm that they are lost."
                   .formatted(job.total() - job.done() - job.failed())
               + audit.cause());
     }
@@ -172,8 +172,8 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
       long returned = depth().returned();
       return returned == 0
           ? ""
-          : (" The broker has taken %s message%s out of the queue itself, as a policy with a"
-                  + " message-ttl, a max-length or a delivery-limit tells it to: remove that.")
+          : (" The broker has taken %s message%s out of the queue itself. Remove the broker"
++ " policy that sets message-ttl, max-length or delivery-limit on this queue.")
               .formatted(returned, returned == 1 ? "" : "s");
     }
 

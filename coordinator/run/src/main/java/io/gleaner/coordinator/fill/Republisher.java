@@ -32,8 +32,8 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
     if (reply instanceof LedgerReply.Busy busy) {
       String workers = busy.workers() == 1 ? "1 worker is" : busy.workers() + " workers are";
       throw GleanerException.configuration(
-          ("Job %s has ended, but %s still registered or finishing: wait until it is"
-                  + " quiescent, then retry.")
+          ("Job %s has ended, but %s still registered or finishing: wait until all"
++ " workers have exited, then retry.")
               .formatted(session.job(), workers));
     }
     if (!(reply instanceof LedgerReply.Retrying)) {

@@ -18,7 +18,7 @@ public final class InputNotices {
   private final List<String> held = new ArrayList<>();
   private @Nullable Consumer<String> listener;
 
-  /** Creates notices for a command line. */
+  /** Creates a collector whose notices name {@code --raw-items} as the way to turn cleaning off. */
   public InputNotices() {
     this("--raw-items");
   }

@@ -59,7 +59,7 @@ public final class WorkersElsewhere implements WorkerPool {
     } else if (unservedSince.plus(WARN_AFTER).isBefore(now)) {
       unservedSince = Instant.MAX.minus(WARN_AFTER);
       notices.accept(
-          "no worker is at work on job %s. If any were started, their own output says why they ended."
+          "no worker is running for job %s. If you started any, check their output to see why they exited."
               .formatted(job.job()));
     }
   }

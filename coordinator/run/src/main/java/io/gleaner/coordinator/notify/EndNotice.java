@@ -65,7 +65,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
       }
       if (tries == 1) {
         notices.accept(
-            "telling of the end of job %s has failed (%s): trying again, for about ten minutes."
+            "could not deliver the notification that job %s has ended (%s): trying again for about ten minutes."
                 .formatted(session.job(), refused.get()));
       }
       pause = Duration.ofSeconds(Math.min(1L << (tries - 1), MAX_PAUSE_SECONDS));
@@ -141,7 +141,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
           return Optional.of("the command cannot be started: " + e.getMessage());
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
-          return Optional.of("the command was not waited for");
+          return Optional.of("interrupted while waiting for the command");
         }
       };
     }

@@ -86,7 +86,7 @@ final class Webhook implements EndNotice.EndListener {
       connection.disconnect();
       return status / 100 == 2 ? Optional.empty() : Optional.of(host + " answered " + status);
     } catch (UnknownHostException e) {
-      return Optional.of("there is no host " + (proxy == null ? host : e.getMessage()));
+      return Optional.of("unknown host " + (proxy == null ? host : e.getMessage()));
     } catch (IOException e) {
       return Optional.of(host + " cannot be reached: " + e.getMessage());
     }

@@ -232,7 +232,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     String before = read("folder").filter(it -> !it.isEmpty()).orElse(here);
     GleanerException.refuseIf(
         !mayChange && !before.equals(here),
-        "Job %s was begun in the folder %s, and here its command may mean other files. Resume it there, or add --new-command to do the rest here."
+        "Job %s was started in the folder %s, and its command may refer to different files here. Resume it in that folder, or add --new-command to run the remaining items here."
             .formatted(folder.job(), before));
     folder.write(named("folder"), here);
   }

@@ -91,8 +91,8 @@ public record JobSession(
       return new JobSession(calls, job, spec, opened, holder);
     }
     throw GleanerException.configuration(
-        ("The ledger has another job of the name %s, which was not applied: gleaner delete %s"
-                + " removes it; or apply this one under another name.")
+        ("A job named %s already exists and was not created by gleaner apply. Remove"
++ " it with gleaner delete %s, or apply this one under another name.")
             .formatted(job, job));
   }
 
@@ -256,7 +256,7 @@ public record JobSession(
   public static GleanerException unexpected(LedgerReply reply) {
     return new GleanerException(
         ErrorKind.INVARIANT_BROKEN,
-        "The ledger gave an answer that its rules do not allow: "
+        "Internal error: the ledger sent an unexpected reply: "
             + reply.getClass().getSimpleName());
   }
 }

@@ -69,7 +69,7 @@ final class Leadership implements AutoCloseable {
       } else if (reply instanceof LedgerReply.NotLeader other) {
         if (!reported) {
           String why =
-              "Job %s is in use by %s: waiting until that ends (if it is dead, for %.0f s).";
+              "Job %s is in use by %s: waiting for that process to finish (or for %.0f s, if it has died).";
           retry.notices().accept(why.formatted(job, other.holder(), other.waitMillis() / 1000.0));
           reported = true;
         }

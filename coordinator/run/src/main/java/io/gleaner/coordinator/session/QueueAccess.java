@@ -67,9 +67,10 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
     admin.connect();
     if (calls.retry().insist(this::wasInUse) && calls.read(LedgerReading::summary).isEmpty()) {
       throw GleanerException.configuration(
-          ("The queue of Job %s has messages, but this ledger knows no such Job: its ledger is in"
-                  + " another Redis, or was lost. Take another name or another virtual host, or, if"
-                  + " they are of no use any more, gleaner delete %s first.")
+          ("The queue of Job %s has messages, but this ledger has no such Job: it is"
++ " stored in another Redis, or its data was lost. Use another job name or"
++ " virtual host. If the messages are no longer needed, run gleaner delete %s"
++ " first.")
               .formatted(job, job));
     }
   }

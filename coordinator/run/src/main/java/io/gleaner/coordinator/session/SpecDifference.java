@@ -49,10 +49,10 @@ public final class SpecDifference {
     for (String name : names) {
       String there = before.getOrDefault(name, "not set");
       String here = now.getOrDefault(name, "not set");
-      differences.add("%s is %s there and %s here".formatted(name, there, here));
+      differences.add("%s was %s and is now %s".formatted(name, there, here));
     }
     boolean isCommand = COMMAND.containsAll(names);
-    String hint = isCommand ? "--new-command to do the rest with this command, " : "";
+    String hint = isCommand ? "--new-command to run the remaining items with this command, " : "";
     throw GleanerException.configuration(
         "Job %s exists with other parameters: %s. Give the same ones to resume it, %sor another name for a new job."
             .formatted(job, differences, hint));

@@ -52,7 +52,7 @@ class AuditTest {
     assertThat(stage.queue.size()).isEqualTo(4);
     assertThat(stage.notices)
         .containsExactly(
-            "Items were missing, in the queue and with the workers: 4 items were published again.");
+            "Some items were neither in the queue nor with a worker: 4 items were published again.");
   }
 
   @Test
@@ -100,7 +100,7 @@ class AuditTest {
     assertThat(stage.queue.size()).isEqualTo(5);
     assertThat(stage.notices)
         .containsExactly(
-            "The queue was gone. It was made again, and 5 items were published again.");
+            "The queue no longer existed. It was recreated, and 5 items were published again.");
   }
 
   @Test
@@ -158,8 +158,8 @@ class AuditTest {
     assertThat(stage.server.state().phase).isEqualTo(Phase.FAILED);
     assertThat(stage.notices)
         .containsExactly(
-            "5 of the items are neither done, nor in the queue, nor with a worker."
-                + " Waiting until it is sure that they are lost.");
+            "5 of the items are unfinished, but neither in the queue nor with a worker."
+                + " Waiting to confirm that they are lost.");
   }
 
   @Test

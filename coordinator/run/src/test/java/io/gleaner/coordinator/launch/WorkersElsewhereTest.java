@@ -25,7 +25,7 @@ class WorkersElsewhereTest {
       tick(session, 70, 84);
       assertThat(said).isEmpty();
       tick(session, 86, 1_000);
-      assertThat(said).hasSize(1).first().asString().contains("no worker is at work");
+      assertThat(said).hasSize(1).first().asString().contains("no worker is running");
     }
   }
 

@@ -94,7 +94,7 @@ class RepeatedRunE2E extends ShellLines {
     assertThat(exit(shell("gleaner retry here"))).isZero();
 
     assertThat(exit(shell("cd other; " + run))).isEqualTo(2);
-    assertThat(lines("other/said")).singleElement().asString().contains("begun in the folder");
+    assertThat(lines("other/said")).singleElement().asString().contains("started in the folder");
 
     String meant = run.replace("--job", "--new-command --job");
     assertThat(exit(shell("cd other; " + meant + " >>../out"))).isZero();
@@ -231,7 +231,7 @@ class RepeatedRunE2E extends ShellLines {
     assertThat(exit(shell(run))).isEqualTo(3);
     write("tries", "2");
     assertThat(exit(shell("gleaner retry again 2 3 2>said"))).isEqualTo(2);
-    assertThat(lines("said")).singleElement().asString().contains("Item 3 is not among those that");
+    assertThat(lines("said")).singleElement().asString().contains("Item 3 is not a failed item");
     assertThat(exit(shell("gleaner retry again 2 2>said"))).isZero();
     assertThat(lines("said")).singleElement().asString().contains("1 item put back", "--job again");
     assertThat(exit(shell("gleaner status again >shown 2>said"))).isZero();

@@ -114,7 +114,7 @@ final class KubernetesWorkerPool implements WorkerPool {
     }
     if (watcher.seen() && watcher.snapshot().job() == null && !over && !deleted) {
       throw GleanerException.permanent(
-          ("The Kubernetes Job %s is gone: it was deleted from the cluster. What is done is kept; repeat the command to continue.")
+          "The Kubernetes Job %s is gone: it was deleted from the cluster. What is done is kept; repeat the command to continue."
               .formatted(job.name()));
     }
     boolean stalled = !over && !deleted && PodProblems.stalled(watcher.snapshot().pods());

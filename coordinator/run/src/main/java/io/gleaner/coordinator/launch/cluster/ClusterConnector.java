@@ -44,8 +44,8 @@ public interface ClusterConnector {
         .orElseThrow(
             () ->
                 GleanerException.configuration(
-                    "This installation of Gleaner is without its part for Kubernetes: the folder"
-                        + " lib/kubernetes is missing. Install it again."));
+                    "This installation of Gleaner has no Kubernetes support: the folder"
++ " lib/kubernetes is missing. Install Gleaner again."));
   }
 
   private static URL[] jars(Path folder) {

@@ -188,7 +188,7 @@ public final class ProcessLauncher implements WorkerLauncher {
         listener.exited(id, exitCode);
       } catch (InterruptedException e) {
         throw new IllegalStateException(
-            "nobody interrupts this thread, which is this class' own", e);
+            "this private thread must never be interrupted", e);
       } finally {
         workers.remove(id);
         exitReported.complete(null);
@@ -234,7 +234,7 @@ public final class ProcessLauncher implements WorkerLauncher {
       try (log) {
         copy(process.output());
       } catch (IOException e) {
-        report("(the log of this worker is not whole: " + e.getMessage() + ")");
+        report("(the log of this worker is incomplete: " + e.getMessage() + ")");
       }
     }
 
@@ -277,7 +277,7 @@ public final class ProcessLauncher implements WorkerLauncher {
     private void log(byte[] bytes, int count) {
       try {
         if (logHasGap) {
-          log.write("\n(Something is missing here.)\n".getBytes(StandardCharsets.UTF_8));
+          log.write("\n(Some output could not be written to this log.)\n".getBytes(StandardCharsets.UTF_8));
           logHasGap = false;
         }
         log.write(bytes, 0, count);

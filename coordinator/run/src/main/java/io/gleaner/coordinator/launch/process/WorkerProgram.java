@@ -40,7 +40,7 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
     String home = env.getOrDefault(HOME_VARIABLE, "");
     GleanerException.refuseIf(
         home.isEmpty(),
-        "Gleaner cannot find its worker program, because %s is not set: start it by bin/gleaner."
+        "Gleaner cannot find its worker program, because %s is not set. Start Gleaner with bin/gleaner."
             .formatted(HOME_VARIABLE));
     List<String> command = java(env, "worker");
     command.addAll(List.of("-cp", jar(Path.of(home)).toString(), MAIN));

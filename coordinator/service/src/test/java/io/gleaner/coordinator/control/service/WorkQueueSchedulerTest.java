@@ -146,7 +146,7 @@ class WorkQueueSchedulerTest {
             .join();
     apply("");
 
-    until(() -> stored().status().toString().contains("another job of the name q"));
+    until(() -> stored().status().toString().contains("A job named q already exists"));
 
     delete(Deletion.Policy.BACKGROUND);
     until(() -> town.store.get(QUEUE).isEmpty());

@@ -85,7 +85,7 @@ public final class AppliedCluster implements AutoCloseable {
     String why = state.problems().stream().map(WorkerProblem::sentence).findFirst().orElse("");
     CommonOptions.require(
         !standstill.exceeded(state.stalled(), now),
-        ("No worker of job %s could be started for %s minutes: %s What is done is kept; apply it again to continue.")
+        "No worker of job %s could be started for %s minutes: %s What is done is kept; apply it again to continue."
             .formatted(job, ProgressDeadline.STALLED.toMinutes(), why));
     return state.failure();
   }
