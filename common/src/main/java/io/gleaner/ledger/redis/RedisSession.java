@@ -214,7 +214,8 @@ final class RedisSession {
   private static void requireInTime(long count, int wanted, String what) {
     if (count < wanted) {
       throw GleanerException.unreachable(
-          "the latest writes are not confirmed as durable: Redis has not " + what + " in time", null);
+          "the latest writes are not confirmed as durable: Redis has not " + what + " in time",
+          null);
     }
   }
 

@@ -121,9 +121,9 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
             () ->
                 GleanerException.configuration(
                     ("Job %s is not known on this machine; gleaner status lists the known jobs. A"
-+ " job run without --job is removed once it is complete. If the job is on other"
-+ " servers, give --broker and --ledger, or set GLEANER_BROKER and"
-+ " GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
+                            + " job run without --job is removed once it is complete. If the job is on other"
+                            + " servers, give --broker and --ledger, or set GLEANER_BROKER and"
+                            + " GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
                         .formatted(job)));
   }
 

@@ -75,7 +75,9 @@ public record JobRetry(JobServers servers, QueueType type) {
               .caller()
               .say(
                   "the coordinator has not answered the retry request yet"
-                      + (trouble.isEmpty() ? "; still waiting. Check that gleaner coordinator is running." : ": " + trouble));
+                      + (trouble.isEmpty()
+                          ? "; still waiting. Check that gleaner coordinator is running."
+                          : ": " + trouble));
         }
         version = control.objects().awaitChange(version, POLL_INTERVAL);
       }

@@ -87,7 +87,8 @@ public final class ResultReader implements AutoCloseable {
       uid = files.uid();
     }
     GleanerException.refuseIf(
-        !uid.equals(files.uid()), "Job " + job + " was replaced by a new job of the same name. Run the command again.");
+        !uid.equals(files.uid()),
+        "Job " + job + " was replaced by a new job of the same name. Run the command again.");
     return results;
   }
 

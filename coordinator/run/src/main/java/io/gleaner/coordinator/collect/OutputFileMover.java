@@ -98,7 +98,7 @@ final class OutputFileMover {
     } catch (NoSuchFileException e) {
       throw GleanerException.permanent(
           ("Cannot find the file %s that worker %s wrote for %s. Collect the results on"
-+ " a machine that can see its folder, or start the workers with --send-output.")
+                  + " a machine that can see its folder, or start the workers with --send-output.")
               .formatted(
                   temporary.path(), result.worker(), new WorkItem(result.index(), result.item())),
           e);
@@ -152,7 +152,10 @@ final class OutputFileMover {
    */
   void finish(boolean over) {
     if (upToDate > 0) {
-      session.tell("skipped because the --output file is up to date: " + Texts.count(upToDate, "item") + ".");
+      session.tell(
+          "skipped because the --output file is up to date: "
+              + Texts.count(upToDate, "item")
+              + ".");
     }
     if (replaced > 0) {
       session.tell("overwritten by other items' --output: " + Texts.count(replaced, "file") + ".");

@@ -168,8 +168,7 @@ public final class EmbeddedServers implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     if (!process.stop()) {
-      LOG.warn(
-          "The embedded Redis (pid {}) did not stop in time and was killed", process.pid());
+      LOG.warn("The embedded Redis (pid {}) did not stop in time and was killed", process.pid());
     }
     lock.close();
   }

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Filler {
   private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
-  private static final String QUEUE_RECREATED = "The queue no longer existed. It was recreated, and %s";
+  private static final String QUEUE_RECREATED =
+      "The queue no longer existed. It was recreated, and %s";
   private static final long ITEMS_PER_MARK = 1_000;
   private static final long MIN_MARK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long MAX_MARK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -313,8 +314,8 @@ public final class Filler {
         if (item.index() >= LedgerSpec.MAX_ITEMS) {
           throw GleanerException.configuration(
               ("The input has more than %s items, the maximum for one job. Job %s has taken"
-+ " that many and cannot finish: delete it, and split the input among several"
-+ " jobs.")
+                      + " that many and cannot finish: delete it, and split the input among several"
+                      + " jobs.")
                   .formatted(LedgerSpec.MAX_ITEMS, session.job()));
         }
         if (item.index() >= confirmed && !settled.get(Math.toIntExact(item.index()))) {

@@ -173,7 +173,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
       return returned == 0
           ? ""
           : (" The broker has taken %s message%s out of the queue itself. Remove the broker"
-+ " policy that sets message-ttl, max-length or delivery-limit on this queue.")
+                  + " policy that sets message-ttl, max-length or delivery-limit on this queue.")
               .formatted(returned, returned == 1 ? "" : "s");
     }
 

@@ -33,7 +33,7 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
       String workers = busy.workers() == 1 ? "1 worker is" : busy.workers() + " workers are";
       throw GleanerException.configuration(
           ("Job %s has ended, but %s still registered or finishing: wait until all"
-+ " workers have exited, then retry.")
+                  + " workers have exited, then retry.")
               .formatted(session.job(), workers));
     }
     if (!(reply instanceof LedgerReply.Retrying)) {

@@ -31,7 +31,10 @@ public final class ReconciledPool implements WorkerPool {
   private final SlotPlan plan;
   private final Consumer<String> notices;
 
-  /** For each live worker, its position in the {@link SlotPlan}, which selects the slot numbers it uses. */
+  /**
+   * For each live worker, its position in the {@link SlotPlan}, which selects the slot numbers it
+   * uses.
+   */
   private final Map<String, Integer> positions = new HashMap<>();
 
   private final Map<String, ObservedWorker> observed = new LinkedHashMap<>();

@@ -92,7 +92,7 @@ public record JobSession(
     }
     throw GleanerException.configuration(
         ("A job named %s already exists and was not created by gleaner apply. Remove"
-+ " it with gleaner delete %s, or apply this one under another name.")
+                + " it with gleaner delete %s, or apply this one under another name.")
             .formatted(job, job));
   }
 
@@ -256,7 +256,6 @@ public record JobSession(
   public static GleanerException unexpected(LedgerReply reply) {
     return new GleanerException(
         ErrorKind.INVARIANT_BROKEN,
-        "Internal error: the ledger sent an unexpected reply: "
-            + reply.getClass().getSimpleName());
+        "Internal error: the ledger sent an unexpected reply: " + reply.getClass().getSimpleName());
   }
 }

@@ -68,9 +68,9 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
     if (calls.retry().insist(this::wasInUse) && calls.read(LedgerReading::summary).isEmpty()) {
       throw GleanerException.configuration(
           ("The queue of Job %s has messages, but this ledger has no such Job: it is"
-+ " stored in another Redis, or its data was lost. Use another job name or"
-+ " virtual host. If the messages are no longer needed, run gleaner delete %s"
-+ " first.")
+                  + " stored in another Redis, or its data was lost. Use another job name or"
+                  + " virtual host. If the messages are no longer needed, run gleaner delete %s"
+                  + " first.")
               .formatted(job, job));
     }
   }

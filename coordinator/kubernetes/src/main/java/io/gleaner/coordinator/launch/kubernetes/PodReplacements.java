@@ -75,7 +75,10 @@ final class PodReplacements {
     jobs.resize(mainParallelism(), 0);
   }
 
-  /** Records whether an ended pod is excused from the backoffLimit because an item may have killed it. The next call of {@link #reconcile} acts on it. */
+  /**
+   * Records whether an ended pod is excused from the backoffLimit because an item may have killed
+   * it. The next call of {@link #reconcile} acts on it.
+   */
   void judged(String pod, boolean excused) {
     verdicts.put(pod, excused);
   }

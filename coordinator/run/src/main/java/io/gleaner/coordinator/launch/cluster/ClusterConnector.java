@@ -45,7 +45,7 @@ public interface ClusterConnector {
             () ->
                 GleanerException.configuration(
                     "This installation of Gleaner has no Kubernetes support: the folder"
-+ " lib/kubernetes is missing. Install Gleaner again."));
+                        + " lib/kubernetes is missing. Install Gleaner again."));
   }
 
   private static URL[] jars(Path folder) {

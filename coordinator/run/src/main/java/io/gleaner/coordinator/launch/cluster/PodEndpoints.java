@@ -41,7 +41,7 @@ public final class PodEndpoints {
       GleanerException.refuseIf(
           Stream.of(hosts.split(",")).anyMatch(host -> LOOPBACK.matcher(host).matches()),
           ("The %s is at %s, which in a pod is the pod itself. Give an address that pods"
-+ " can reach, as in --cluster-%s %s.default.svc.")
+                  + " can reach, as in --cluster-%s %s.default.svc.")
               .formatted(server, hosts, server, server));
       return outside.toString();
     }
@@ -49,7 +49,7 @@ public final class PodEndpoints {
     GleanerException.refuseIf(
         !parts.matches(),
         ("--cluster-%s takes an address, HOST[:PORT] or %s://HOST[:PORT]. The user,"
-+ " the password and the rest of the URL come from --%s.")
+                + " the password and the rest of the URL come from --%s.")
             .formatted(server, outside.getScheme(), server));
     String scheme = Optional.ofNullable(parts.group("scheme")).orElse(outside.getScheme());
     int authorityEnd = outside.getScheme().length() + "://".length() + authority.length();

@@ -187,8 +187,7 @@ public final class ProcessLauncher implements WorkerLauncher {
         logEnd(exitCode);
         listener.exited(id, exitCode);
       } catch (InterruptedException e) {
-        throw new IllegalStateException(
-            "this private thread must never be interrupted", e);
+        throw new IllegalStateException("this private thread must never be interrupted", e);
       } finally {
         workers.remove(id);
         exitReported.complete(null);
@@ -277,7 +276,9 @@ public final class ProcessLauncher implements WorkerLauncher {
     private void log(byte[] bytes, int count) {
       try {
         if (logHasGap) {
-          log.write("\n(Some output could not be written to this log.)\n".getBytes(StandardCharsets.UTF_8));
+          log.write(
+              "\n(Some output could not be written to this log.)\n"
+                  .getBytes(StandardCharsets.UTF_8));
           logHasGap = false;
         }
         log.write(bytes, 0, count);
