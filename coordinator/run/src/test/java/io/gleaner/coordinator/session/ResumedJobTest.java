@@ -33,7 +33,7 @@ class ResumedJobTest {
     String uid = open(Specs.of(ITEMS), false);
     LedgerSpec other = Specs.of(ITEMS.replace("cat", "tac"));
     assertThatThrownBy(() -> open(other, false))
-        .hasMessageContaining("command is [\"cat\"] there and [\"tac\"] here")
+        .hasMessageContaining("command was [\"cat\"] and is now [\"tac\"]")
         .hasMessageContaining("--new-command");
     assertThat(open(other, true)).isEqualTo(uid);
     assertThat(open(other, false)).isEqualTo(uid);
@@ -43,13 +43,13 @@ class ResumedJobTest {
   void otherItemsAndWhatWorkersGoByAreRefused() {
     open(Specs.of(ITEMS), false);
     assertThatThrownBy(() -> open(Specs.of(ITEMS.replace("lines", "nul")), true))
-        .hasMessageContaining("items is \"lines\" there and \"nul\" here")
+        .hasMessageContaining("items was \"lines\" and is now \"nul\"")
         .hasMessageNotContaining("--new-command");
     assertThatThrownBy(() -> open(Specs.speculating(Specs.of(ITEMS), true), true))
-        .hasMessageContaining("speculate is false there and true here");
+        .hasMessageContaining("speculate was false and is now true");
     // The ledger would take a chunk's message for other items than it carries.
     assertThatThrownBy(() -> open(Specs.chunksOf(Specs.of(ITEMS), 32), true))
-        .hasMessageContaining("chunk is 512 there and 32 here");
+        .hasMessageContaining("chunk was 512 and is now 32");
   }
 
   private String open(LedgerSpec spec, boolean newCommand) {
