@@ -58,6 +58,9 @@ public final class ResultTable {
   private final TableOwnership ownership;
   private final Consumer<String> notices;
 
+/** Whether the file holds a table that this Job did not write. */
+private boolean foreign;
+
   /**
    * Creates a table that is not written yet.
    *
@@ -140,9 +143,8 @@ public final class ResultTable {
   /** Gives a notice if the file holds a table that this Job did not write; once for each table. */
   public void announceReplacement(ResultLog log) {
     if (ownership.discoversForeignTable(out -> render(log, new Rows(out, /* raw= */ true)))) {
-      notices.accept(
-          "%s holds the results of another Job, or was edited: this Job's table replaces it."
-              .formatted(file));
+      foreign = true;
+      notices.accept("%s holds the results of another Job, or was edited: this Job's table replaces it, and the old one is kept as %s.".formatted(file, backup().getFileName()));
     }
   }
 
@@ -176,6 +178,10 @@ public final class ResultTable {
         Rows rows = new Rows(out::append, rawCells);
         render(log, rows);
         out.sync();
+        if (foreign && Files.exists(file)) {
+          Files.copy(file, backup(), StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
+          foreign = false;
+        }
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         return rows;
       } finally {
@@ -386,5 +392,10 @@ public final class ResultTable {
     private static String cell(Bytes text) {
       return text.textOrLatin1().replace('\0', '\uFFFD');
     }
+  }
+
+/** Returns where a replaced table is kept. It may be the only copy of an unnamed run's results. */
+  private Path backup() {
+    return file.resolveSibling("." + file.getFileName() + ".replaced");
   }
 }
