@@ -66,12 +66,10 @@ sealed interface Items {
         value instanceof byte[] bytes
             ? Bytes.wrap(bytes.clone())
             : value instanceof Bytes bytes ? bytes : Bytes.utf8(value.toString());
-    GleanerException.refuseIf(
-        item.size() > SizeLimits.MAX_ITEM_BYTES,
-        "The item at index "
-            + index
-            + " is larger than 8 MiB: write it to a file, and use the file's name as the item.");
-    return item;
+    if (item.size() > SizeLimits.MAX_ITEM_BYTES) {
+throw GleanerException.configuration("The item at index %s is larger than 8 MiB: write it to a file, and use the file's name as the item.".formatted(index));
+}
+return item;
   }
 
   private static ItemCursor cursor(Iterator<?> values, Runnable closing) {
