@@ -79,7 +79,9 @@ class FailoverFaultIT {
     join(ledger.barrier());
     replica.signal("STOP");
     GleanerException late = failure(ledger.barrier());
-    assertThat(late).hasMessageContaining("void").hasMessageContaining("1 of its replicas");
+    assertThat(late)
+        .hasMessageContaining("not confirmed as durable")
+        .hasMessageContaining("1 of its replicas");
     assertThat(late.kind()).isEqualTo(ErrorKind.TRANSIENT);
     // Nothing else waits for the replica.
     assertThat(ask(ledger, claiming(0))).isInstanceOf(Exchanged.class);
@@ -180,7 +182,7 @@ class FailoverFaultIT {
         .atMost(Duration.ofSeconds(30))
         .ignoreExceptions()
         .until(() -> ask(ledger, claiming(1)).equals(new Restarted()));
-    assertThat(failure(ledger.barrier())).hasMessageContaining("void");
+    assertThat(failure(ledger.barrier())).hasMessageContaining("not confirmed as durable");
     assertThat(ask(ledger, new LedgerRequest.Recover(true))).isEqualTo(new Recovered(2));
     await().ignoreExceptions().untilAsserted(() -> join(ledger.barrier()));
     assertThat(ledger.summary().orElseThrow().done()).isEqualTo(1);

@@ -105,7 +105,7 @@ class RedisLedgerFaultTest extends OwnRedis {
     server.startAgain();
     heard.await("connected");
     GleanerException stale = failure(ledger.barrier());
-    assertThat(stale).hasMessageContaining("void");
+    assertThat(stale).hasMessageContaining("not confirmed as durable");
     assertThat(stale.kind()).isEqualTo(ErrorKind.TRANSIENT);
     assertThat(ask(ledger, claiming(1))).isEqualTo(new Restarted());
     assertThat(ask(ledger, new LedgerRequest.Recover(true))).isEqualTo(new Recovered(2));
@@ -259,7 +259,7 @@ class RedisLedgerFaultTest extends OwnRedis {
       redis.clientKill(KillArgs.Builder.typePubsub());
       assertThat(failure(barrier).kind()).isEqualTo(ErrorKind.TRANSIENT);
       hints.await("connected");
-      assertThat(failure(other.barrier())).hasMessageContaining("void");
+      assertThat(failure(other.barrier())).hasMessageContaining("not confirmed as durable");
       join(other.barrier());
     }
   }

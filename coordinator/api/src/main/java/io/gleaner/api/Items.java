@@ -67,9 +67,11 @@ sealed interface Items {
             ? Bytes.wrap(bytes.clone())
             : value instanceof Bytes bytes ? bytes : Bytes.utf8(value.toString());
     if (item.size() > SizeLimits.MAX_ITEM_BYTES) {
-throw GleanerException.configuration("The item at index %s is larger than 8 MiB: write it to a file, and use the file's name as the item.".formatted(index));
-}
-return item;
+      throw GleanerException.configuration(
+          "The item at index %s is larger than 8 MiB: write it to a file, and use the file's name as the item."
+              .formatted(index));
+    }
+    return item;
   }
 
   private static ItemCursor cursor(Iterator<?> values, Runnable closing) {

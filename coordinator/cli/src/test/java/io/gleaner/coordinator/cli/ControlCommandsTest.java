@@ -297,7 +297,7 @@ class ControlCommandsTest {
         "create job a --from=job/b|2|only from a cronjob",
         "apply|2|Give -f FILE",
         "run --memory 1Gi -- true|2|add --on kubernetes",
-        "run --csv - --colsep \" -- true|2|between columns",
+        "run --csv - --colsep \" -- true|2|must be one character",
         "apply -f no/such/file|2|There is no file no/such/file.",
         "logs cronjob/hello|1|not found"
       })

@@ -63,8 +63,11 @@ class GleanerMainTest {
     assertThat(run("run", "--help")).isZero();
     assertThat(text(out))
         .containsSubsequence(
-            "The job:",
+            "Common options:",
             "--parallelism=",
+            "--max-attempts=",
+            "The job:",
+            "--backoff-limit=",
             "Items:",
             "--csv=",
             "Results:",

@@ -58,8 +58,8 @@ public final class ResultTable {
   private final TableOwnership ownership;
   private final Consumer<String> notices;
 
-/** Whether the file holds a table that this Job did not write. */
-private boolean foreign;
+  /** Whether the file holds a table that this Job did not write. */
+  private boolean foreign;
 
   /**
    * Creates a table that is not written yet.
@@ -144,7 +144,9 @@ private boolean foreign;
   public void announceReplacement(ResultLog log) {
     if (ownership.discoversForeignTable(out -> render(log, new Rows(out, /* raw= */ true)))) {
       foreign = true;
-      notices.accept("%s holds the results of another Job, or was edited: this Job's table replaces it, and the old one is kept as %s.".formatted(file, backup().getFileName()));
+      notices.accept(
+          "%s holds the results of another Job, or was edited: this Job's table replaces it, and the old one is kept as %s."
+              .formatted(file, backup().getFileName()));
     }
   }
 
@@ -179,7 +181,11 @@ private boolean foreign;
         render(log, rows);
         out.sync();
         if (foreign && Files.exists(file)) {
-          Files.copy(file, backup(), StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
+          Files.copy(
+              file,
+              backup(),
+              StandardCopyOption.REPLACE_EXISTING,
+              StandardCopyOption.COPY_ATTRIBUTES);
           foreign = false;
         }
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
@@ -394,7 +400,9 @@ private boolean foreign;
     }
   }
 
-/** Returns where a replaced table is kept. It may be the only copy of an unnamed run's results. */
+  /**
+   * Returns where a replaced table is kept. It may be the only copy of an unnamed run's results.
+   */
   private Path backup() {
     return file.resolveSibling("." + file.getFileName() + ".replaced");
   }

@@ -105,7 +105,7 @@ class OutputFileMoverTest {
     Path elsewhere = PrivateFile.of(folder.resolve("a.txt"), "primes", 0, 7).path();
     done(0, 1, OutputFile.at(name(elsewhere)));
     assertThatThrownBy(this::collect)
-        .hasMessageContaining(elsewhere + ", which worker w has written for item 1")
+        .hasMessageContaining(elsewhere + " that worker w wrote for item 1")
         .hasMessageContaining("--send-output");
     assertThat(session.summary().waitingResults()).isEqualTo(1);
   }

@@ -78,7 +78,8 @@ class ResultTableTest {
     uid = "u-2";
     assertThat(table(done(0, "c", "3"))).isEqualTo(EMPTY + "1,done,0,0.012,,c,3\n");
     assertThat(notices).singleElement().asString().contains("out.csv", "another Job", "replaces");
-    assertThat(folder.resolve(".out.csv.replaced")).hasContent(EMPTY + "1,done,0,0.012,,a,1\n2,done,0,0.012,,b,2\n");
+    assertThat(folder.resolve(".out.csv.replaced"))
+        .hasContent(EMPTY + "1,done,0,0.012,,a,1\n2,done,0,0.012,,b,2\n");
   }
 
   @Test
