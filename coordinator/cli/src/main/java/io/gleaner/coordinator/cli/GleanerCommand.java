@@ -231,7 +231,7 @@ final class GleanerCommand {
       },
       footer = {
         "  gleaner create job hello-now --from=cronjob/hello",
-        "  gleaner create configmap settings --from-literal=REGION=north --dry-run -o yaml"
+        "  gleaner create configmap settings --from-literal=MODE=fast --dry-run -o yaml"
       })
   void create(@Mixin CreateCommand command) {
     command.run();
