@@ -69,7 +69,7 @@ final class FolderRemoval {
     }
   }
 
-  private void deleteTree(Path path) throws IOException {
+  void deleteTree(Path path) throws IOException {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       for (Path entry : list(path, "*")) {
         deleteTree(entry);

@@ -120,10 +120,10 @@ public record StateFolder(JobName job, Path path) {
     }
   }
 
-  /** Deletes a file from the state folder if it exists. */
+  /** Deletes a file, or a subfolder with everything in it, if it exists. */
   public void delete(String name) {
     try {
-      Files.deleteIfExists(file(name));
+      new FolderRemoval(Files::deleteIfExists).deleteTree(file(name));
     } catch (IOException e) {
       throw notWritable(file(name), e);
     }

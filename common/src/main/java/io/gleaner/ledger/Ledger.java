@@ -31,6 +31,9 @@ public interface Ledger extends AutoCloseable {
    */
   void subscribe(Hints listener);
 
+  /** Returns the Job's streams of bytes, which use this connection. */
+  ByteStreams streams();
+
   /** Closes the connection. */
   @Override
   void close();

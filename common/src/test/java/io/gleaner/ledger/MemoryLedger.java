@@ -66,6 +66,11 @@ public final class MemoryLedger implements Ledger, LedgerReading {
   }
 
   @Override
+  public ByteStreams streams() {
+    return server.streams();
+  }
+
+  @Override
   public void close() {
     server.disconnect(this);
   }

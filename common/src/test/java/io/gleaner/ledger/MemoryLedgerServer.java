@@ -14,6 +14,7 @@ import java.util.Set;
 public final class MemoryLedgerServer {
   private final LedgerRules rules = LedgerRules.whole();
   private final List<MemoryLedger> connections = new ArrayList<>();
+  private final MemoryByteStreams streams = new MemoryByteStreams(this::up);
   private LedgerState state = LedgerState.NOTHING;
   private LedgerState durable = LedgerState.NOTHING;
   private long nowMicros = 1_700_000_000_000_000L;
@@ -29,6 +30,11 @@ public final class MemoryLedgerServer {
     MemoryLedger connection = new MemoryLedger(this);
     connections.add(connection);
     return connection;
+  }
+
+  /** Returns the Job's streams of bytes, which all connections share. */
+  public MemoryByteStreams streams() {
+    return streams;
   }
 
   /** Moves the clock on. */

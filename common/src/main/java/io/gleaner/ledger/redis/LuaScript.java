@@ -24,6 +24,7 @@ enum LuaScript {
   SUMMARY("prelude", "summary"),
   RESULTS("prelude", "result-heads", "results"),
   BODIES("prelude", "bodies"),
+  STREAMS("streams"),
   BARRIER("barrier");
 
   private final String text;

@@ -3,6 +3,7 @@ package io.gleaner.ledger.redis;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
@@ -101,6 +102,11 @@ public final class RedisLedger implements Ledger, LedgerReading {
   @Override
   public void subscribe(Hints listener) {
     keeper.subscribe(listener);
+  }
+
+  @Override
+  public ByteStreams streams() {
+    return new RedisByteStreams(keeper, () -> uid);
   }
 
   @Override

@@ -22,6 +22,7 @@
 --                 item that found it; and "by finder" -> "first count left", the range of indexes that the finder found
 --                 and how many of them are not done
 --   14 heads      list: the first eight bytes of each value in results
+--   15 streams, 16 pieces  belong to streams.lua, and are listed here so that they are deleted with the Job
 -- ARGV  1 is the uid of the Job that the caller means, or empty if the caller does not know it yet. The other arguments
 --       belong to each script, which reads them in order with text() and number().
 -- Returns: an array of the time in microseconds, the kind of reply, and the reply's fields. The time is that of Redis,

@@ -6,6 +6,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.TerminalText;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.OutputSettings;
+import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.exec.CommandHandler;
 import io.gleaner.worker.handler.exec.CommandLine;
@@ -29,7 +30,7 @@ public interface HandlerChoice {
    * Opens the handler for the worker with this id. The standard error of commands is printed to
    * {@code err}.
    */
-  Handler open(String worker, HandlerGuard guard, PrintStream err);
+  Handler open(String worker, HandlerGuard guard, PrintStream err, AttemptStreams streams);
 
   /**
    * Selects a command handler, a stream handler or a Java handler according to the settings. Throws
@@ -39,20 +40,20 @@ public interface HandlerChoice {
     String classpath = settings.classpath();
     if (classpath != null) {
       List<Path> path = Stream.of(classpath.split(File.pathSeparator, -1)).map(Path::of).toList();
-      return (worker, guard, err) ->
+      return (worker, guard, err, streams) ->
           JavaHandler.load(path, settings.handler(), exec(settings, worker), HandlerChoice::halt);
     }
     if (settings.isStream()) {
       List<Bytes> words = CommandLine.ofStream(command, settings.style(), System.getenv());
       Bytes file = ProgramSearch.find(words.get(0), Environment.ofThisProcess());
-      return (worker, guard, err) ->
+      return (worker, guard, err, streams) ->
           new StreamHandler(file, words, exec(settings, worker), guard, printing(err));
     }
     CommandLine line =
         CommandLine.resolve(settings.words(command), settings.stdin(), System.getenv());
     OutputSettings output = settings.output();
     OutputFiles files = output == null ? null : new OutputFiles(output, (int) settings.maxResult());
-    return (worker, guard, err) ->
+    return (worker, guard, err, streams) ->
         new CommandHandler(
             line, exec(settings, worker), files, guard, printing(err), /* onlyOldCalls= */ false);
   }

@@ -4,6 +4,7 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.ServerWait;
 import io.gleaner.config.StateFolder;
+import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
@@ -104,6 +105,14 @@ final class WorkerCommand implements Callable<Integer> {
       description = "The number of this worker's first slot, for {%%}.")
   private int firstSlot = 1;
 
+  @Option(
+      names = "--attempts-folder",
+      hidden = true,
+      paramLabel = "DIR",
+      description =
+          "The coordinator's folder for the streams of attempts, if it is on this machine.")
+  private @Nullable Path attempts;
+
   @Mixin private final ShareOptions share = new ShareOptions();
 
   @Mixin private final MetricsOptions metrics = new MetricsOptions();
@@ -166,7 +175,8 @@ final class WorkerCommand implements Callable<Integer> {
             share.maxItems(),
             batch,
             firstSlot,
-            launched);
+            launched,
+            attempts == null ? null : new AttemptFolder(attempts));
     ServerWait wait =
         new ServerWait(
             servers.awaitServers(), sentence -> System.err.println("gleaner worker: " + sentence));

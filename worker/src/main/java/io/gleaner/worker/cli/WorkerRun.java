@@ -3,9 +3,11 @@ package io.gleaner.worker.cli;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.ServerWait;
+import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.RedisLedger;
@@ -17,6 +19,7 @@ import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.queue.amqp.AmqpItemConsumer;
 import io.gleaner.queue.redis.RedisItemConsumer;
+import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.posix.HandlerGuard;
 import io.gleaner.worker.handler.posix.SystemLimits;
@@ -25,6 +28,8 @@ import io.gleaner.worker.state.WorkerSettings;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sets up and runs one worker, from connecting to the servers to closing everything. The worker may
@@ -33,6 +38,7 @@ import java.util.List;
  * @param firstSlot the slot number that handlers see for this worker's first slot
  * @param launched true if a coordinator started this worker, and reports lost servers once for all
  *     its workers
+ * @param attempts see {@link AttemptStreams#folder}
  * @see WorkerSettings the other parameters
  */
 public record WorkerRun(
@@ -45,7 +51,8 @@ public record WorkerRun(
     long maxItems,
     long batchMillis,
     int firstSlot,
-    boolean launched) {
+    boolean launched,
+    @Nullable AttemptFolder attempts) {
 
   /** The caller's code that runs a worker once it has been set up. */
   @FunctionalInterface
@@ -61,11 +68,12 @@ public record WorkerRun(
       String id,
       Endpoints endpoints,
       HandlerSettings handling,
-      List<Bytes> command) {
+      List<Bytes> command,
+      AttemptFolder attempts) {
     HandlerChoice choice = HandlerChoice.of(handling, command);
     long all = WorkerSettings.UNLIMITED;
     long batch = WorkerSettings.DEFAULT_BATCH_MILLIS;
-    return new WorkerRun(job, uid, id, endpoints, handling, choice, all, batch, 1, true);
+    return new WorkerRun(job, uid, id, endpoints, handling, choice, all, batch, 1, true, attempts);
   }
 
   /**
@@ -84,13 +92,16 @@ public record WorkerRun(
         handling.classpath() == null
             ? SystemLimits.fit(handling.concurrency(), err::println)
             : handling.concurrency();
+    CompletableFuture<ByteStreams> connected = new CompletableFuture<>();
+    AttemptStreams streams = new AttemptStreams(attempts, connected::join);
     try (HandlerGuard guard = HandlerGuard.start(id);
-        Handler opened = handler.open(id, guard, err);
+        Handler opened = handler.open(id, guard, err, streams);
         RedisLedger ledger =
             wait.connect(
                 () ->
                     RedisLedgers.connect(
                         endpoints.ledger(), job.value(), "gleaner-worker-" + id))) {
+      connected.complete(ledger.streams());
       Worker worker =
           new Worker(
               job.value(),

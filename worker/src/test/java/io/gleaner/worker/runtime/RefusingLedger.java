@@ -1,8 +1,10 @@
 package io.gleaner.worker.runtime;
 
+import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.MemoryByteStreams;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,11 @@ final class RefusingLedger implements Ledger {
 
   @Override
   public void subscribe(Hints listener) {}
+
+  @Override
+  public ByteStreams streams() {
+    return new MemoryByteStreams();
+  }
 
   @Override
   public void close() {}

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.launch;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.disk.AttemptFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,13 @@ public record WorkerOrder(
     Endpoints endpoints,
     List<String> options,
     @Nullable Path commandFile) {
+
+  /** Returns this order for a worker that writes its streams directly to the coordinator's disk. */
+  public WorkerOrder writingTo(AttemptFolder attempts) {
+    List<String> all = new ArrayList<>(options);
+    all.add("--attempts-folder=" + attempts.path());
+    return new WorkerOrder(job, uid, endpoints, all, commandFile);
+  }
 
   /**
    * Returns the command line of a worker on this machine, starting with {@code program}. A {@code

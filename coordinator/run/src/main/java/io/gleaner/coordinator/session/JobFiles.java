@@ -8,6 +8,7 @@ import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.upgrade.FolderUpgrade;
+import io.gleaner.disk.AttemptFolder;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBeforeUpgrade) {
   private static final Pattern JOB_FILE_NAME =
       Pattern.compile(
-          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder)-.*");
+          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts)-.*");
 
   /**
    * The prefix of the file that tells the next Job of this name to inherit an earlier Job's files.
@@ -72,6 +73,11 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
         .filter(name -> name.startsWith("items-"))
         .map(folder::file)
         .toList();
+  }
+
+  /** Returns the folder that holds the streams of the Job's attempts. It may not exist. */
+  public AttemptFolder attempts() {
+    return new AttemptFolder(file("attempts"));
   }
 
   /** Returns the file that holds the log of collected results. */

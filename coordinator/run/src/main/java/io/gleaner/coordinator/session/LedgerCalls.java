@@ -6,6 +6,7 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
@@ -90,6 +91,11 @@ public final class LedgerCalls implements AutoCloseable {
     // reconnect.
     alone = false;
     return reply;
+  }
+
+  /** Makes a call to the Job's streams of bytes, retrying after transient errors. */
+  public <T> T streams(Function<ByteStreams, CompletionStage<T>> call) {
+    return retry.insist(() -> await(call.apply(ledger.streams())));
   }
 
   /** Reads from the ledger, retrying after transient errors. */

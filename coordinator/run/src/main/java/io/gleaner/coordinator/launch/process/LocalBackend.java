@@ -37,11 +37,12 @@ public record LocalBackend(
         launcher,
         position ->
             new WorkerOrder(
-                job.name(),
-                job.uid(),
-                job.endpoints(),
-                plan.workerOptions(description.handler(), position),
-                command),
+                    job.name(),
+                    job.uid(),
+                    job.endpoints(),
+                    plan.workerOptions(description.handler(), position),
+                    command)
+                .writingTo(job.files().attempts()),
         plan,
         backoffLimit,
         notice -> listener.line("", notice));

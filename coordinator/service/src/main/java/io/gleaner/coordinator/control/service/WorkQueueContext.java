@@ -99,7 +99,7 @@ public record WorkQueueContext(
     CallerEnvironment.prepareForWorker(env, job.spec().handler().classpath() != null);
     return new Program(
         container.container(),
-        order.command(program, workerId, embeddedSince != null),
+        order.writingTo(files(job).attempts()).command(program, workerId, embeddedSince != null),
         env,
         container.workingDir(),
         graceSeconds(job),

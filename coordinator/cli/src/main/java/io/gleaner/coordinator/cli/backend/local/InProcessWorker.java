@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli.backend.local;
 import io.gleaner.config.ServerWait;
 import io.gleaner.coordinator.cli.context.Preloading;
 import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.launch.OpenJob;
 import io.gleaner.coordinator.launch.process.StartedWorker;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,17 +47,24 @@ final class InProcessWorker implements StartedWorker {
     this.run = run;
   }
 
-  static Starter program(HandlerSettings handling, List<Bytes> command) {
+  static Function<OpenJob, Starter> program(HandlerSettings handling, List<Bytes> command) {
     Thread preloading = Preloading.load(Preloading.NEXT);
-    return (id, order, log) -> {
-      Background.join(preloading, Duration.ZERO);
-      InProcessWorker started =
-          new InProcessWorker(
-              WorkerRun.launched(
-                  order.job(), order.uid(), id, order.endpoints(), handling, command));
-      started.thread.start();
-      return started;
-    };
+    return job ->
+        (id, order, log) -> {
+          Background.join(preloading, Duration.ZERO);
+          InProcessWorker started =
+              new InProcessWorker(
+                  WorkerRun.launched(
+                      order.job(),
+                      order.uid(),
+                      id,
+                      order.endpoints(),
+                      handling,
+                      command,
+                      job.files().attempts()));
+          started.thread.start();
+          return started;
+        };
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.cli.options.BackendOptions;
 import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.description.JobDescription;
+import io.gleaner.coordinator.launch.OpenJob;
 import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.launch.process.LocalBackend;
@@ -12,6 +13,7 @@ import io.gleaner.coordinator.launch.process.ProcessBudget;
 import io.gleaner.coordinator.launch.process.StartedWorker;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Creates the backend for workers on this machine. It has no options of its own. */
 public final class LocalOptions implements BackendOptions {
@@ -39,10 +41,10 @@ public final class LocalOptions implements BackendOptions {
     Map<String, String> env = common.context.env();
     SlotPlan plan =
         job.handler().classpath() == null ? ProcessBudget.fit(wanted, common.context::say) : wanted;
-    StartedWorker.Starter usual =
+    Function<OpenJob, StartedWorker.Starter> usual =
         mayRunInProcess && plan.workers() == 1 && !job.policy().speculate()
             ? InProcessWorker.program(job.handler().withConcurrency(plan.slots()), job.command())
-            : WorkerProgram.ofDistribution(env);
+            : separate(env);
     // An item may have killed the previous run, and would kill this one too if it ran in-process.
     return new LocalBackend(
         job,
@@ -51,6 +53,11 @@ public final class LocalOptions implements BackendOptions {
         open ->
             open.afterCrash() && env.containsKey(WorkerProgram.HOME_VARIABLE)
                 ? WorkerProgram.ofDistribution(env)
-                : usual);
+                : usual.apply(open));
+  }
+
+  private static Function<OpenJob, StartedWorker.Starter> separate(Map<String, String> env) {
+    WorkerProgram program = WorkerProgram.ofDistribution(env);
+    return open -> program;
   }
 }
