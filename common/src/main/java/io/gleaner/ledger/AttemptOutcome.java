@@ -42,7 +42,12 @@ public record AttemptOutcome(
     /** The attempt failed but does not count towards the limit on attempts. The item is retried. */
     IGNORED,
     /** The attempt failed permanently, and the whole Job fails too. */
-    FAILED_THE_JOB;
+    FAILED_THE_JOB,
+    /**
+     * The worker stopped the attempt because a user cancelled the item. The item becomes a dead
+     * letter, or is retried if the cancellation has been withdrawn.
+     */
+    CANCELLED;
 
     /** Returns the kind of a failed attempt for which the failure policy chose this action. */
     public static Kind of(FailureAction action) {
@@ -59,6 +64,24 @@ public record AttemptOutcome(
   public AttemptOutcome as(Kind other) {
     return new AttemptOutcome(
         other, exitCode, output, error, errorTail, startedAt, durationMillis, found, file);
+  }
+
+  /**
+   * Returns this outcome as that of a cancelled attempt. A handler that exits with code 0 when it
+   * is stopped has not finished its item, so that code is not reported.
+   */
+  public AttemptOutcome cancelled() {
+    OutputFile nameOnly = new OutputFile(file.name(), Bytes.EMPTY);
+    return new AttemptOutcome(
+        Kind.CANCELLED,
+        exitCode == 0 ? -1 : exitCode,
+        output,
+        DeadLetter.CANCELLED,
+        errorTail,
+        startedAt,
+        durationMillis,
+        List.of(),
+        nameOnly);
   }
 
   /** Returns a copy of this outcome with the given found items. */

@@ -60,15 +60,18 @@ public sealed interface ClaimOutcome {
   record Finder(List<WorkItem> items) implements ClaimOutcome {}
 
   /**
-   * The item has no attempts left, and the ledger needs its body to store a dead letter. The worker
-   * must claim it again with the body.
+   * The item was cancelled or has no attempts left, and the ledger needs its body to store a dead
+   * letter. The worker must claim it again with the body.
    */
   record BodyWanted() implements ClaimOutcome {}
 
-  /** The item has no attempts left, and this claim has turned it into a dead letter. */
+  /**
+   * The item was cancelled or has no attempts left, and this claim has turned it into a dead
+   * letter.
+   */
   record OutOfAttempts() implements ClaimOutcome {}
 
-  /** The Job is suspended. */
+  /** The Job is suspended or draining. */
   record Suspended() implements ClaimOutcome {}
 
   /**

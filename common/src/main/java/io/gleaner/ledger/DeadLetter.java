@@ -4,7 +4,7 @@ import io.gleaner.item.Bytes;
 import java.util.List;
 
 /**
- * An item that has failed permanently or used up its attempts.
+ * An item that has failed permanently, used up its attempts or been cancelled.
  *
  * @param body the item itself, kept so that {@code gleaner retry} can publish it again
  * @param exitCode the last attempt's exit code, or -1 if its worker was lost
@@ -18,6 +18,9 @@ public record DeadLetter(
     String error,
     String errorTail,
     List<FailedAttempt> failures) {
+  /** The error of an item that a user has cancelled. */
+  public static final String CANCELLED = "cancelled";
+
   /** Makes an immutable copy of the list of failures. */
   public DeadLetter {
     failures = List.copyOf(failures);

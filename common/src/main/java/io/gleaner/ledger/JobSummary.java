@@ -19,6 +19,7 @@ import java.util.List;
  * @param waitingResultBytes the total size of the uncollected results
  * @param pausedMillis the time left of a pause that an exit code requested; 0 if there is none
  * @param leader the process that holds the lead; empty if there is none
+ * @param cancelled how many of the {@code failed} items a user has cancelled
  */
 public record JobSummary(
     String job,
@@ -40,7 +41,8 @@ public record JobSummary(
     long pausedMillis,
     String leader,
     long now,
-    List<RegisteredWorker> workers) {
+    List<RegisteredWorker> workers,
+    long cancelled) {
   /**
    * Returns true if the worker's last heartbeat is less than one lease duration old. After that
    * time all its leases have expired.

@@ -11,9 +11,24 @@ package io.gleaner.ledger;
  * @param suspended true if nothing is granted until the Job is resumed
  * @param epoch increases with every recovery from a Redis restart, and each time the Job is
  *     reopened
+ * @param draining true if nothing is granted, and the Job will be suspended once its running items
+ *     have ended
  */
 public record JobView(
-    Phase phase, String reason, boolean quiescent, boolean suspended, long epoch) {
+    Phase phase,
+    String reason,
+    boolean quiescent,
+    boolean suspended,
+    long epoch,
+    boolean draining) {
+  /** The reason of a Job that a user has cancelled. */
+  public static final String CANCELLED = "Cancelled";
+
+  /** Creates the view of a Job that is not draining. */
+  public JobView(Phase phase, String reason, boolean quiescent, boolean suspended, long epoch) {
+    this(phase, reason, quiescent, suspended, epoch, false);
+  }
+
   /** Returns true if the Job has ended and no live worker holds any of its items. */
   public boolean isOver() {
     return phase.terminal() && quiescent;

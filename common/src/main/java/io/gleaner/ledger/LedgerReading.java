@@ -46,6 +46,11 @@ public interface LedgerReading {
   List<Long> indexesToRepublish();
 
   /**
+   * Returns, in ascending order, the indexes of the cancelled items that are not dead letters yet.
+   */
+  List<Long> indexesToCancel();
+
+  /**
    * Returns the first unfinished found items with an index from {@code from} up to, but not
    * including, {@code to}. Found items are not in the input, so only the ledger can supply their
    * bodies.

@@ -56,8 +56,16 @@ public sealed interface LedgerReply {
   /**
    * The reply to a heartbeat. For each grant, in the order of the request, it says whether the
    * worker still holds the lease.
+   *
+   * @param cancelling the indexes of the held items that a user has cancelled, and of the held
+   *     chunks that contain such an item
    */
-  record Renewed(List<Boolean> held, JobView view) implements LedgerReply {}
+  record Renewed(List<Boolean> held, List<Long> cancelling, JobView view) implements LedgerReply {}
+
+  /**
+   * The reply to {@link LedgerRequest.Cancel}: the state of each item, in the order of the request.
+   */
+  record Cancelling(List<ItemState> items, JobView view) implements LedgerReply {}
 
   /** The ledger has removed the released grants. */
   record Released(JobView view) implements LedgerReply {}

@@ -127,6 +127,19 @@ public sealed interface LedgerRequest {
   record Suspend(long leader, boolean suspended) implements OfLeader {}
 
   /**
+   * Stops granting items, and suspends the Job once those that are running have ended. A {@link
+   * Suspend} ends the wait, either way.
+   */
+  record Drain(long leader) implements OfLeader {}
+
+  /**
+   * Marks items as cancelled. The worker that runs a marked item, or claims it next, makes it a
+   * dead letter. An item that finishes before its worker hears of the mark keeps its outcome.
+   * Nothing is marked if the Job has ended or one of the items is unknown.
+   */
+  record Cancel(List<Long> indexes) implements LedgerRequest {}
+
+  /**
    * Deletes the results before position {@code through}, which the caller has stored safely
    * elsewhere.
    */
@@ -134,7 +147,8 @@ public sealed interface LedgerRequest {
 
   /**
    * Moves the given dead letters, or all of them if {@code indexes} is empty, to the list of items
-   * to republish. Reopens the Job if it has ended.
+   * to republish. Reopens the Job if it has ended. Cancellations of these items that have not taken
+   * effect yet are withdrawn.
    */
   record Retry(long leader, List<Long> indexes) implements OfLeader {}
 

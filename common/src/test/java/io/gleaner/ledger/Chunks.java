@@ -34,7 +34,7 @@ final class Chunks {
           ? grant(draft, chunk, lease)
           : new ClaimOutcome.HeldByAnother(lease.expiresAt() - draft.now);
     }
-    if (draft.state.suspended) {
+    if (draft.grantsNothing()) {
       return new ClaimOutcome.Suspended();
     }
     if (draft.settling() && draft.has(LedgerRule.SETTLING_GRANTS_NOTHING)) {
@@ -42,7 +42,9 @@ final class Chunks {
     }
     boolean lost = lease != null || draft.history(chunk).token() != 0;
     boolean paced = draft.state.spec.stepMicros() > 0;
-    if (paced || (lost && draft.has(LOST_CHUNKS_ARE_NOT_GRANTED_AGAIN))) {
+    if (paced
+        || Cancelling.isAsked(draft, chunk)
+        || (lost && draft.has(LOST_CHUNKS_ARE_NOT_GRANTED_AGAIN))) {
       end(draft, chunk);
       return new ClaimOutcome.Loose();
     }
@@ -125,6 +127,7 @@ final class Chunks {
       long first = Collecting.next(draft);
       for (Commit done : commit.done()) {
         draft.state.done = draft.state.done.plus(done.grant().index());
+        Cancelling.forget(draft, done.grant().index());
         if (Collecting.next(draft) > first) {
           draft.state.together = draft.state.together.plus(Collecting.next(draft));
         }

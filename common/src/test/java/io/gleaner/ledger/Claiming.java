@@ -37,7 +37,7 @@ final class Claiming {
     if (lease != null && draft.now < lease.expiresAt()) {
       return held(draft, worker, claim, lease);
     }
-    if (draft.state.suspended) {
+    if (draft.grantsNothing()) {
       return new ClaimOutcome.Suspended();
     }
     if (draft.settling() && draft.has(SETTLING_GRANTS_NOTHING)) {
@@ -51,7 +51,8 @@ final class Claiming {
       return new ClaimOutcome.HeldByAnother(held);
     }
     ItemHistory history = draft.history(index);
-    if (history.attempts() >= draft.state.spec.retry().maxAttempts()) {
+    if (Cancelling.isAsked(draft, index)
+        || history.attempts() >= draft.state.spec.retry().maxAttempts()) {
       return outOfAttempts(draft, worker, claim, history);
     }
     if (draft.now < history.notBefore()) {
@@ -104,7 +105,9 @@ final class Claiming {
     if (claim.body() == null) {
       return new ClaimOutcome.BodyWanted();
     }
-    String error = history.error();
+    boolean cancelled = Cancelling.isAsked(draft, claim.index());
+    Cancelling.noteIf(cancelled, draft, claim.index());
+    String error = cancelled ? DeadLetter.CANCELLED : history.error();
     Exchanging.bury(
         draft,
         claim.index(),

@@ -62,6 +62,7 @@ final class Exchanging {
       }
       draft.unlease(index);
       draft.state.done = draft.state.done.plus(index);
+      Cancelling.forget(draft, index);
       Speculating.letGo(draft, index, other);
       PVector<FailedAttempt> earlier = draft.history(index).failures();
       if (committing != null && other != null) {
@@ -74,11 +75,15 @@ final class Exchanging {
       JobEnd.endIfOver(draft);
       return found > 0 ? new CommitOutcome.Found(first) : new Committed();
     }
-    boolean counts = outcome.kind() != AttemptOutcome.Kind.IGNORED;
+    boolean cancelling = Cancelling.isAsked(draft, index);
+    boolean stopped = outcome.kind() == AttemptOutcome.Kind.CANCELLED;
+    boolean cancelled = cancelling && stopped;
+    boolean counts = stopped ? cancelled : outcome.kind() != AttemptOutcome.Kind.IGNORED;
     int number = committing == null ? commit.attempt() : committing.attempt();
     int attempts = counts ? number : number - 1;
     boolean failsTheJob = outcome.kind() == AttemptOutcome.Kind.FAILED_THE_JOB;
-    boolean forGood = failsTheJob || outcome.kind() == AttemptOutcome.Kind.FAILED_FOR_GOOD;
+    boolean forGood =
+        cancelled || failsTheJob || outcome.kind() == AttemptOutcome.Kind.FAILED_FOR_GOOD;
     PVector<FailedAttempt> failures =
         draft
             .history(index)
@@ -106,13 +111,15 @@ final class Exchanging {
               outcome.errorTail(),
               failures);
       PVector<FailedAttempt> earlier = draft.history(index).failures();
+      Cancelling.noteIf(cancelled, draft, index);
       bury(draft, index, letter, result(draft, worker, commit, false, earlier));
       Speculating.letGo(draft, index, other);
       return new Committed();
     }
     draft.unlease(index);
     draft.state.retries++;
-    long wait = delayMillis(draft.state.spec.retry(), commit.attempt(), commit.jitter());
+    long wait =
+        cancelling ? 0 : delayMillis(draft.state.spec.retry(), commit.attempt(), commit.jitter());
     draft.state.histories =
         draft.state.histories.plus(
             index,
@@ -129,6 +136,7 @@ final class Exchanging {
 
   static void bury(LedgerDraft draft, long index, DeadLetter letter, ItemResult result) {
     draft.state.dead = draft.state.dead.plus(index, letter);
+    Cancelling.forget(draft, index);
     draft.unlease(index);
     draft.state.histories = draft.state.histories.minus(index);
     Collecting.add(draft, result);

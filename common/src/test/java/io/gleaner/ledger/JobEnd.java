@@ -45,7 +45,7 @@ final class JobEnd {
     checkDeadline(draft);
     long dead = draft.state.dead.size();
     long maxFailed = draft.state.spec.maxFailedItems();
-    if (maxFailed >= 0 && dead > maxFailed) {
+    if (maxFailed >= 0 && dead - draft.state.cancelled.size() > maxFailed) {
       fail(draft, MAX_FAILED_ITEMS_EXCEEDED);
     } else if (draft.state.total >= 0 && draft.state.done.size() + dead == draft.state.total) {
       if (dead > Math.max(0, draft.state.spec.tolerateFailedItems())) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * What every ledger does, one test a rule; whoever implements the port extends this. Here:
  * restarts, retries, deletion and hints.
  */
-public abstract class LedgerContract extends EndingRules {
+public abstract class LedgerContract extends ControlRules {
   @Test
   void afterARestartNothingIsDoneUntilItIsRecoveredAndThenItSettles() {
     Ledger ledger = opened(SPEC);

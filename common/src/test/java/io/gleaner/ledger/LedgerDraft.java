@@ -115,7 +115,23 @@ final class LedgerDraft {
     return !has(QUIESCENCE) || state.grants.values().stream().noneMatch(this::live);
   }
 
+  /** Suspends a draining Job once nothing runs. A Job that ends first is not suspended. */
+  void checkDrain() {
+    boolean ended = state.phase.terminal();
+    if (state.draining
+        && (ended || (!settling() && state.grants.values().stream().noneMatch(this::live)))) {
+      state.draining = false;
+      state.suspended = !ended;
+    }
+  }
+
+  boolean grantsNothing() {
+    return state.suspended || state.draining;
+  }
+
   JobView view() {
-    return new JobView(state.phase, state.reason, quiescent(), state.suspended, state.epoch);
+    checkDrain();
+    return new JobView(
+        state.phase, state.reason, quiescent(), state.suspended, state.epoch, state.draining);
   }
 }

@@ -73,6 +73,7 @@ public final class LedgerRules {
     }
     draft.keepTime();
     JobEnd.checkDeadline(draft);
+    draft.checkDrain();
     long leader = leaderToken(request);
     if (leader != 0 && leader != draft.state.leader.token()) {
       return notLeader(draft);
@@ -119,7 +120,14 @@ public final class LedgerRules {
       return JobEnd.told(draft);
     } else if (request instanceof LedgerRequest.Suspend suspend) {
       draft.state.suspended = suspend.suspended();
+      draft.state.draining = false;
       return new Accepted();
+    } else if (request instanceof LedgerRequest.Drain) {
+      draft.state.draining = !draft.state.suspended;
+      draft.checkDrain();
+      return new Accepted();
+    } else if (request instanceof LedgerRequest.Cancel cancel) {
+      return Cancelling.cancel(draft, cancel);
     } else if (request instanceof LedgerRequest.Discard discard) {
       return Collecting.discard(draft, discard);
     } else if (request instanceof LedgerRequest.Retry retry) {

@@ -62,6 +62,9 @@ public final class LedgerState implements Cloneable {
   /** Nothing is granted. */
   public boolean suspended;
 
+  /** Nothing is granted, and the Job is suspended once nothing runs. */
+  public boolean draining;
+
   /**
    * By how much the ledger's clock is ahead of Redis', in microseconds: it stays so when that is
    * set back.
@@ -94,6 +97,12 @@ public final class LedgerState implements Cloneable {
 
   /** The dead letters. */
   public PSortedMap<Long, DeadLetter> dead = TreePMap.empty();
+
+  /** The items that a user has cancelled and that are not dead letters yet. */
+  public PSortedSet<Long> cancelling = TreePSet.empty();
+
+  /** The dead letters that were cancelled. */
+  public PSortedSet<Long> cancelled = TreePSet.empty();
 
   /** Of the items in flight. */
   public PSortedMap<Long, Lease> leases = TreePMap.empty();

@@ -97,6 +97,11 @@ public final class LedgerTraffic {
       return pairs.next(info(client), grants.get(client), this::commit);
     }
     int kind = random.nextInt(100);
+    if (random.nextInt(16) == 0) {
+      // Half of these name items that the client holds, which are rare among random ones.
+      List<Long> own = held(client).stream().map(held -> held.grant().index()).toList();
+      return new LedgerRequest.Cancel(random.nextBoolean() ? own : some());
+    }
     if (kind < 12) {
       for (LedgerRequest.Held held : held(client)) {
         if (Chunk.is(held.grant().index())) {
@@ -148,7 +153,10 @@ public final class LedgerTraffic {
       case 10 -> new LedgerRequest.Seal(token, random.nextInt(ITEMS));
       case 11 -> new LedgerRequest.StepDown(token);
       case 12 -> new LedgerRequest.Revoke(token, name(random.nextInt(clients)));
-      case 13 -> new LedgerRequest.Suspend(token, random.nextInt(3) == 0);
+      case 13 ->
+          random.nextInt(3) == 0
+              ? new LedgerRequest.Drain(token)
+              : new LedgerRequest.Suspend(token, random.nextInt(3) == 0);
       case 14 -> new LedgerRequest.Amend(token, random.nextInt(4) == 0 ? spec() : amended(spec));
       case 15 -> new LedgerRequest.Discard(token, random.nextInt(2 * ITEMS));
       case 16, 17 -> new LedgerRequest.Retry(token, some());
@@ -274,7 +282,8 @@ public final class LedgerTraffic {
   }
 
   private AttemptOutcome.Kind rareFailure() {
-    return switch (random.nextInt(8)) {
+    return switch (random.nextInt(12)) {
+      case 8, 9, 10, 11 -> AttemptOutcome.Kind.CANCELLED;
       case 0 -> AttemptOutcome.Kind.FAILED_THE_JOB;
       case 1, 2, 3 -> AttemptOutcome.Kind.IGNORED;
       default -> AttemptOutcome.Kind.FAILED_FOR_GOOD;

@@ -103,7 +103,8 @@ public final class MemoryLedger implements Ledger, LedgerReading {
             Math.max(0, (state.pausedUntil - draft.micros + 999) / 1_000),
             draft.now < state.leader.until() ? state.leader.holder() : "",
             draft.now,
-            List.copyOf(state.workers.values())));
+            List.copyOf(state.workers.values()),
+            state.cancelled.size()));
   }
 
   @Override
@@ -163,6 +164,11 @@ public final class MemoryLedger implements Ledger, LedgerReading {
   @Override
   public List<Long> indexesToRepublish() {
     return List.copyOf(read().republish.keySet());
+  }
+
+  @Override
+  public List<Long> indexesToCancel() {
+    return List.copyOf(read().cancelling);
   }
 
   @Override

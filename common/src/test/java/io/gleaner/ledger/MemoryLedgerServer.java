@@ -187,12 +187,17 @@ public final class MemoryLedgerServer {
         quietened
             || before.phase != after.phase
             || before.suspended != after.suspended
+            || before.draining != after.draining
+            || !before.cancelling.containsAll(after.cancelling)
             || before.spec.stepMicros() != after.spec.stepMicros()
             || (before.total < 0 && after.total >= 0)
             || before.epoch != after.epoch
             || !before.uid.equals(after.uid);
     if (changed) {
       all.forEach(connection -> connection.hint(Ledger.Hints::changed));
+    }
+    for (long index : after.cancelling.minusAll(before.cancelling)) {
+      all.forEach(connection -> connection.hint(hints -> hints.freed(index)));
     }
     if (request instanceof LedgerRequest.Release
         || request instanceof LedgerRequest.Revoke

@@ -72,7 +72,10 @@ final class Recovery {
   }
 
   static LedgerReply delete(LedgerDraft draft) {
-    LedgerState.Tombstone tombstone = new LedgerState.Tombstone(draft.state.uid, draft.view());
+    JobView last = draft.view();
+    JobView verdict =
+        new JobView(last.phase(), last.reason(), last.quiescent(), last.suspended(), last.epoch());
+    LedgerState.Tombstone tombstone = new LedgerState.Tombstone(draft.state.uid, verdict);
     draft.state = LedgerState.NOTHING.copy();
     draft.state.tombstone = tombstone;
     return new Accepted();

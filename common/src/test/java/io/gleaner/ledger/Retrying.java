@@ -18,11 +18,14 @@ final class Retrying {
     }
     List<Long> asked =
         retry.indexes().isEmpty() ? List.copyOf(draft.state.dead.keySet()) : retry.indexes();
+    draft.state.cancelling =
+        draft.state.cancelling.minusAll(retry.indexes().isEmpty() ? draft.state.cancelling : asked);
     List<Long> moved = new ArrayList<>();
     for (long index : asked) {
       DeadLetter letter = draft.state.dead.get(index);
       if (letter != null) {
         draft.state.dead = draft.state.dead.minus(index);
+        draft.state.cancelled = draft.state.cancelled.minus(index);
         draft.state.republish = draft.state.republish.plus(index, letter.body());
         // Every token that the item had before is older than this one will be.
         ItemHistory barred = new ItemHistory(0, 0, 0, Suspicion.NONE, "", draft.state.lastToken);

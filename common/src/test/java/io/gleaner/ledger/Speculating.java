@@ -112,7 +112,8 @@ final class Speculating {
             || (backup != null && !draft.has(NEVER_A_THIRD))
             || (draft.state.backups.get(index) == null && !draft.has(BACKUPS_ARE_SOUGHT));
     if (!due
-        || draft.state.suspended
+        || draft.grantsNothing()
+        || Cancelling.isAsked(draft, index)
         || draft.settling()
         || !draft.state.workers.containsKey(worker)) {
       return null;

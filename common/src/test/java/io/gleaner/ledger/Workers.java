@@ -43,12 +43,17 @@ final class Workers {
     seen(draft, renew.worker());
     String worker = renew.worker().id();
     List<Boolean> answers = new ArrayList<>();
+    List<Long> cancelling = new ArrayList<>();
     Set<Grant> listed = new HashSet<>();
     for (LedgerRequest.Held held : renew.held()) {
       // Superseded or not, its handler may still run: it is listed until the worker gives it back.
       draft.state.grants = draft.state.grants.plus(held.grant(), worker);
       listed.add(held.grant());
-      answers.add(extend(draft, renew, held));
+      boolean holds = extend(draft, renew, held);
+      answers.add(holds);
+      if (holds && Cancelling.isAsked(draft, held.grant().index())) {
+        cancelling.add(held.grant().index());
+      }
     }
     if (renew.complete()) {
       List.copyOf(draft.state.grants.entrySet())
@@ -59,7 +64,7 @@ final class Workers {
                 }
               });
     }
-    return new Renewed(answers, draft.view());
+    return new Renewed(answers, cancelling, draft.view());
   }
 
   private static boolean extend(
@@ -105,9 +110,7 @@ final class Workers {
   static LedgerReply release(LedgerDraft draft, LedgerRequest.Release release) {
     for (Grant grant : release.grants()) {
       draft.state.grants = draft.state.grants.minus(grant);
-      if (!draft.state.phase.terminal()) {
-        release(draft, grant, release.started());
-      }
+      release(draft, grant, release.started() && !draft.state.phase.terminal());
     }
     return new Released(draft.view());
   }

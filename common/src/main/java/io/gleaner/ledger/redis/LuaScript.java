@@ -19,6 +19,7 @@ enum LuaScript {
   COMMIT_CHUNK("prelude", "request", "items", "commit-chunk"),
   RENEW("prelude", "request", "items", "renew"),
   RELEASE("prelude", "request", "items", "release"),
+  CANCEL("prelude", "request", "items", "cancel"),
   LEAVE("prelude", "request", "leave"),
   RECOVER("prelude", "items", "recover"),
   SUMMARY("prelude", "summary"),

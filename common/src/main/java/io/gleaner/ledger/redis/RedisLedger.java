@@ -146,7 +146,8 @@ public final class RedisLedger implements Ledger, LedgerReading {
                 .filter(worker -> !LedgerUpgrade.isOldWorker(worker.getValue()))
                 .map(worker -> LedgerBlobs.worker(worker.getKey(), worker.getValue()))
                 .sorted(Comparator.comparing(record -> record.info().id()))
-                .toList()));
+                .toList(),
+            in.number()));
   }
 
   @Override
@@ -214,6 +215,11 @@ public final class RedisLedger implements Ledger, LedgerReading {
   @Override
   public List<Long> indexesToRepublish() {
     return indexes("republish").sorted().toList();
+  }
+
+  @Override
+  public List<Long> indexesToCancel() {
+    return indexes("cancelling").sorted().toList();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ClaimOutcome;
 import io.gleaner.ledger.CommitOutcome;
+import io.gleaner.ledger.ItemState;
 import io.gleaner.ledger.LedgerReply;
 
 /** Converts the raw replies of the Lua scripts to {@link LedgerReply} objects. */
@@ -33,7 +34,12 @@ final class ReplyDecoder {
       case "exchanged" ->
           new LedgerReply.Exchanged(
               in.array().all(ReplyDecoder::commit), in.array().all(ReplyDecoder::claim), in.view());
-      case "renewed" -> new LedgerReply.Renewed(in.array().all(ReplyFields::flag), in.view());
+      case "renewed" ->
+          new LedgerReply.Renewed(
+              in.array().all(ReplyFields::flag), in.array().all(ReplyFields::number), in.view());
+      case "cancelling" ->
+          new LedgerReply.Cancelling(
+              in.array().all(each -> ItemState.valueOf(each.text())), in.view());
       case "released" -> new LedgerReply.Released(in.view());
       case "sought" -> new LedgerReply.Sought(in.number(), in.number(), in.view());
       case "revoked" -> new LedgerReply.Revoked(in.array().all(ReplyFields::number));

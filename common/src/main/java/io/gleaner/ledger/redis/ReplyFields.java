@@ -57,7 +57,13 @@ final class ReplyFields {
 
   JobView view() {
     ReplyFields view = array();
+    // The view in a tombstone has no field for draining.
     return new JobView(
-        Phase.valueOf(view.text()), view.text(), view.flag(), view.flag(), view.number());
+        Phase.valueOf(view.text()),
+        view.text(),
+        view.flag(),
+        view.flag(),
+        view.number(),
+        view.more() && view.flag());
   }
 }

@@ -28,6 +28,8 @@ final class RequestEncoder {
       return worker(new ScriptCall(LuaScript.REGISTER, uid), register.worker());
     } else if (request instanceof LedgerRequest.Leave leave) {
       return new ScriptCall(LuaScript.LEAVE, uid).text(id(leave.worker()));
+    } else if (request instanceof LedgerRequest.Cancel cancel) {
+      return new ScriptCall(LuaScript.CANCEL, uid).numbers(cancel.indexes());
     } else if (request instanceof LedgerRequest.Open open) {
       return new ScriptCall(LuaScript.OPEN, uid).text(open.uid()).blob(LedgerBlobs.of(open.spec()));
     } else if (request instanceof LedgerRequest.Recover recover) {

@@ -12,6 +12,11 @@ if mine and count > 0 then
   redis.call('SETRANGE', DONE, firstOf(chunk) / 8, done)
   addResult(results)
   put('doneCount', job.doneCount + count)
+  for index = firstOf(chunk), mayBeCancelling() and firstOf(chunk) + job.chunk - 1 or -1 do
+    if redis.call('GETBIT', DONE, digits(index)) == 1 then
+      forgetCancelling(digits(index))
+    end
+  end
 end
 for _, index in ipairs(texts()) do
   -- Even if the commit is refused, the item's handler may still be running, so its grant is listed until it is

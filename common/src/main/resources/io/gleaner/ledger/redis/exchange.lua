@@ -8,8 +8,8 @@
 --       time, 1 if the body follows, the body
 -- Returns: the time, 'exchanged', the commit outcomes, the claim outcomes, the view. Each outcome is an array of its
 --          name and its fields (see CommitOutcome and ClaimOutcome).
-local MAX_ITEMS = 2147483647 -- LedgerSpec.MAX_ITEMS
 local OUTRUN = 'another attempt was done first'
+local CANCELLED_ERROR = 'cancelled' -- DeadLetter.CANCELLED
 
 local worker = text()
 
@@ -19,9 +19,12 @@ local function failed(index, token, kind, result, attempt, jitter, errorTail, le
   local _, _, item, _, _, exitCode, _, millis, _, error = struct.unpack('>I4c0i8I4c0i4Bi4i8i8I4c0I4c0', result, 9)
   local before = historyOf(index)
   local failures = failuresAnd(before.failures, attempt, worker, exitCode, now, millis, error)
-  local counts = kind ~= 'IGNORED'
+  local cancelling = isCancelling(index)
+  local cancelled = cancelling and kind == 'CANCELLED'
+  -- An attempt that was stopped for a cancellation that has since been withdrawn does not count.
+  local counts = cancelled or kind ~= 'IGNORED' and kind ~= 'CANCELLED'
   local attempts = counts and mine.attempt or mine.attempt - 1
-  local forGood = kind == 'FAILED_FOR_GOOD' or kind == 'FAILED_THE_JOB'
+  local forGood = cancelled or kind == 'FAILED_FOR_GOOD' or kind == 'FAILED_THE_JOB'
   if backup and not forGood then
     put('retries', job.retries + 1)
     local left = goOn(index, lease, backup, mine == backup, counts, before, {releases = 0, error = error, failures = failures})
@@ -31,12 +34,12 @@ local function failed(index, token, kind, result, attempt, jitter, errorTail, le
     fail('FailurePolicy')
   end
   if forGood or attempts >= job.maxAttempts then
-    bury(index, packLetter(item, attempts, exitCode, error, errorTail, failures), result, before.failures)
+    bury(index, packLetter(item, attempts, exitCode, error, errorTail, failures), result, before.failures, cancelled)
     return {'committed'}
   end
   unlease(index)
   put('retries', job.retries + 1)
-  local wait = delayAfter(attempt, jitter)
+  local wait = cancelling and 0 or delayAfter(attempt, jitter)
   putHistory(index, before, {
     attempts = attempts, notBefore = now + wait, releases = 0, error = error, token = newest(token, before.token), failures = failures})
   return {'retryAfter', wait}
@@ -118,6 +121,7 @@ local function commit(index, token, kind, result, attempt, jitter, pause, errorT
   -- first write is one that needs memory.
   redis.call('SETBIT', DONE, index, 1)
   put('doneCount', job.doneCount + 1)
+  forgetCancelling(index)
   unlease(index)
   local before = historyOf(index)
   local failures = before.failures
@@ -176,8 +180,8 @@ local function claimBackup(index, lease, batch)
     loseOneOfTwo(index, lease, backup, true, backup.expiresAt)
   elseif backup and backup.worker == worker then
     return grant(BACKUPS, index, backup.token, backup.attempt, backup.batch)
-  elseif redis.call('HGET', BACKUPS, index) == 'wanted' and job.suspended == 0 and not settling()
-    and redis.call('HEXISTS', WORKERS, worker) == 1 then
+  elseif redis.call('HGET', BACKUPS, index) == 'wanted' and job.suspended == 0 and job.draining == 0
+    and not settling() and not isCancelling(index) and redis.call('HEXISTS', WORKERS, worker) == 1 then
     return batch and {'suspect'} or start(BACKUPS, index, lease.attempt + 1, false)
   end
   return nil
@@ -185,7 +189,7 @@ end
 
 -- Returns the claim outcome that says why nothing can be granted now, or nil if grants are possible.
 local function closed()
-  if job.suspended == 1 then
+  if job.suspended == 1 or job.draining == 1 then
     return {'suspended'}
   elseif settling() then
     return {'notYet', job.settlingUntil - now}
@@ -225,7 +229,7 @@ local function claimChunk(chunk)
   if refusing then
     return refusing
   end
-  if lease or historyOf(chunk).token ~= '0' or job.step > 0 then
+  if lease or historyOf(chunk).token ~= '0' or job.step > 0 or isCancelling(chunk) then
     endChunk(chunk, lease)
     return {'loose'}
   end
@@ -254,14 +258,16 @@ local function claimFree(index, batch, isolated, body)
     return {'held', wait}
   end
   local history = historyOf(index)
-  if history.attempts >= job.maxAttempts then
+  local cancelled = isCancelling(index)
+  if cancelled or history.attempts >= job.maxAttempts then
     if not body then
       return {'bodyWanted'}
     end
+    local error = cancelled and CANCELLED_ERROR or history.error
     bury(
       index,
-      packLetter(body, history.attempts, -1, history.error, '', history.failures),
-      packResult(index, body, history.attempts, worker, -1, history.error), history.failures)
+      packLetter(body, history.attempts, -1, error, '', history.failures),
+      packResult(index, body, history.attempts, worker, -1, error), history.failures, cancelled)
     return {'outOfAttempts'}
   end
   if now < history.notBefore then

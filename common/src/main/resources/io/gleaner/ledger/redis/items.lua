@@ -2,7 +2,23 @@
 -- in the scripts that need them, and reads no arguments.
 
 local LOST = 'lost with its worker'
+local MAX_ITEMS = 2147483647 -- LedgerSpec.MAX_ITEMS
 local RESULT_OVERHEAD = 64 -- ResultBlob.OVERHEAD
+
+local anyCancelling -- caches whether any item was waiting to be cancelled when the script first asked
+local function mayBeCancelling()
+  if anyCancelling == nil then
+    anyCancelling = redis.call('HLEN', CANCELLING) > 0
+  end
+  return anyCancelling
+end
+
+-- Forgets the request to cancel an item, if there is one.
+local function forgetCancelling(index)
+  if mayBeCancelling() then
+    redis.call('HDEL', CANCELLING, index)
+  end
+end
 
 -- Parses a stored lease. Returns nil if there is none, or if the value is one of the backup markers 'wanted' and
 -- 'spent'.
@@ -177,6 +193,22 @@ local function chunkOf(index)
   return '-' .. digits(math.floor(tonumber(index) / job.chunk) + 1)
 end
 
+-- Returns true if a user has cancelled the item, or an item of the chunk, and it is not a dead letter yet (model:
+-- Cancelling.isAsked).
+local function isCancelling(index)
+  if not mayBeCancelling() then
+    return false
+  elseif not isChunk(index) then
+    return redis.call('HEXISTS', CANCELLING, index) == 1
+  end
+  for item = firstOf(index), firstOf(index) + job.chunk - 1 do
+    if redis.call('HEXISTS', CANCELLING, digits(item)) == 1 then
+      return true
+    end
+  end
+  return false
+end
+
 -- Makes a chunk loose: it is never granted again, and its remaining items are handled individually.
 local function loosen(chunk)
   redis.call('SETBIT', LOOSE, -1 - chunk, 1)
@@ -257,9 +289,14 @@ local function packLetter(item, attempts, exitCode, error, errorTail, failures)
   return struct.pack('>I4c0i4i4I4c0I4c0', #item, item, attempts, exitCode, #error, error, #errorTail, errorTail) .. failures
 end
 
--- Makes the item a dead letter and adds its result. `earlier` holds the failed attempts before the final one.
-local function bury(index, letter, result, earlier)
+-- Makes the item a dead letter and adds its result. `earlier` holds the failed attempts before the final one, and
+-- `cancelled` is true if the item ends because a user has cancelled it.
+local function bury(index, letter, result, earlier, cancelled)
   redis.call('HSET', DEAD, index, letter)
+  if cancelled then
+    redis.call('HSET', CANCELLED, index, 1)
+  end
+  forgetCancelling(index)
   deadCount = nil
   unlease(index)
   redis.call('HDEL', HISTORIES, index)

@@ -68,9 +68,18 @@ end
 -- Suspends or resumes the Job. ARGV: 1 to suspend, 0 to resume.
 function requests.Suspend()
   local suspended = number()
-  if suspended ~= job.suspended then
-    put('suspended', suspended)
+  if suspended ~= job.suspended or job.draining == 1 then
+    putAll({suspended = suspended, draining = 0})
     changed = true
+  end
+end
+
+-- Stops granting items, and suspends the Job once those that run have ended.
+function requests.Drain()
+  if job.suspended == 0 and job.draining == 0 then
+    put('draining', 1)
+    changed = true
+    checkDrain()
   end
 end
 
@@ -119,7 +128,8 @@ function requests.Discard()
   end
 end
 
--- Moves dead letters to the items to republish, and reopens the Job if it has ended (model: Retrying).
+-- Moves dead letters to the items to republish, and reopens the Job if it has ended (model: Retrying). The
+-- cancellation of an item that is not a dead letter yet is withdrawn.
 -- ARGV: the number of indexes (0 for all dead letters), the indexes.
 -- Returns 'retrying', the indexes moved and 1 if the Job was reopened; or 'busy' and the number of live workers.
 function requests.Retry()
@@ -133,14 +143,17 @@ function requests.Retry()
   end
   local asked = texts()
   if #asked == 0 then
+    redis.call('DEL', CANCELLING)
     asked = redis.call('HKEYS', DEAD)
     table.sort(asked, function(a, b) return tonumber(a) < tonumber(b) end)
   end
   local moved = {}
   for _, index in ipairs(asked) do
+    forgetCancelling(index)
     local letter = redis.call('HGET', DEAD, index)
     if letter then
       redis.call('HDEL', DEAD, index)
+      redis.call('HDEL', CANCELLED, index)
       redis.call('HSET', REPUBLISH, index, (struct.unpack('>I4c0', letter)))
       -- Record the Job's latest token, so that a holder of an older grant cannot regain the item after a Redis restart.
       putHistory(index, NO_HISTORY, {token = digits(job.lastToken)})

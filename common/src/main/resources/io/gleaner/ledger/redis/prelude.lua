@@ -22,7 +22,9 @@
 --                 item that found it; and "by finder" -> "first count left", the range of indexes that the finder found
 --                 and how many of them are not done
 --   14 heads      list: the first eight bytes of each value in results
---   15 streams, 16 pieces  belong to streams.lua, and are listed here so that they are deleted with the Job
+--   15 cancelling hash: index -> 1 for each item that a user has cancelled and that is not a dead letter yet
+--   16 cancelled  hash: index -> 1 for each dead letter that is one because it was cancelled
+--   17 streams, 18 pieces  belong to streams.lua, and are listed here so that they are deleted with the Job
 -- ARGV  1 is the uid of the Job that the caller means, or empty if the caller does not know it yet. The other arguments
 --       belong to each script, which reads them in order with text() and number().
 -- Returns: an array of the time in microseconds, the kind of reply, and the reply's fields. The time is that of Redis,
@@ -32,7 +34,7 @@
 -- Tokens and times stay below 2^53, so Lua's numbers hold them exactly. Indexes and tokens are kept as the decimal text
 -- in which they arrived, except where something is computed from them.
 local JOB, DONE, LEASES, HISTORIES, DEAD, REPUBLISH, WORKERS, GRANTS, RESULTS, TOMBSTONE, BACKUPS, LOOSE, FOUND,
-  RESULT_HEADS = unpack(KEYS)
+  RESULT_HEADS, CANCELLING, CANCELLED = unpack(KEYS)
 local UID = ARGV[1]
 
 local clock = redis.call('TIME')
@@ -47,13 +49,14 @@ local FIELDS = {
   'generation', 'epoch', 'leaseMillis', 'maxAttempts', 'initialDelay', 'maxDelay', 'maxFailed', 'tolerateFailed',
   'deadline', 'maxResultBytes', 'speculate', 'chunk', 'step', 'openedAt', 'mark', 'total', 'suspended', 'lastToken',
   'settlingUntil', 'lastStart', 'nextTurn', 'pausedUntil', 'leaderToken', 'leaderUntil', 'doneCount', 'resultsFrom',
-  'resultsAdded', 'resultValues', 'resultBytes', 'retries', 'clockAhead', 'clock', 'told'}
+  'resultsAdded', 'resultValues', 'resultBytes', 'retries', 'clockAhead', 'clock', 'told', 'draining'}
 
 local job = {}
 local values = redis.call('HMGET', JOB, unpack(FIELDS))
 for i, field in ipairs(FIELDS) do
   job[field] = i > TEXTS and tonumber(values[i]) or values[i]
 end
+job.draining = job.draining or 0 -- Jobs of earlier releases lack this field
 if job.uid and job.layout ~= LAYOUT then
   return redis.error_reply('OTHERVERSION the Job was opened by another version of Gleaner')
 end
@@ -158,10 +161,9 @@ local function live(worker)
   return seen and now < tonumber(seen) + job.leaseMillis
 end
 
--- Returns true if the Job has ended, is not settling, and no live worker has a grant. Only one grant of each worker is
--- read.
-local function quiescent()
-  if not ended() or settling() then
+-- Returns true if the Job is not settling and no live worker has a grant. Only one grant of each worker is read.
+local function nothingRuns()
+  if settling() then
     return false
   end
   local from = '-'
@@ -178,9 +180,22 @@ local function quiescent()
   end
 end
 
+local function quiescent()
+  return ended() and nothingRuns()
+end
+
+-- Suspends a draining Job once nothing runs. A Job that ends first is not suspended (model: LedgerDraft.checkDrain).
+local function checkDrain()
+  if job.draining == 1 and (ended() or nothingRuns()) then
+    putAll({draining = 0, suspended = ended() and 0 or 1})
+    changed = true
+  end
+end
+
 -- Returns the Job's state in the order of JobView's components.
 local function view()
-  return {job.phase, job.reason, quiescent() and 1 or 0, job.suspended, job.epoch}
+  checkDrain()
+  return {job.phase, job.reason, quiescent() and 1 or 0, job.suspended, job.epoch, job.draining}
 end
 
 local function fail(reason)
@@ -207,7 +222,8 @@ local function endIfOver()
     return
   end
   local failed = dead()
-  if job.maxFailed >= 0 and failed > job.maxFailed then
+  -- Cancelling an item must not stop the others, so cancelled items count only towards the verdict at the end.
+  if job.maxFailed >= 0 and failed > job.maxFailed and failed - redis.call('HLEN', CANCELLED) > job.maxFailed then
     fail('MaxFailedItemsExceeded')
   elseif job.total >= 0 and job.doneCount + failed == job.total then
     -- doneCount is only a cache, so check it against the bitmap before ending the Job.
@@ -303,6 +319,7 @@ local function refusal(leader, mayNotKnow)
   end
   keepTime()
   checkDeadline()
+  checkDrain()
   if leader ~= 0 and leader ~= job.leaderToken then
     return notLeader()
   end

@@ -7,7 +7,8 @@ local FREE_RELEASES = 2 -- after this many consecutive releases of an item, each
 
 local STOPPED = 'stopped again and again before it could finish'
 local worker = text()
-local started = text() == '1'
+-- An attempt that the Job's end has stopped never counts, so that the item starts afresh if the Job is reopened.
+local started = text() == '1' and not ended()
 for _ = 1, number() do
   local index, token = text(), text()
   giveBack(worker, index, token)
@@ -21,23 +22,21 @@ for _ = 1, number() do
     if mine.worker ~= worker then
       giveBack(mine.worker, index, token)
     end
-    if not ended() then
-      local before = historyOf(index)
-      local releases = before.releases + (started and 1 or 0)
-      local counts = started and releases > FREE_RELEASES
-      local given = {attempts = counts and lease.attempt or nil, releases = releases, token = newest(lease.token, before.token)}
-      if backup then
-        goOn(index, lease, backup, second, counts, before, given)
-      else
-        if counts then
-          -- The item itself may be what stops its workers, by sending them SIGTERM.
-          given.attempts, given.suspicion = blame(before, mine)
-          given.error = before.error == '' and STOPPED or before.error
-        end
-        unlease(index)
-        putHistory(index, before, given)
-        freed[#freed + 1] = index
+    local before = historyOf(index)
+    local releases = before.releases + (started and 1 or 0)
+    local counts = started and releases > FREE_RELEASES
+    local given = {attempts = counts and lease.attempt or nil, releases = releases, token = newest(lease.token, before.token)}
+    if backup then
+      goOn(index, lease, backup, second, counts, before, given)
+    else
+      if counts then
+        -- The item itself may be what stops its workers, by sending them SIGTERM.
+        given.attempts, given.suspicion = blame(before, mine)
+        given.error = before.error == '' and STOPPED or before.error
       end
+      unlease(index)
+      putHistory(index, before, given)
+      freed[#freed + 1] = index
     end
   end
 end

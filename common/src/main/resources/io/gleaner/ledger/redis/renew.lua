@@ -4,7 +4,8 @@
 -- ARGV  uid; worker; its description (see LedgerBlobs); 1 if it holds no grants besides the listed ones; the latest
 --       epoch that it knows; the number of grants, and for each: index, token, attempt, 1 if in a batch, 1 if the lease
 --       is still valid by the worker's clock
--- Returns: the time, 'renewed', an array with 1 for each grant that is still held and 0 for each that is not, the view
+-- Returns: the time, 'renewed', an array with 1 for each grant that is still held and 0 for each that is not, the
+--          indexes of the held items and chunks that are to be cancelled, the view
 local worker, description = text(), text()
 local complete = text() == '1'
 local epoch = number()
@@ -39,7 +40,7 @@ local function extend(index, token, attempt, batch, live)
 end
 
 seen(worker, description)
-local answers, listed = {}, {}
+local answers, listed, cancelling = {}, {}, {}
 for i = 1, number() do
   local index, token, attempt, batch, live = text(), text(), number(), text() == '1', text() == '1'
   local member = worker .. ' ' .. index .. ' ' .. token
@@ -47,6 +48,9 @@ for i = 1, number() do
   redis.call('ZADD', GRANTS, 0, member)
   listed[member] = true
   answers[i] = extend(index, token, attempt, batch, live)
+  if answers[i] == 1 and isCancelling(index) then
+    cancelling[#cancelling + 1] = tonumber(index)
+  end
 end
 if complete then
   local own = redis.call('ZRANGEBYLEX', GRANTS, '[' .. worker .. ' ', '(' .. worker .. '!')
@@ -57,4 +61,4 @@ if complete then
     end
   end
 end
-return reply('renewed', answers, view())
+return reply('renewed', answers, cancelling, view())

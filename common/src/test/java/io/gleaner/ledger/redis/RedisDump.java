@@ -54,6 +54,9 @@ final class RedisDump {
     state.reason = text("reason");
     state.told = number("told");
     state.suspended = number("suspended") == 1;
+    state.draining = number("draining") == 1;
+    state.cancelling = TreePSet.from(byIndex("cancelling", Bytes::wrap).keySet());
+    state.cancelled = TreePSet.from(byIndex("cancelled", Bytes::wrap).keySet());
     state.clockAhead = number("clockAhead");
     state.clock = number("clock");
     state.lastToken = number("lastToken");

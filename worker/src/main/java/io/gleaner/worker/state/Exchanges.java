@@ -91,12 +91,13 @@ final class Exchanges {
 
   /**
    * Returns the waiting items in the order in which to claim them: isolated, then suspect, then the
-   * rest. Until the rate limit gives this worker its next turn, only items that already have an
-   * outcome are returned, since they need no new start.
+   * rest. While the Job drains, and until the rate limit gives this worker its next turn, only
+   * items that already have an outcome are returned, since they need no new start.
    */
   private static List<InFlightItem> inClaimOrder(WorkerDraft draft) {
     List<InFlightItem> waiting = new ArrayList<>(draft.items.inStep(Step.WAITING));
-    waiting.removeIf(item -> item.outcome == null && !draft.due(draft.state.turnAt));
+    waiting.removeIf(
+        item -> item.outcome == null && (draft.draining() || !draft.due(draft.state.turnAt)));
     waiting.sort(Comparator.comparing(item -> item.isolated ? 0 : item.suspect ? 1 : 2));
     return waiting;
   }

@@ -37,12 +37,13 @@ final class InFlightItem implements Cloneable {
 
   /**
    * The reason why an item's handler was asked to stop: not at all (NO), its lease is running out
-   * (LEASE), or the worker is shutting down (LEAVING).
+   * (LEASE), the worker is shutting down (LEAVING), or a user has cancelled the item (CANCELLED).
    */
   enum Stop {
     NO,
     LEASE,
-    LEAVING
+    LEAVING,
+    CANCELLED
   }
 
   final WorkItem work;

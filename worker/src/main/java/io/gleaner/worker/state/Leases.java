@@ -107,7 +107,8 @@ final class Leases {
         stop(draft, item, Stop.LEASE, true);
       }
     }
-    if (listedReturnedGrant && draft.ended()) {
+    reply.cancelling().forEach(index -> Cancellation.stop(draft, request, index));
+    if (listedReturnedGrant && (draft.ended() || draft.draining())) {
       // The heartbeat listed a grant that the previous request had returned, so the ledger has
       // recorded it again. No worker can exit until another heartbeat corrects that, so send one
       // now.

@@ -76,11 +76,14 @@ final class Shutdown {
 
   /**
    * Prepares a finished handler's outcome for the next commit. If the Job has ended, or the handler
-   * failed after it was asked to stop, the item is released instead.
+   * failed after it was asked to stop, the item is released instead. A cancelled item is committed
+   * as such, however its handler ended.
    */
   static void handlerEnded(WorkerDraft draft, InFlightItem item, AttemptOutcome outcome) {
     boolean stopped = item.stop != Stop.NO && outcome.kind() != AttemptOutcome.Kind.DONE;
-    if (draft.ended() || stopped) {
+    if (item.stop == Stop.CANCELLED && !draft.ended()) {
+      draft.items.put(item.ended(outcome.cancelled()));
+    } else if (draft.ended() || stopped) {
       release(draft, item, true);
     } else {
       draft.items.put(item.ended(applyExitCodeRules(draft, outcome)));

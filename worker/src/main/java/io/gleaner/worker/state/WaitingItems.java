@@ -1,5 +1,6 @@
 package io.gleaner.worker.state;
 
+import io.gleaner.item.Chunk;
 import io.gleaner.worker.state.InFlightItem.Step;
 
 /**
@@ -23,6 +24,21 @@ final class WaitingItems {
     draft.items.inStep(Step.PARKED).stream()
         .filter(InFlightItem::awaitsSeal)
         .forEach(item -> draft.items.put(item.unparked()));
+  }
+
+  /** Starts no more prefetched items, and no more items of a chunk, while the Job drains. */
+  static void holdBackWhileDraining(WorkerDraft draft) {
+    if (!draft.draining() || !draft.working()) {
+      return;
+    }
+    if (draft.items.count(Step.RUNNING) > draft.settings.slots()) {
+      draft.effect(new WorkerEffect.WithdrawHandlers());
+    }
+    for (InFlightItem item : draft.items.inStep(Step.RUNNING)) {
+      if (Chunk.is(item.index())) {
+        Unpacking.split(draft, item);
+      }
+    }
   }
 
   static void freed(WorkerDraft draft, long index) {

@@ -166,6 +166,11 @@ final class WorkerDraft {
     return state.view != null && state.view.phase().terminal();
   }
 
+  /** Returns true if the Job starts no more items, and lets the running ones finish. */
+  boolean draining() {
+    return state.view != null && state.view.draining();
+  }
+
   boolean stopping() {
     return state.stopBy != WorkerState.NEVER;
   }

@@ -51,6 +51,8 @@ public record WorkerMachine(WorkerSettings settings) {
     WaitingItems.wakeParked(draft);
     Acknowledgements.detectSlowBarrier(draft);
     Shutdown.windDown(draft);
+    Cancellation.killAfterGrace(draft);
+    WaitingItems.holdBackWhileDraining(draft);
     WaitingItems.withdrawStalled(draft);
     Unpacking.splitSlow(draft);
     Shutdown.sendReleases(draft);

@@ -29,7 +29,8 @@ final class Attempts {
       Claim claim = exchange.claims().get(i);
       if (exchanged.claims().get(i) instanceof ClaimOutcome.Granted granted) {
         granted(model, world, claim, granted.token());
-      } else if (exchanged.claims().get(i) instanceof ClaimOutcome.BodyWanted) {
+      } else if (exchanged.claims().get(i) instanceof ClaimOutcome.BodyWanted
+          && !world.ledger.cancelling.contains(claim.index())) {
         outOfAttempts(model, world, claim.index());
       }
     }

@@ -58,6 +58,7 @@ final class EventPrint {
       print.view(exchanged.view());
     } else if (reply instanceof LedgerReply.Renewed renewed) {
       print.add(renewed.held().hashCode());
+      renewed.cancelling().forEach(print::item);
       print.view(renewed.view());
     } else if (reply instanceof LedgerReply.Released released) {
       print.view(released.view());

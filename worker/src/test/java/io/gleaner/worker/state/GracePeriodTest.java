@@ -2,6 +2,8 @@ package io.gleaner.worker.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -41,6 +43,29 @@ class GracePeriodTest extends MachineCase {
   }
 
   @Test
+  void aCancelledHandlerGetsTheWholeGracePeriod() {
+    long terminatedAt = now;
+    cancel();
+    assertThat(timeOfKill(Optional.of(ACTIVE))).isEqualTo(terminatedAt + GRACE);
+  }
+
+  @Test
+  void aCancelledHandlerThatExitsWithZeroIsNotDone() {
+    cancel();
+    step(ended(0, 7, 1));
+    assertThat(exchange().commits().get(0).outcome().kind())
+        .isEqualTo(AttemptOutcome.Kind.CANCELLED);
+  }
+
+  private void cancel() {
+    step(new WorkerEvent.JobChanged());
+    answer(
+        only(LedgerRequest.Renew.class),
+        new LedgerReply.Renewed(List.of(true), List.of(0L), ACTIVE));
+    assertThat(effects()).contains(new WorkerEffect.StopHandler(new Grant(0, 7), false));
+  }
+
+  @Test
   void withoutHeartbeatsTheHandlerIsKilledBeforeItsLeaseExpires() {
     step(new WorkerEvent.StopAsked(0));
 
@@ -66,7 +91,7 @@ class GracePeriodTest extends MachineCase {
       assertThat(now).as("the time without a kill").isLessThan(2 * GRACE);
       Optional<LedgerRequest.Renew> heartbeat = sent(LedgerRequest.Renew.class).findFirst();
       if (heartbeat.isPresent() && view.isPresent()) {
-        LedgerReply renewed = new LedgerReply.Renewed(List.of(true), view.get());
+        LedgerReply renewed = new LedgerReply.Renewed(List.of(true), List.of(), view.get());
         step(new WorkerEvent.Answered(heartbeat.get(), renewed, now));
       } else {
         now = wakeAt();

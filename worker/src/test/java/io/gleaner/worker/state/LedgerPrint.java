@@ -25,6 +25,7 @@ final class LedgerPrint extends Print {
     add(state.mark);
     add(state.generation);
     add(state.suspended);
+    add(state.draining);
     LedgerState.Tombstone tombstone = state.tombstone;
     add(tombstone == null ? 0 : 1 + tombstone.verdict().phase().ordinal());
     if (state.present() && state.spec.activeDeadlineMillis() >= 0) {
@@ -47,6 +48,7 @@ final class LedgerPrint extends Print {
         time(history.notBefore());
         token(history.token());
       }
+      add(state.cancelling.contains((long) index));
       add(state.republish.containsKey((long) index));
       add(state.loose.contains((long) index));
       Backup backup = state.backups.get((long) index);

@@ -131,6 +131,7 @@ final class Model {
         && request instanceof LedgerRequest.Exchange exchange) {
       ProtocolInvariants.commits(world, before, exchange, exchanged);
       ProtocolInvariants.inTime(this, world, exchanged);
+      ProtocolInvariants.startsNothingUnwanted(this, world, before, exchange, exchanged);
       Attempts.exchanged(this, world, exchange, exchanged);
       Backups.exchanged(world, before, exchange, exchanged);
     } else if (applied.reply() instanceof LedgerReply.Exchanged exchanged
@@ -148,6 +149,7 @@ final class Model {
         happen(world, w, new WorkerEvent.Straggler(sought.index()));
       }
     }
+    ProtocolInvariants.drained(world, before, request);
     Backups.supersede(this, world);
     return applied.reply();
   }

@@ -48,6 +48,10 @@ enum ModelFault {
   DELETE,
   /** Somebody suspends the Job. */
   SUSPEND,
+  /** Somebody suspends the Job once its running items have ended. */
+  DRAIN,
+  /** Somebody cancels an item. */
+  CANCEL,
   /** Somebody resumes it. */
   RESUME
 }

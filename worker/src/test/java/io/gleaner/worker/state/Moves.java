@@ -225,7 +225,8 @@ final class Moves {
     if (ledger.leader.token() != 0 && from.now < ledger.leader.until()) {
       fault(ModelFault.LEAD_LOST, () -> "the lead ends early", EarlyExpiry::ofTheLead);
     }
-    boolean worthIt = !ledger.dead.isEmpty() || ledger.phase == Phase.FAILED;
+    boolean worthIt =
+        !ledger.dead.isEmpty() || !ledger.cancelling.isEmpty() || ledger.phase == Phase.FAILED;
     if (worthIt && !retries) {
       fault(
           ModelFault.RETRY,
@@ -248,7 +249,22 @@ final class Moves {
           () -> "somebody suspends",
           world -> model.ask(world, "u", new LedgerRequest.Suspend(0, true)));
     }
-    if (ledger.suspended) {
+    if (ledger.present() && !ledger.suspended && !ledger.draining && !ledger.phase.terminal()) {
+      fault(
+          ModelFault.DRAIN,
+          () -> "somebody drains the Job",
+          world -> model.ask(world, "u", new LedgerRequest.Drain(0)));
+    }
+    for (long index = 0; index < Math.max(ledger.mark, ledger.total); index++) {
+      LedgerRequest cancel = new LedgerRequest.Cancel(List.of(index));
+      if (!ledger.phase.terminal() && !ledger.terminal(index)) {
+        fault(
+            ModelFault.CANCEL,
+            () -> "somebody sends " + cancel,
+            world -> model.ask(world, "u", cancel));
+      }
+    }
+    if (ledger.suspended || ledger.draining) {
       fault(
           ModelFault.RESUME,
           () -> "somebody resumes",

@@ -65,6 +65,7 @@ class Print {
       add(view.phase().ordinal());
       add(view.quiescent());
       add(view.suspended());
+      add(view.draining());
       epoch(view.epoch());
     }
   }

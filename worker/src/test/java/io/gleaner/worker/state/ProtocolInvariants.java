@@ -37,7 +37,40 @@ final class ProtocolInvariants {
   /** Nor is this: a poison item does not eat its neighbours' attempts, and has its own counted. */
   static final String ATTEMPTS = "Attempts";
 
+  /** A cancelled item does not start, and draining starts nothing and interrupts nothing. */
+  static final String CONTROL = "Control";
+
   private ProtocolInvariants() {}
+
+  /** No new grant is made for a cancelled item, or while the Job drains. */
+  static void startsNothingUnwanted(
+      Model model,
+      World world,
+      LedgerState before,
+      LedgerRequest.Exchange exchange,
+      LedgerReply.Exchanged exchanged) {
+    for (int i = 0; i < exchange.claims().size(); i++) {
+      if (exchanged.claims().get(i) instanceof ClaimOutcome.Granted granted
+          && granted.token() > before.lastToken) {
+        long index = exchange.claims().get(i).index();
+        if (before.draining || model.items(index).stream().anyMatch(before.cancelling::contains)) {
+          world.violated(CONTROL + ": item " + index + " was granted against the user's request");
+        }
+      }
+    }
+  }
+
+  /** When a drain suspends the Job, no worker that is in contact with the ledger runs a handler. */
+  static void drained(World world, LedgerState before, LedgerRequest request) {
+    if (before.suspended || !world.ledger.suspended || request instanceof LedgerRequest.Suspend) {
+      return;
+    }
+    for (ModelWorker worker : world.workers) {
+      if (worker.running() && !worker.handlers().isEmpty()) {
+        world.violated(CONTROL + ": the drain ended while " + worker.id() + " ran a handler");
+      }
+    }
+  }
 
   static void commits(
       World world,

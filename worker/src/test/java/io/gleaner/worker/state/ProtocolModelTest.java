@@ -1,7 +1,9 @@
 package io.gleaner.worker.state;
 
+import static io.gleaner.worker.state.ModelFault.CANCEL;
 import static io.gleaner.worker.state.ModelFault.CRASH;
 import static io.gleaner.worker.state.ModelFault.CUT;
+import static io.gleaner.worker.state.ModelFault.DRAIN;
 import static io.gleaner.worker.state.ModelFault.EARLY_EXPIRY;
 import static io.gleaner.worker.state.ModelFault.FAILURE;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
@@ -55,6 +57,19 @@ class ProtocolModelTest {
         Setup.of(1, FREEZE, FAILURE).deadline(12),
         Setup.of(1, ROLLBACK, CRASH).deadline(12),
         Setup.of(1, SUSPEND, RESUME, CRASH).deadline(12).relaunching(),
+        // An item is cancelled while it waits, runs, is retried, is in a batch or chunk, or was
+        // found.
+        Setup.of(1, CANCEL, FAILURE, CRASH).attempts(2),
+        Setup.of(1, CANCEL, ROLLBACK).workers(1),
+        Setup.of(1, CANCEL, RETRY, CUT).workers(1).relaunching(),
+        Setup.of(2, CANCEL).workers(1).ahead(1),
+        Setup.of(2, CANCEL, REDELIVERY).workers(1).inChunksOf(2),
+        Setup.of(1, CANCEL).finding(1),
+        // Running items finish before the Job is suspended.
+        Setup.of(2, DRAIN, RESUME).workers(1).ahead(1).relaunching(),
+        Setup.of(2, DRAIN, RESUME).workers(1).inChunksOf(2).relaunching(),
+        Setup.of(1, DRAIN, RESUME, CRASH).relaunching(),
+        Setup.of(1, DRAIN, RESUME, ROLLBACK).workers(1).relaunching(),
         // Batches: a crash in the middle of one, what was not started.
         Setup.of(2, CRASH).ahead(1).attempts(1),
         Setup.of(2, STOP, REDELIVERY).workers(1).ahead(1),

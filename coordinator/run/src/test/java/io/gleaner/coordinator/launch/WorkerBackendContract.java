@@ -203,7 +203,8 @@ public abstract class WorkerBackendContract {
         0,
         "run",
         0,
-        List.of());
+        List.of(),
+        0);
   }
 
   private record Report(String worker, WorkerEnd end) {}

@@ -153,7 +153,8 @@ class JobOverviewTest {
                     new WorkerInfo(
                         "w", "h", 1, "running", done, 2, 2, Collections.emptySortedMap()),
                     0,
-                    NOW)));
+                    NOW)),
+            0);
     return JobOverview.of(
         job, OptionalLong.empty(), leasedItems, FailedItems.NONE, OptionalDouble.of(0), history);
   }

@@ -152,6 +152,7 @@ class JobMetricsTest {
         0,
         "run",
         now,
-        List.of(worker));
+        List.of(worker),
+        0);
   }
 }

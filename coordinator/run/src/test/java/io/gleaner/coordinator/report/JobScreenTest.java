@@ -106,7 +106,8 @@ class JobScreenTest {
             0,
             "run",
             60_000,
-            workers);
+            workers,
+            0);
     FailedItem failed = new FailedItem(7, "x", 1, 1, "exited with 1", "a\nno such file\n", 0);
     return JobOverview.of(
         job,

@@ -293,7 +293,8 @@ class ProgressTest {
         pausedMillis,
         "",
         0,
-        List.of(new RegisteredWorker(worker, 0, 0)));
+        List.of(new RegisteredWorker(worker, 0, 0)),
+        0);
   }
 
   private static void update(Progress progress, JobSummary job) {

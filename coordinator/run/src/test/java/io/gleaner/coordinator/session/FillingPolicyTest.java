@@ -132,7 +132,8 @@ class FillingPolicyTest {
           0,
           "filler",
           now,
-          workers);
+          workers,
+          0);
     }
 
     private static RegisteredWorker worker(int running, long seenAt) {

@@ -54,7 +54,8 @@ class KubernetesWorkerPoolTest {
           0,
           "run",
           0,
-          List.of());
+          List.of(),
+          0);
 
   @TempDir private Path folder;
   private final Heard heard = new Heard();

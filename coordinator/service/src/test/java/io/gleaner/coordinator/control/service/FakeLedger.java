@@ -46,8 +46,8 @@ final class FakeLedger implements RecordedWorkerPool.AppliedLedger, ExcusedDeath
     JobView view = new JobView(phase, reason, phase.terminal(), suspended, 1);
     LedgerSpec spec = Specs.of("{}");
     return new JobSummary(
-        "q", "u", 1, spec, view, false, 0, 10, 10, done, failed, 0, 0, 0, 0, 0, 0, "", 0,
-        List.of());
+        "q", "u", 1, spec, view, false, 0, 10, 10, done, failed, 0, 0, 0, 0, 0, 0, "", 0, List.of(),
+        0);
   }
 
   @Override

@@ -1,0 +1,61 @@
+package io.gleaner.ledger;
+
+import io.gleaner.item.Chunk;
+import java.util.List;
+
+/** Cancels single items: marks them, so that a worker makes them dead letters. */
+final class Cancelling {
+  private Cancelling() {}
+
+  static LedgerReply cancel(LedgerDraft draft, LedgerRequest.Cancel cancel) {
+    List<ItemState> states = cancel.indexes().stream().map(index -> stateOf(draft, index)).toList();
+    if (!draft.state.phase.terminal() && !states.contains(ItemState.UNKNOWN)) {
+      List<Long> unfinished =
+          cancel.indexes().stream().filter(index -> !draft.terminal(index)).toList();
+      draft.state.cancelling = draft.state.cancelling.plusAll(unfinished);
+    }
+    return new LedgerReply.Cancelling(states, draft.view());
+  }
+
+  private static ItemState stateOf(LedgerDraft draft, long index) {
+    LedgerState state = draft.state;
+    if (state.dead.containsKey(index)) {
+      return state.cancelled.contains(index) ? ItemState.CANCELLED : ItemState.FAILED;
+    } else if (index < 0 || index >= LedgerSpec.MAX_ITEMS) {
+      return ItemState.UNKNOWN;
+    } else if (state.done.contains(index)) {
+      return ItemState.DONE;
+    }
+    Lease lease = state.leases.get(index);
+    if (lease == null && state.spec.chunk() > 0) {
+      lease = state.leases.get(Chunk.of(index, state.spec.chunk()));
+    }
+    if (lease != null && draft.now < lease.expiresAt()) {
+      return ItemState.RUNNING;
+    }
+    boolean known = index < Math.max(state.mark, state.total) || state.histories.containsKey(index);
+    return known ? ItemState.WAITING : ItemState.UNKNOWN;
+  }
+
+  /** Returns true if the item, or an item of the chunk, is marked as cancelled. */
+  static boolean isAsked(LedgerDraft draft, long index) {
+    if (!Chunk.is(index)) {
+      return draft.state.cancelling.contains(index);
+    }
+    int size = draft.state.spec.chunk();
+    long first = Chunk.first(index, size);
+    return !draft.state.cancelling.subSet(first, first + size).isEmpty();
+  }
+
+  /** Records why an item is about to become a dead letter. */
+  static void noteIf(boolean cancelled, LedgerDraft draft, long index) {
+    if (cancelled) {
+      draft.state.cancelled = draft.state.cancelled.plus(index);
+    }
+  }
+
+  /** Removes the mark of an item that has ended. */
+  static void forget(LedgerDraft draft, long index) {
+    draft.state.cancelling = draft.state.cancelling.minus(index);
+  }
+}
