@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -168,6 +169,8 @@ public class HandlerOptions {
               + " usually '{}'.")
   private @Nullable String whenNewer;
 
+  @Mixin private final ResourceOptions resources = new ResourceOptions();
+
   @Parameters(
       paramLabel = "COMMAND",
       arity = "0..*",
@@ -261,7 +264,8 @@ public class HandlerOptions {
         output == null ? null : new OutputSettings(output, whenNewer, columns, false),
         style(),
         Set.copyOf(keys),
-        linger);
+        linger,
+        resources.setup());
   }
 
   /**

@@ -5,11 +5,15 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.CommandStyle;
 import io.gleaner.item.CommandWords;
+import io.gleaner.resources.Capacity;
+import io.gleaner.resources.ItemResources;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys column names that some items are known to have; an item fails if it lacks one that
  *     the command uses
  * @param linger how long background processes may keep running after the command has exited
+ * @param setup the resources and environment variables of each item
  */
 public record HandlerSettings(
     int concurrency,
@@ -45,7 +50,8 @@ public record HandlerSettings(
     @Nullable OutputSettings output,
     CommandStyle style,
     Set<String> keys,
-    Duration linger) {
+    Duration linger,
+    ItemSetup setup) {
   /**
    * The {@link #handler} value for a stream handler: a command that is started once per slot and
    * then receives one item after another.
@@ -91,6 +97,38 @@ public record HandlerSettings(
         LINGER);
   }
 
+  /** Creates the settings for a handler whose items need no resources or variables. */
+  public HandlerSettings(
+      int concurrency,
+      boolean stdin,
+      boolean columns,
+      @Nullable Duration itemTimeout,
+      Duration grace,
+      Duration drain,
+      long maxResult,
+      @Nullable String classpath,
+      @Nullable String handler,
+      @Nullable OutputSettings output,
+      CommandStyle style,
+      Set<String> keys,
+      Duration linger) {
+    this(
+        concurrency,
+        stdin,
+        columns,
+        itemTimeout,
+        grace,
+        drain,
+        maxResult,
+        classpath,
+        handler,
+        output,
+        style,
+        keys,
+        linger,
+        ItemSetup.NONE);
+  }
+
   /**
    * Reports each setting that is invalid for this command, with a phrase that completes a sentence
    * about it.
@@ -108,6 +146,7 @@ public record HandlerSettings(
     if (classpath != null && !command.isEmpty()) {
       problems.accept(Setting.CLASSPATH, "names a Java handler: give that or a command, not both.");
     }
+    setup.check(classpath != null, problems);
     boolean longRunning = classpath != null || handler != null;
     String forEach = "is for a command that is started for each item: a stream or Java handler ";
     if (longRunning && stdin) {
@@ -173,12 +212,49 @@ public record HandlerSettings(
 
   /** Returns a copy that runs a different number of items at once. */
   public HandlerSettings withConcurrency(int items) {
-    return with(items, output, keys);
+    return with(items, output, keys, setup.fitting(false));
+  }
+
+  /**
+   * Returns a copy with which each worker runs as many items at once as fit on its own machine, or
+   * one per processor if the items' needs are not stated.
+   */
+  public HandlerSettings withAsManyAsFit() {
+    return withSetup(setup.fitting(true));
+  }
+
+  /** Returns a copy with other resources and environment variables for each item. */
+  public HandlerSettings withSetup(ItemSetup other) {
+    return with(concurrency, output, keys, other);
+  }
+
+  /** Returns the CPUs, memory and GPUs that each item needs. */
+  public ItemResources resources() {
+    return setup.resources();
+  }
+
+  /**
+   * Returns a copy whose concurrency fits into the CPUs, memory and GPUs of this process. Throws a
+   * configuration error if not even one item fits.
+   */
+  public HandlerSettings fittedToThisMachine(Map<String, String> env, Consumer<String> warning) {
+    if (!setup.asManyAsFit() && !resources().isStated()) {
+      return this;
+    }
+    Capacity capacity = Capacity.of(resources(), env);
+    if (!setup.asManyAsFit()) {
+      return withConcurrency(capacity.fit(concurrency, warning));
+    }
+    int slots = capacity.defaultSlots(MAX_CONCURRENCY);
+    while (slots > 1 && !fitsInOneWorker(slots)) {
+      slots--;
+    }
+    return withConcurrency(slots);
   }
 
   /** Returns a copy with the column names that some items are known to have. */
   public HandlerSettings withKeys(Set<String> known) {
-    return with(concurrency, output, known);
+    return with(concurrency, output, known, setup);
   }
 
   /** Returns the column names that braces in a command, its folder and its files could mean. */
@@ -198,10 +274,11 @@ public record HandlerSettings(
    * that.
    */
   public HandlerSettings sendingOutput() {
-    return with(concurrency, output == null ? null : output.asSent(), keys);
+    return with(concurrency, output == null ? null : output.asSent(), keys, setup);
   }
 
-  private HandlerSettings with(int items, @Nullable OutputSettings files, Set<String> known) {
+  private HandlerSettings with(
+      int items, @Nullable OutputSettings files, Set<String> known, ItemSetup itemSetup) {
     return new HandlerSettings(
         items,
         stdin,
@@ -215,7 +292,8 @@ public record HandlerSettings(
         files,
         style,
         known,
-        linger);
+        linger,
+        itemSetup);
   }
 
   /**
@@ -246,6 +324,7 @@ public record HandlerSettings(
             options,
             output == null ? Stream.<String>empty() : output.workerOptions(),
             style.workerOptions().stream(),
+            setup.workerOptions(),
             keys.stream().sorted().map(key -> "--known-key=" + key))
         .flatMap(some -> some)
         .filter(option -> !option.isEmpty())

@@ -70,7 +70,9 @@ public final class IneffectiveOptions {
     warn("--resume-failed", dryRun, "with --dry-run, which prints all items");
     warn(
         "--env",
-        value("--on").equals("kubernetes"),
+        value("--on").equals("kubernetes")
+            && parsed.matchedOptionValue("--env", List.<String>of()).stream()
+                .anyMatch(variable -> !variable.contains("=")),
         "with --on kubernetes: pods do not get this shell's variables");
     warn(
         "--tmpdir",

@@ -160,7 +160,13 @@ final class WorkerCommand implements Callable<Integer> {
     GleanerException.refuseIf(
         sendOutput && given.output() == null,
         "--send-output needs --output, which names the file to send.");
-    HandlerSettings handling = sendOutput ? given.sendingOutput() : given;
+    if (handlerOptions.mayShare() && given.resources().isStated()) {
+      given = given.withAsManyAsFit();
+    }
+    HandlerSettings handling =
+        (sendOutput ? given.sendingOutput() : given)
+            .fittedToThisMachine(
+                env, sentence -> System.err.println("gleaner worker: " + sentence));
     HandlerChoice choice = HandlerChoice.of(handling, command);
     long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();
     Endpoints endpoints = endpoints(name);

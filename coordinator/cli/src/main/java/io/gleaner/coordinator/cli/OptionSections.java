@@ -15,6 +15,7 @@ import io.gleaner.coordinator.cli.run.FillCommand;
 import io.gleaner.coordinator.cli.run.RunCommand;
 import io.gleaner.options.HandlerOptions;
 import io.gleaner.options.MetricsOptions;
+import io.gleaner.options.ResourceOptions;
 import java.lang.reflect.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,7 @@ final class OptionSections {
             Backends.class)
         + sections.take("Items", ItemOptions.class, CutOptions.class, BlockOptions.class)
         + sections.take("The command", WorkOptions.class, HandlerOptions.class)
+        + sections.take("Resources and environment", ResourceOptions.class)
         + sections.take("Results", ResultOptions.class)
         + sections.take("Failures and limits", JobOptions.class)
         + sections.take(

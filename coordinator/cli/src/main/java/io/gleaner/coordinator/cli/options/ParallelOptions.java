@@ -8,7 +8,6 @@ import io.gleaner.item.CommandWords.ReplacementValues;
 import io.gleaner.item.TextTemplate;
 import java.math.BigDecimal;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -79,10 +78,6 @@ public final class ParallelOptions {
       },
       hidden = true)
   boolean[] alwaysInEffect = {};
-
-  /** Local commands inherit every exported variable and function, so these names are not needed. */
-  @Option(names = "--env", paramLabel = "NAME", hidden = true)
-  List<String> exportedNames = List.of();
 
   // These two concern parallel's temporary files. IneffectiveOptions warns of them.
   @Option(

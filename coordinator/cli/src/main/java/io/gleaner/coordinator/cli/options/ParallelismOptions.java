@@ -20,7 +20,7 @@ public final class ParallelismOptions {
       paramLabel = "N",
       converter = PlainNumber.class,
       description =
-          "Number of items to run at once. With -c K or in a cluster, this is the number of workers instead, and each runs K items at once. Default: the number of processors.")
+          "Number of items to run at once. With -c K or in a cluster, this is the number of workers instead, and each runs K items at once. Default: the number of processors, or as many items as --item-cpus, --item-memory and --item-gpus let fit.")
   private @Nullable Integer parallelism;
 
   @Option(
@@ -68,6 +68,11 @@ public final class ParallelismOptions {
     return parallelism != null
         ? parallelism
         : jobsOption().map(it -> it.resolve(processors)).orElse(processors);
+  }
+
+  /** Returns whether -p or -j was given. */
+  public boolean isGiven() {
+    return parallelism != null || jobsOption().isPresent();
   }
 
   /** Returns whether a number was given that does not depend on this machine's processors. */

@@ -1,0 +1,136 @@
+package io.gleaner.resources;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.OneLine;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The GPUs that a worker may hand out.
+ *
+ * @param names the index or UUID of each device
+ * @param source where the list came from, for messages
+ */
+public record GpuDevices(List<String> names, String source) {
+  private static final String CUDA = "CUDA_VISIBLE_DEVICES";
+  private static final String ROCR = "ROCR_VISIBLE_DEVICES";
+  private static final String HIP = "HIP_VISIBLE_DEVICES";
+
+  /** The variables that tell a command which GPUs it may use. */
+  public static final List<String> VARIABLES = List.of(CUDA, ROCR, HIP);
+
+  static final GpuDevices NONE = new GpuDevices(List.of(), "");
+
+  private static final String NVIDIA_SMI = "nvidia-smi";
+  private static final String ORDER = "CUDA_DEVICE_ORDER";
+  private static final int TIMEOUT_SECONDS = 30;
+  private static final int MAX_QUOTE_LENGTH = 200;
+
+  /** Remembers what nvidia-smi has listed, because it can take seconds to start. */
+  private static final Map<Path, GpuDevices> ANSWERS = new ConcurrentHashMap<>();
+
+  /** Finds the devices in the explicit list, or else in the environment, or else by nvidia-smi. */
+  static GpuDevices find(List<String> listed, Map<String, String> env) {
+    if (!listed.isEmpty()) {
+      return new GpuDevices(listed, "--gpu-devices");
+    }
+    String inner = env.containsKey(HIP) ? HIP : CUDA;
+    List<String> outerNames = split(env.getOrDefault(ROCR, ""));
+    if (!env.containsKey(inner)) {
+      return env.containsKey(ROCR) ? new GpuDevices(outerNames, ROCR) : askNvidiaSmi(env);
+    }
+    // On AMD, the other two variables select by position among the devices that ROCR leaves visible.
+    List<String> names = split(env.getOrDefault(inner, ""));
+    boolean positions =
+        !names.equals(outerNames)
+            && names.stream().allMatch(it -> isIndex(it) && Integer.parseInt(it) < outerNames.size());
+    return new GpuDevices(
+        positions ? names.stream().map(it -> outerNames.get(Integer.parseInt(it))).toList() : names,
+        inner);
+  }
+
+  /** Returns the variables that restrict a command to the given devices. */
+  public Map<String, String> variables(List<String> given, Map<String, String> env) {
+    Map<String, String> variables = new LinkedHashMap<>();
+    variables.put(CUDA, String.join(",", given));
+    variables.put(ROCR, String.join(",", given));
+    // Without this, HIP would apply CUDA's list to the devices that ROCR has already renumbered.
+    variables.put(
+        HIP,
+        IntStream.range(0, given.size()).mapToObj(Integer::toString).collect(Collectors.joining(",")));
+    if (!VARIABLES.contains(source) && !env.containsKey(ORDER)) {
+      // By default CUDA puts the fastest device first, and its numbers differ from nvidia-smi's.
+      variables.put(ORDER, "PCI_BUS_ID");
+    }
+    return variables;
+  }
+
+  /** Splits a list of devices. As in CUDA, the list ends at an entry that names no device. */
+  private static List<String> split(String list) {
+    return Stream.of(list.split(",", -1))
+        .map(String::strip)
+        .takeWhile(name -> isIndex(name) || name.startsWith("GPU-") || name.startsWith("MIG-"))
+        .distinct()
+        .toList();
+  }
+
+  private static boolean isIndex(String name) {
+    return name.matches("[0-9]{1,6}");
+  }
+
+  private static GpuDevices askNvidiaSmi(Map<String, String> env) {
+    Optional<Path> program =
+        Stream.of(env.getOrDefault("PATH", "").split(File.pathSeparator, -1))
+            .map(folder -> Path.of(folder, NVIDIA_SMI).toAbsolutePath())
+            .filter(Files::isExecutable)
+            .findFirst();
+    if (program.isEmpty()) {
+      throw notFound("is not installed");
+    }
+    return ANSWERS.computeIfAbsent(program.get(), GpuDevices::ask);
+  }
+
+  private static GpuDevices ask(Path program) {
+    try {
+      Process process =
+          new ProcessBuilder(program.toString(), "--query-gpu=index", "--format=csv,noheader")
+              .redirectErrorStream(true)
+              .start();
+      // The few lines of output fit into the pipe, so they can be read after the process has ended.
+      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        process.destroyForcibly();
+        throw notFound("did not answer within " + TIMEOUT_SECONDS + " seconds");
+      }
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (process.exitValue() != 0) {
+        throw notFound("failed (" + OneLine.of(output.strip(), MAX_QUOTE_LENGTH) + ")");
+      }
+      return new GpuDevices(
+          output.lines().map(line -> line.split(",", 2)[0].strip()).filter(GpuDevices::isIndex).toList(),
+          NVIDIA_SMI);
+    } catch (IOException e) {
+      throw notFound("could not be run (" + e.getMessage() + ")");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw notFound("was interrupted");
+    }
+  }
+
+  private static GleanerException notFound(String why) {
+    return GleanerException.configuration(
+        "--item-gpus found no GPUs: %s is not set, and nvidia-smi %s. List the devices with --gpu-devices, as in --gpu-devices 0,1."
+            .formatted(CUDA, why));
+  }
+}
