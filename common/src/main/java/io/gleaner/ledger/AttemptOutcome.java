@@ -41,6 +41,11 @@ public record AttemptOutcome(
     FAILED_FOR_GOOD,
     /** The attempt failed but does not count towards the limit on attempts. The item is retried. */
     IGNORED,
+    /**
+     * The attempt failed through no fault of its item, and does not count. After {@link
+     * LedgerSpec#MAX_REFUNDS} refunds, it counts like {@link #FAILED}.
+     */
+    REFUNDED,
     /** The attempt failed permanently, and the whole Job fails too. */
     FAILED_THE_JOB,
     /**

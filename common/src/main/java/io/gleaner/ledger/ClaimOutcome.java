@@ -11,8 +11,15 @@ public sealed interface ClaimOutcome {
   /**
    * The worker may run the item, under this fencing token. If the holder of the lease claims the
    * item again, it gets the same grant.
+   *
+   * @param outOfMemory how many of the item's remembered attempts ran out of memory
    */
-  record Granted(long token, int attempt) implements ClaimOutcome {}
+  record Granted(long token, int attempt, int outOfMemory) implements ClaimOutcome {
+    /** Creates the grant of an item that has never run out of memory. */
+    public Granted(long token, int attempt) {
+      this(token, attempt, 0);
+    }
+  }
 
   /**
    * The item can be claimed after the wait, because its retry delay is not over or Redis has just

@@ -20,6 +20,12 @@ public record FailedAttempt(
   public static final String LOST = "lost with its worker";
 
   /**
+   * How the error text of an attempt that ran out of memory begins. The ledger counts such
+   * attempts, so that the next one can be given more memory.
+   */
+  public static final String OUT_OF_MEMORY = "out of memory";
+
+  /**
    * The error text of an attempt that was cut short because a concurrent attempt completed the item
    * first.
    */

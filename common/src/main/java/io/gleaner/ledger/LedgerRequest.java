@@ -77,8 +77,18 @@ public sealed interface LedgerRequest {
    * Returns grants without an outcome. The first two consecutive releases of an item do not count
    * as attempts, and a release never counts if the handlers were not {@code started}. A grant that
    * a newer one has superseded is only removed from the worker's list.
+   *
+   * @param excuse empty, or the reason why the items are not to blame. Each release is then
+   *     refunded instead, and once an item has no refund left, it counts as an attempt with this
+   *     error.
    */
-  record Release(String worker, List<Grant> grants, boolean started) implements LedgerRequest {}
+  record Release(String worker, List<Grant> grants, boolean started, String excuse)
+      implements LedgerRequest {
+    /** Creates a release without an excuse of its own. */
+    public Release(String worker, List<Grant> grants, boolean started) {
+      this(worker, grants, started, "");
+    }
+  }
 
   /**
    * Asks for a backup attempt of the longest-running item of another worker, provided that it has
@@ -96,8 +106,25 @@ public sealed interface LedgerRequest {
   /**
    * Declares a worker dead and ends its leases at once. The leader sends this after it has killed
    * the worker's handlers.
+   *
+   * @param reason the error to record for the lost attempts, or empty for {@link
+   *     FailedAttempt#LOST}
+   * @param refund whether the lost attempts are refunded; an earlier {@link Excuse} is ignored
    */
-  record Revoke(long leader, String worker) implements OfLeader {}
+  record Revoke(long leader, String worker, String reason, boolean refund) implements OfLeader {
+    /** Creates the revocation of a worker that one of its items may have killed. */
+    public Revoke(long leader, String worker) {
+      this(leader, worker, "", false);
+    }
+  }
+
+  /**
+   * Records that a worker's items are not to blame if it releases them or lets their leases expire.
+   * Such attempts are refunded, up to {@link LedgerSpec#MAX_REFUNDS} times per item, and recorded
+   * with {@code reason} as their error. The excuse may be sent before the worker has registered,
+   * and lasts until it leaves or is revoked.
+   */
+  record Excuse(long leader, String worker, String reason) implements OfLeader {}
 
   /**
    * Makes the ledger usable again after a Redis restart. Normally nothing is granted for one lease

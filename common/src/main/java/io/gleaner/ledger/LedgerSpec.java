@@ -46,6 +46,12 @@ public record LedgerSpec(
    */
   public static final long MAX_ITEMS = Integer.MAX_VALUE;
 
+  /**
+   * How often an item is given back an attempt that ended through no fault of its own. The limit
+   * ensures that every Job ends.
+   */
+  public static final int MAX_REFUNDS = 5;
+
   /** The default lease duration, in milliseconds. */
   public static final long DEFAULT_LEASE_MILLIS = 15_000;
 

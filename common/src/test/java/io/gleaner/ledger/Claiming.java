@@ -97,7 +97,8 @@ final class Claiming {
   private static ClaimOutcome grant(LedgerDraft draft, long index, Lease lease) {
     draft.state.leases = draft.state.leases.plus(index, lease);
     draft.state.grants = draft.state.grants.plus(new Grant(index, lease.token()), lease.worker());
-    return new ClaimOutcome.Granted(lease.token(), lease.attempt());
+    return new ClaimOutcome.Granted(
+        lease.token(), lease.attempt(), Refunds.outOfMemory(draft, index));
   }
 
   private static ClaimOutcome outOfAttempts(

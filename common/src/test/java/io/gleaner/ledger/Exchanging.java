@@ -68,7 +68,7 @@ final class Exchanging {
       if (committing != null && other != null) {
         earlier = draft.history(index).failuresAnd(ended(other, draft.now, FailedAttempt.OUTRUN));
       }
-      draft.state.histories = draft.state.histories.minus(index);
+      draft.forgetHistory(index);
       Collecting.add(draft, result(draft, worker, commit, true, earlier));
       draft.state.found = draft.state.found.minus(index);
       long first = found > 0 ? FoundItems.register(draft, index, outcome.found()) : -1;
@@ -78,7 +78,9 @@ final class Exchanging {
     boolean cancelling = Cancelling.isAsked(draft, index);
     boolean stopped = outcome.kind() == AttemptOutcome.Kind.CANCELLED;
     boolean cancelled = cancelling && stopped;
-    boolean counts = stopped ? cancelled : outcome.kind() != AttemptOutcome.Kind.IGNORED;
+    boolean refunded = outcome.kind() == AttemptOutcome.Kind.REFUNDED && Refunds.take(draft, index);
+    boolean counts =
+        stopped ? cancelled : outcome.kind() != AttemptOutcome.Kind.IGNORED && !refunded;
     int number = committing == null ? commit.attempt() : committing.attempt();
     int attempts = counts ? number : number - 1;
     boolean failsTheJob = outcome.kind() == AttemptOutcome.Kind.FAILED_THE_JOB;
@@ -138,7 +140,7 @@ final class Exchanging {
     draft.state.dead = draft.state.dead.plus(index, letter);
     Cancelling.forget(draft, index);
     draft.unlease(index);
-    draft.state.histories = draft.state.histories.minus(index);
+    draft.forgetHistory(index);
     Collecting.add(draft, result);
     JobEnd.endIfOver(draft);
   }
@@ -164,18 +166,20 @@ final class Exchanging {
     draft.state.retries++;
     long delay = delayMillis(draft.state.spec.retry(), lease.attempt() - 1, jitter);
     ItemHistory before = draft.history(index);
-    String error = before.error().isEmpty() ? FailedAttempt.LOST : before.error();
-    FailedAttempt lost = ended(lease, at, FailedAttempt.LOST);
+    Refunds.Cause cause = Refunds.causeOf(draft, lease.worker());
+    boolean refunded = cause.refund() && Refunds.take(draft, index);
+    FailedAttempt lost = ended(lease, at, cause.failure());
     ItemHistory after =
         new ItemHistory(
-            lease.attempt(),
+            refunded ? lease.attempt() - 1 : lease.attempt(),
             at + delay,
             0,
             before.suspicion().atLeast(lease.batch() ? Suspicion.SUSPECT : Suspicion.NONE),
-            error,
+            cause.error(before),
             Math.max(lease.token(), before.token()),
             before.failuresAnd(lost));
-    draft.state.histories = draft.state.histories.plus(index, Suspects.blame(draft, after, lease));
+    draft.state.histories =
+        draft.state.histories.plus(index, refunded ? after : Suspects.blame(draft, after, lease));
   }
 
   /**

@@ -50,6 +50,10 @@ public record ItemHistory(
     this(attempts, notBefore, releases, suspicion, error, token, TreePVector.empty());
   }
 
+  ItemHistory withAttempts(int count) {
+    return new ItemHistory(count, notBefore, releases, suspicion, error, token, failures);
+  }
+
   /** The failures with one more. */
   PVector<FailedAttempt> failuresAnd(FailedAttempt next) {
     PVector<FailedAttempt> kept = failures.size() < MOST_FAILURES ? failures : failures.minus(0);

@@ -32,6 +32,9 @@ final class LedgerDraft {
   /** When the turn of the worker comes that asks, in microseconds; 0 while it was given none. */
   long turn;
 
+  /** Why the attempts that this request ends have ended, if the request says so. */
+  Refunds.@Nullable Cause cause;
+
   LedgerDraft(LedgerState before, RedisInstance server, Set<LedgerRule> rules) {
     this.rules = rules;
     this.server = server;
@@ -91,6 +94,12 @@ final class LedgerDraft {
   void unlease(long index) {
     state.leases = state.leases.minus(index);
     state.backups = state.backups.minus(index);
+  }
+
+  /** Deletes what is remembered about an item that has become terminal. */
+  void forgetHistory(long index) {
+    state.histories = state.histories.minus(index);
+    state.refunds = state.refunds.minus(index);
   }
 
   long newToken() {

@@ -98,6 +98,8 @@ public final class LedgerRules {
       return Workers.leave(draft, leave);
     } else if (request instanceof LedgerRequest.Revoke revoke) {
       return Workers.revoke(draft, revoke);
+    } else if (request instanceof LedgerRequest.Excuse excuse) {
+      return Refunds.excuse(draft, excuse);
     } else if (request instanceof LedgerRequest.Open open) {
       return Filling.reopen(draft, open);
     } else if (request instanceof LedgerRequest.Amend amend) {

@@ -116,6 +116,12 @@ public final class LedgerState implements Cloneable {
   /** Of the items that were started in vain. */
   public PSortedMap<Long, ItemHistory> histories = TreePMap.empty();
 
+  /** How many attempts each unfinished item was given back. */
+  public PSortedMap<Long, Integer> refunds = TreePMap.empty();
+
+  /** The reason with which each worker was excused. */
+  public PSortedMap<String, String> excused = TreePMap.empty();
+
   /** Former dead letters on their way back to the queue. */
   public PSortedMap<Long, Bytes> republish = TreePMap.empty();
 

@@ -118,7 +118,8 @@ public final class LedgerTraffic {
       return new LedgerRequest.Release(
           name(client),
           held(client).stream().map(LedgerRequest.Held::grant).toList(),
-          random.nextBoolean());
+          random.nextBoolean(),
+          reason());
     } else if (kind < 72) {
       return new LedgerRequest.Register(info(client));
     } else if (kind < 75) {
@@ -146,13 +147,16 @@ public final class LedgerTraffic {
   }
 
   private LedgerRequest led(long token, LedgerSpec spec) {
-    return switch (random.nextInt(21)) {
+    return switch (random.nextInt(23)) {
       case 0, 1, 2, 3 -> new LedgerRequest.Filled(token, random.nextInt(ITEMS + 1), "digest é");
       case 4, 5, 6 -> new LedgerRequest.Filled(token, ITEMS, "digest of all");
       case 7, 8, 9 -> new LedgerRequest.Seal(token, ITEMS);
       case 10 -> new LedgerRequest.Seal(token, random.nextInt(ITEMS));
       case 11 -> new LedgerRequest.StepDown(token);
-      case 12 -> new LedgerRequest.Revoke(token, name(random.nextInt(clients)));
+      case 12 ->
+          new LedgerRequest.Revoke(
+              token, name(random.nextInt(clients)), reason(), random.nextBoolean());
+      case 20, 21 -> new LedgerRequest.Excuse(token, name(random.nextInt(clients)), reason());
       case 13 ->
           random.nextInt(3) == 0
               ? new LedgerRequest.Drain(token)
@@ -281,11 +285,16 @@ public final class LedgerTraffic {
         kind == AttemptOutcome.Kind.IGNORED ? seconds(random.nextInt(3)) : 0);
   }
 
+  private String reason() {
+    return List.of("", "", "its node failed", FailedAttempt.OUT_OF_MEMORY).get(random.nextInt(4));
+  }
+
   private AttemptOutcome.Kind rareFailure() {
     return switch (random.nextInt(12)) {
       case 8, 9, 10, 11 -> AttemptOutcome.Kind.CANCELLED;
       case 0 -> AttemptOutcome.Kind.FAILED_THE_JOB;
-      case 1, 2, 3 -> AttemptOutcome.Kind.IGNORED;
+      case 1, 2 -> AttemptOutcome.Kind.IGNORED;
+      case 3, 4 -> AttemptOutcome.Kind.REFUNDED;
       default -> AttemptOutcome.Kind.FAILED_FOR_GOOD;
     };
   }

@@ -47,7 +47,12 @@ final class Recovery {
       ItemHistory after = dropped(draft, before, lease, draft.backup(entry.getKey()));
       if (alone && !lease.batch()) {
         // The whole run has died, and an item may have killed it.
-        after = Suspects.blame(draft, after, lease);
+        boolean refunded =
+            Refunds.causeOf(draft, lease.worker()).refund() && Refunds.take(draft, entry.getKey());
+        after =
+            refunded
+                ? after.withAttempts(lease.attempt() - 1)
+                : Suspects.blame(draft, after, lease);
       }
       draft.state.histories = draft.state.histories.plus(entry.getKey(), after);
     }

@@ -146,7 +146,8 @@ final class Speculating {
   private static ClaimOutcome grant(LedgerDraft draft, long index, Lease lease) {
     draft.state.backups = draft.state.backups.plus(index, new Backup.Running(lease));
     draft.state.grants = draft.state.grants.plus(new Grant(index, lease.token()), lease.worker());
-    return new ClaimOutcome.Granted(lease.token(), lease.attempt());
+    return new ClaimOutcome.Granted(
+        lease.token(), lease.attempt(), Refunds.outOfMemory(draft, index));
   }
 
   /** Worth another attempt, and that one runs already. */
@@ -190,19 +191,19 @@ final class Speculating {
     }
     draft.state.retries++;
     ItemHistory before = draft.history(index);
-    FailedAttempt failure = Exchanging.ended(lost, at, FailedAttempt.LOST);
-    String error = before.error().isEmpty() ? FailedAttempt.LOST : before.error();
+    Refunds.Cause cause = Refunds.causeOf(draft, lost.worker());
+    FailedAttempt failure = Exchanging.ended(lost, at, cause.failure());
     goOn(
         draft,
         index,
         lost,
-        true,
+        !(cause.refund() && Refunds.take(draft, index)),
         new ItemHistory(
             before.attempts(),
             before.notBefore(),
             0,
             before.suspicion(),
-            error,
+            cause.error(before),
             before.token(),
             before.failuresAnd(failure)));
   }

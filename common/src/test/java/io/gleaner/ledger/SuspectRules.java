@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Items that are lost with a worker of several slots, where any of them may be the cause. */
-abstract class SuspectRules extends PaceRules {
+abstract class SuspectRules extends RefundRules {
   private static final Claim ISOLATED = new Claim(7, 0, null, false, true);
 
   @Test

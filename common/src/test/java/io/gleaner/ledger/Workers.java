@@ -108,6 +108,7 @@ final class Workers {
   }
 
   static LedgerReply release(LedgerDraft draft, LedgerRequest.Release release) {
+    draft.cause = release.excuse().isEmpty() ? null : new Refunds.Cause(release.excuse(), true);
     for (Grant grant : release.grants()) {
       draft.state.grants = draft.state.grants.minus(grant);
       release(draft, grant, release.started() && !draft.state.phase.terminal());
@@ -128,15 +129,20 @@ final class Workers {
       return;
     }
     ItemHistory before = draft.history(index);
-    int releases = before.releases() + (started ? 1 : 0);
-    boolean counts = started && releases > FREE_RELEASES;
+    Refunds.Cause cause =
+        Refunds.causeOf(draft, (second && backup != null ? backup : lease).worker());
+    int releases = before.releases() + (started && !cause.refund() ? 1 : 0);
+    boolean counts =
+        started && (cause.refund() ? !Refunds.take(draft, index) : releases > FREE_RELEASES);
+    String stopped = before.error().isEmpty() ? STOPPED : before.error();
+    String error = cause.reason().isEmpty() ? stopped : cause.reason();
     ItemHistory after =
         new ItemHistory(
             counts ? lease.attempt() : before.attempts(),
             before.notBefore(),
             releases,
             before.suspicion(),
-            counts && backup == null && before.error().isEmpty() ? STOPPED : before.error(),
+            counts && backup == null ? error : before.error(),
             Math.max(lease.token(), before.token()),
             before.failures());
     if (backup != null) {
@@ -157,6 +163,7 @@ final class Workers {
   }
 
   static LedgerReply revoke(LedgerDraft draft, LedgerRequest.Revoke revoke) {
+    draft.cause = new Refunds.Cause(revoke.reason(), revoke.refund());
     SortedSet<Long> held = new TreeSet<>();
     List.copyOf(draft.state.leases.entrySet())
         .forEach(
@@ -187,6 +194,7 @@ final class Workers {
 
   private static void remove(LedgerDraft draft, String worker) {
     draft.state.workers = draft.state.workers.minus(worker);
+    draft.state.excused = draft.state.excused.minus(worker);
     List.copyOf(draft.state.grants.entrySet())
         .forEach(
             entry -> {

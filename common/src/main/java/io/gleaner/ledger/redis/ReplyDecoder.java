@@ -71,7 +71,8 @@ final class ReplyDecoder {
     ReplyFields outcome = in.array();
     String kind = outcome.text();
     return switch (kind) {
-      case "granted" -> new ClaimOutcome.Granted(outcome.number(), outcome.integer());
+      case "granted" ->
+          new ClaimOutcome.Granted(outcome.number(), outcome.integer(), outcome.integer());
       case "notYet" -> new ClaimOutcome.NotYet(outcome.number());
       case "tooSoon" -> new ClaimOutcome.TooSoon(outcome.number());
       case "held" -> new ClaimOutcome.HeldByAnother(outcome.number());

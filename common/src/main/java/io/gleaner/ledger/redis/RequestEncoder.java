@@ -58,7 +58,9 @@ final class RequestEncoder {
     } else if (request instanceof LedgerRequest.Seal seal) {
       call.number(seal.total());
     } else if (request instanceof LedgerRequest.Revoke revoke) {
-      call.text(id(revoke.worker()));
+      call.text(id(revoke.worker())).text(revoke.reason()).flag(revoke.refund());
+    } else if (request instanceof LedgerRequest.Excuse excuse) {
+      call.text(id(excuse.worker())).text(excuse.reason());
     } else if (request instanceof LedgerRequest.Fail fail) {
       call.text(fail.reason());
     } else if (request instanceof LedgerRequest.Suspend suspend) {
@@ -125,7 +127,7 @@ final class RequestEncoder {
   private static ScriptCall release(String uid, LedgerRequest.Release release) {
     ScriptCall call =
         new ScriptCall(LuaScript.RELEASE, uid).text(id(release.worker())).flag(release.started());
-    call.number(release.grants().size());
+    call.text(release.excuse()).number(release.grants().size());
     release.grants().forEach(grant -> grant(call, grant));
     return call;
   }

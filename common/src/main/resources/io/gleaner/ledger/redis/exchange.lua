@@ -22,7 +22,7 @@ local function failed(index, token, kind, result, attempt, jitter, errorTail, le
   local cancelling = isCancelling(index)
   local cancelled = cancelling and kind == 'CANCELLED'
   -- An attempt that was stopped for a cancellation that has since been withdrawn does not count.
-  local counts = cancelled or kind ~= 'IGNORED' and kind ~= 'CANCELLED'
+  local counts = cancelled or kind ~= 'IGNORED' and kind ~= 'CANCELLED' and not (kind == 'REFUNDED' and refund(index))
   local attempts = counts and mine.attempt or mine.attempt - 1
   local forGood = cancelled or kind == 'FAILED_FOR_GOOD' or kind == 'FAILED_THE_JOB'
   if backup and not forGood then
@@ -126,7 +126,7 @@ local function commit(index, token, kind, result, attempt, jitter, pause, errorT
   local before = historyOf(index)
   local failures = before.failures
   if before ~= NO_HISTORY then
-    redis.call('HDEL', HISTORIES, index)
+    forgetHistory(index)
   end
   if backup then
     failures = failuresAndEnded(failures, backup.token == token and lease or backup, now, OUTRUN)
@@ -140,11 +140,12 @@ local function commit(index, token, kind, result, attempt, jitter, pause, errorT
   return first and {'found', first} or {'committed'}
 end
 
--- Stores a lease in the hash `key`, lists the grant under the worker, and returns the 'granted' outcome.
-local function grant(key, index, token, attempt, batch)
+-- Stores a lease in the hash `key`, lists the grant under the worker, and returns the 'granted' outcome. `history` is
+-- the item's history, if the caller has read it already.
+local function grant(key, index, token, attempt, batch, history)
   putLease(key, index, token, attempt, now + job.leaseMillis, batch, worker)
   redis.call('ZADD', GRANTS, 0, worker .. ' ' .. index .. ' ' .. token)
-  return {'granted', tonumber(token), attempt}
+  return {'granted', tonumber(token), attempt, timesOutOfMemory((history or historyOf(index)).failures)}
 end
 
 -- start makes a new grant, unless the rate limit or a pause forbids a start now (model: Pace.start). Each waiting
@@ -152,7 +153,7 @@ end
 -- microseconds.
 local LONGEST_TURN, SHORTEST_CATCH_UP, LONGEST_CATCH_UP = 1000000, 10000, 500000
 local turn -- the time at which this worker should ask again, once it has been assigned
-local function start(key, index, attempt, batch)
+local function start(key, index, attempt, batch, history)
   local due = math.max(job.lastStart + job.step, job.pausedUntil)
   if micros < due then
     if not turn then
@@ -169,7 +170,7 @@ local function start(key, index, attempt, batch)
     local catchUp = math.min(math.max(math.floor(job.step / 2), SHORTEST_CATCH_UP), LONGEST_CATCH_UP)
     put('lastStart', late > math.max(job.step, LONGEST_TURN) and micros or micros - math.min(late, catchUp))
   end
-  return grant(key, index, digits(newToken()), attempt, batch)
+  return grant(key, index, digits(newToken()), attempt, batch, history)
 end
 
 -- Handles the claim of an item that another worker holds (model: Speculating.claim). Repeats the grant if this worker
@@ -276,7 +277,7 @@ local function claimFree(index, batch, isolated, body)
   return resultsFull()
     or history.suspicion == ISOLATED and not isolated and hasSeveralSlots(worker) and {'isolate'}
     or history.suspicion ~= UNSUSPECTED and batch and {'suspect'}
-    or start(LEASES, index, history.attempts + 1, batch)
+    or start(LEASES, index, history.attempts + 1, batch, history)
 end
 
 -- Answers one claim of an item or chunk.

@@ -95,6 +95,34 @@ local function lostUnless(history)
   return history.error == '' and LOST or history.error
 end
 
+-- refund uses up one of an item's refunds, which give back an attempt that ended through no fault of the item. It
+-- returns false if none is left, so that every item ends (model: Refunds.take).
+local MAX_REFUNDS = 5 -- LedgerSpec.MAX_REFUNDS
+local function refund(index)
+  local used = tonumber(redis.call('HGET', REFUNDS, index)) or 0
+  if used < MAX_REFUNDS then
+    redis.call('HSET', REFUNDS, index, digits(used + 1))
+  end
+  return used < MAX_REFUNDS
+end
+
+-- causeOf returns why a worker's attempt ended without an outcome, or nil if nobody has said why, and whether the
+-- attempt should be refunded. A cause that the request gives overrides the worker's excuse (model: Refunds.causeOf).
+local givenCause -- {reason = text, refund = boolean}, where the text may be empty
+local function causeOf(worker)
+  if givenCause then
+    return givenCause.reason ~= '' and givenCause.reason or nil, givenCause.refund
+  end
+  local reason = redis.call('HGET', REFUNDS, 'worker ' .. worker)
+  return reason and reason ~= '' and reason or nil, reason ~= false
+end
+
+-- Deletes what is remembered about an item that has become terminal.
+local function forgetHistory(index)
+  redis.call('HDEL', HISTORIES, index)
+  redis.call('HDEL', REFUNDS, index)
+end
+
 -- failuresAnd appends one failed attempt to a packed list (see LedgerBlobs), and drops the oldest if the list is full.
 local MOST_FAILURES = 10 -- ItemHistory.MOST_FAILURES
 local FAILURE = '>i4I4c0i4i8i8I4c0'
@@ -107,6 +135,18 @@ local function failuresAnd(failures, attempt, worker, exitCode, time, millis, er
   end
   local kept = count < MOST_FAILURES and failures or string.sub(failures, second)
   return kept .. struct.pack(FAILURE, attempt, #worker, worker, exitCode, time, millis, #error, error)
+end
+
+-- timesOutOfMemory returns how many attempts in a packed list ran out of memory (model: Refunds.outOfMemory).
+local OUT_OF_MEMORY = 'out of memory' -- FailedAttempt.OUT_OF_MEMORY
+local function timesOutOfMemory(failures)
+  local count, at = 0, 1
+  while at <= #failures do
+    local error
+    error, at = select(6, struct.unpack(FAILURE, failures, at))
+    count = count + (string.sub(error, 1, #OUT_OF_MEMORY) == OUT_OF_MEMORY and 1 or 0)
+  end
+  return count
 end
 
 -- Appends a failed attempt that its worker did not report. The duration is computed from the token, which is the time
@@ -153,8 +193,10 @@ local function loseOneOfTwo(index, first, second, secondEnded, time)
   end
   put('retries', job.retries + 1)
   local before = historyOf(index)
-  return goOn(index, first, second, secondEnded, true, before, {
-    releases = 0, error = lostUnless(before), failures = failuresAndEnded(before.failures, lost, time, LOST)})
+  local reason, excused = causeOf(lost.worker)
+  return goOn(index, first, second, secondEnded, not (excused and refund(index)), before, {
+    releases = 0, error = reason or lostUnless(before),
+    failures = failuresAndEnded(before.failures, lost, time, reason or LOST)})
 end
 
 -- Records the loss of an item that was granted in a batch. The attempt does not count, because it may never have
@@ -225,8 +267,8 @@ local function loseChunk(chunk, lease)
   end
 end
 
--- Records that a lease was lost with its worker. The attempt counts unless it was in a batch or chunk. The loss of a
--- first attempt causes no retry delay.
+-- Records that a lease was lost with its worker. The attempt counts unless it was in a batch or chunk, or is
+-- refunded. The loss of a first attempt causes no retry delay.
 local function lose(index, lease, time, jitter)
   unlease(index)
   if not live(lease.worker) then
@@ -239,10 +281,15 @@ local function lose(index, lease, time, jitter)
   end
   put('retries', job.retries + 1)
   local before = historyOf(index)
-  local attempts, suspicion = blame(before, lease)
+  local reason, excused = causeOf(lease.worker)
+  local attempts, suspicion = lease.attempt - 1, before.suspicion
+  if not (excused and refund(index)) then
+    attempts, suspicion = blame(before, lease)
+  end
   putHistory(index, before, {
     attempts = attempts, suspicion = suspicion, notBefore = time + delayAfter(lease.attempt - 1, jitter), releases = 0,
-    error = lostUnless(before), token = newest(lease.token, before.token), failures = failuresAndEnded(before.failures, lease, time, LOST)})
+    error = reason or lostUnless(before), token = newest(lease.token, before.token),
+    failures = failuresAndEnded(before.failures, lease, time, reason or LOST)})
 end
 
 -- Calls act(index, lease) for every lease. This is slow, so it is used only for rare events such as a restart or a dead
@@ -299,7 +346,7 @@ local function bury(index, letter, result, earlier, cancelled)
   forgetCancelling(index)
   deadCount = nil
   unlease(index)
-  redis.call('HDEL', HISTORIES, index)
+  forgetHistory(index)
   addResult(result .. earlier)
   endIfOver()
 end

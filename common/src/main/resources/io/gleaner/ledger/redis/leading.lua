@@ -91,11 +91,19 @@ function requests.Fail()
   fail(text())
 end
 
--- Ends the leases of a dead worker and deregisters it (model: Workers.revoke). ARGV: worker.
+-- Records that attempts which this worker releases or loses are refunded (model: Refunds.excuse). ARGV: worker, reason.
+function requests.Excuse()
+  local worker, reason = text(), text()
+  redis.call('HSET', REFUNDS, 'worker ' .. worker, reason)
+end
+
+-- Ends the leases of a dead worker and deregisters it (model: Workers.revoke).
+-- ARGV: worker; the reason, or an empty text; 1 if its attempts are refunded.
 -- Returns 'revoked' and the indexes that the worker held, in ascending order.
 function requests.Revoke()
   local MAX_HINTS = 1000 -- items without a hint are claimed again when their leases would have expired
   local worker, held = text(), {}
+  givenCause = {reason = text(), refund = text() == '1'}
   eachLease(function(index, lease)
     local backup = backupOf(index)
     if backup and (lease.worker == worker or backup.worker == worker) then

@@ -25,6 +25,8 @@
 --   15 cancelling hash: index -> 1 for each item that a user has cancelled and that is not a dead letter yet
 --   16 cancelled  hash: index -> 1 for each dead letter that is one because it was cancelled
 --   17 streams, 18 pieces  belong to streams.lua, and are listed here so that they are deleted with the Job
+--   19 refunds    hash: index -> how many attempts an unfinished item was given back; and "worker ID" -> the reason
+--                 with which a worker was excused (see LedgerRequest.Excuse)
 -- ARGV  1 is the uid of the Job that the caller means, or empty if the caller does not know it yet. The other arguments
 --       belong to each script, which reads them in order with text() and number().
 -- Returns: an array of the time in microseconds, the kind of reply, and the reply's fields. The time is that of Redis,
@@ -35,6 +37,7 @@
 -- in which they arrived, except where something is computed from them.
 local JOB, DONE, LEASES, HISTORIES, DEAD, REPUBLISH, WORKERS, GRANTS, RESULTS, TOMBSTONE, BACKUPS, LOOSE, FOUND,
   RESULT_HEADS, CANCELLING, CANCELLED = unpack(KEYS)
+local REFUNDS = KEYS[19]
 local UID = ARGV[1]
 
 local clock = redis.call('TIME')
@@ -251,9 +254,10 @@ local function giveBack(worker, index, token)
   end
 end
 
--- Removes a worker and all its grants.
+-- Removes a worker, its excuse and all its grants.
 local function forget(worker)
   redis.call('HDEL', WORKERS, worker)
+  redis.call('HDEL', REFUNDS, 'worker ' .. worker)
   if redis.call('ZREMRANGEBYLEX', GRANTS, '[' .. worker .. ' ', '(' .. worker .. '!') > 0 then
     returned = true
   end

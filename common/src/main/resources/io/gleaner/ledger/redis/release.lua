@@ -1,7 +1,7 @@
 -- Takes back grants that have no outcome (LedgerRequest.Release; model: Workers.release).
 --
 -- KEYS  see prelude.lua
--- ARGV  uid; worker; 1 if the handlers were started; the number of grants, and for each: index, token
+-- ARGV  uid; worker; 1 if the handlers were started; the excuse, or an empty text; the number of grants, and for each: index, token
 -- Returns: the time, 'released', the view
 local FREE_RELEASES = 2 -- after this many consecutive releases of an item, each further one counts as an attempt
 
@@ -9,6 +9,8 @@ local STOPPED = 'stopped again and again before it could finish'
 local worker = text()
 -- An attempt that the Job's end has stopped never counts, so that the item starts afresh if the Job is reopened.
 local started = text() == '1' and not ended()
+local excuse = text()
+givenCause = excuse ~= '' and {reason = excuse, refund = true} or nil
 for _ = 1, number() do
   local index, token = text(), text()
   giveBack(worker, index, token)
@@ -23,8 +25,14 @@ for _ = 1, number() do
       giveBack(mine.worker, index, token)
     end
     local before = historyOf(index)
-    local releases = before.releases + (started and 1 or 0)
-    local counts = started and releases > FREE_RELEASES
+    local reason, excused = causeOf(mine.worker)
+    local releases, counts = before.releases, false
+    if started and excused then
+      counts = not refund(index)
+    elseif started then
+      releases = releases + 1
+      counts = releases > FREE_RELEASES
+    end
     local given = {attempts = counts and lease.attempt or nil, releases = releases, token = newest(lease.token, before.token)}
     if backup then
       goOn(index, lease, backup, second, counts, before, given)
@@ -32,7 +40,7 @@ for _ = 1, number() do
       if counts then
         -- The item itself may be what stops its workers, by sending them SIGTERM.
         given.attempts, given.suspicion = blame(before, mine)
-        given.error = before.error == '' and STOPPED or before.error
+        given.error = reason or before.error == '' and STOPPED or before.error
       end
       unlease(index)
       putHistory(index, before, given)

@@ -72,6 +72,7 @@ final class RedisDump {
     state.loose = loose();
     state.backups = byIndex("backups", RedisDump::backup);
     state.histories = byIndex("histories", RedisDump::history);
+    refunds(state);
     state.republish = byIndex("republish", Bytes::wrap);
     state.found = found();
     state.workers = workers();
@@ -198,6 +199,18 @@ final class RedisDump {
       grants = grants.plus(new Grant(Long.parseLong(parts[1]), Long.parseLong(parts[2])), parts[0]);
     }
     return grants;
+  }
+
+  private void refunds(LedgerState state) {
+    for (Map.Entry<String, byte[]> entry : hash("refunds").entrySet()) {
+      String[] field = entry.getKey().split(" ", 2);
+      String value = utf8(entry.getValue());
+      if (field.length == 2) {
+        state.excused = state.excused.plus(field[1], value);
+      } else {
+        state.refunds = state.refunds.plus(Long.valueOf(field[0]), Integer.valueOf(value));
+      }
+    }
   }
 
   private void results(LedgerState state) {
