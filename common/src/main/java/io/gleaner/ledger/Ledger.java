@@ -65,5 +65,8 @@ public interface Ledger extends AutoCloseable {
      * runs the item requeues its delivery, and a worker that has a parked delivery of it claims it.
      */
     default void straggler(long index) {}
+
+    /** Called when a process has announced a message about scaling, this process included. */
+    default void scaling(ScaleMessage message) {}
   }
 }

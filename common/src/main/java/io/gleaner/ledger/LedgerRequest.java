@@ -141,6 +141,9 @@ public sealed interface LedgerRequest {
    */
   record CheckDeadline(long leader) implements OfLeader {}
 
+  /** Passes a message to all of the Job's connections, without changing anything. */
+  record Announce(long leader, ScaleMessage message) implements OfLeader {}
+
   /** Ends the Job as failed. */
   record Fail(long leader, String reason) implements OfLeader {}
 

@@ -51,4 +51,9 @@ public final class HeardHints implements Ledger.Hints {
   public void straggler(long index) {
     heard.add("straggler " + index);
   }
+
+  @Override
+  public void scaling(ScaleMessage message) {
+    heard.add(message.toString());
+  }
 }

@@ -19,6 +19,8 @@ import io.gleaner.ledger.LedgerReply.Retrying;
 import io.gleaner.retry.RetryPolicy;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -243,5 +245,23 @@ public abstract class LedgerContract extends ControlRules {
     heard.forget();
     ask(ledger, new LedgerRequest.Release("a", List.of(late.grant()), true));
     heard.await("changed");
+  }
+
+  @Test
+  void othersHearAnnouncementsAboutScaling() {
+    Ledger ledger = sealedJob(SPEC, 1);
+    HeardHints heard = new HeardHints();
+    connectedAndSubscribed(heard);
+    heard.await("connected");
+
+    for (ScaleMessage message :
+        List.of(
+            new ScaleMessage.Request("r1", 8),
+            new ScaleMessage.Answer("r1", true, "8 items at once"),
+            new ScaleMessage.Answer("r2", false, "That is too many."),
+            new ScaleMessage.Slots(new TreeMap<>(Map.of("a", 3, "b", 0))))) {
+      ask(ledger, new LedgerRequest.Announce(0, message));
+      heard.await(message.toString());
+    }
   }
 }

@@ -116,7 +116,8 @@ public final class LedgerRules {
     } else if (request instanceof LedgerRequest.Fail fail) {
       JobEnd.fail(draft, fail.reason());
       return new Accepted();
-    } else if (request instanceof LedgerRequest.CheckDeadline) {
+    } else if (request instanceof LedgerRequest.CheckDeadline
+        || request instanceof LedgerRequest.Announce) {
       return new Accepted();
     } else if (request instanceof LedgerRequest.Told) {
       return JobEnd.told(draft);

@@ -148,6 +148,10 @@ public final class MemoryLedgerServer {
     if (applied.reply() instanceof LedgerReply.Sought sought && sought.found()) {
       all.forEach(connection -> connection.hint(hints -> hints.straggler(sought.index())));
     }
+    if (request instanceof LedgerRequest.Announce announce
+        && applied.reply() instanceof LedgerReply.Accepted) {
+      all.forEach(connection -> connection.hint(hints -> hints.scaling(announce.message())));
+    }
     if (lost) {
       throw GleanerException.unreachable("the connection broke before the answer", null);
     }

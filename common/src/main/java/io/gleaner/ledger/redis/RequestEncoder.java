@@ -61,6 +61,8 @@ final class RequestEncoder {
       call.text(id(revoke.worker())).text(revoke.reason()).flag(revoke.refund());
     } else if (request instanceof LedgerRequest.Excuse excuse) {
       call.text(id(excuse.worker())).text(excuse.reason());
+    } else if (request instanceof LedgerRequest.Announce announce) {
+      call.text(announce.message().text());
     } else if (request instanceof LedgerRequest.Fail fail) {
       call.text(fail.reason());
     } else if (request instanceof LedgerRequest.Suspend suspend) {

@@ -4,6 +4,7 @@ import io.gleaner.config.Authority.Host;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.ServerUnavailableException;
 import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.ScaleMessage;
 import io.gleaner.ledger.redis.RedisSession.StartedBarrier;
 import io.gleaner.retry.ReconnectDelay;
 import java.time.Duration;
@@ -274,6 +275,9 @@ final class SessionKeeper implements AutoCloseable {
       case "changed" -> listeners.forEach(Ledger.Hints::changed);
       case "freed" -> listeners.forEach(each -> each.freed(Long.parseLong(words[1])));
       case "straggler" -> listeners.forEach(each -> each.straggler(Long.parseLong(words[1])));
+      case "scale" ->
+          ScaleMessage.parse(words[1])
+              .ifPresent(message -> listeners.forEach(each -> each.scaling(message)));
       default -> LOG.debug("an unknown hint: {}", hint);
     }
   }

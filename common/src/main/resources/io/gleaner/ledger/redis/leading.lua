@@ -86,6 +86,11 @@ end
 -- Does nothing, because refusal() has already checked the deadline.
 function requests.CheckDeadline() end
 
+-- Publishes a message about scaling, and stores nothing. ARGV: the message (see ScaleMessage).
+function requests.Announce()
+  hint('scale ' .. text())
+end
+
 -- Ends the Job as failed. ARGV: the reason.
 function requests.Fail()
   fail(text())

@@ -3,6 +3,7 @@ package io.gleaner.api;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.client.JobLocator;
 import io.gleaner.coordinator.client.JobRetry;
+import io.gleaner.coordinator.client.JobScaling;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.ResultReader;
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -180,6 +181,11 @@ final class AttachedJob implements Job {
               }
               return true;
             });
+  }
+
+  @Override
+  public void scale(int parallelism) {
+    String unused = ask((servers, session) -> JobScaling.scale(servers, session, parallelism));
   }
 
   @Override

@@ -76,6 +76,16 @@ public interface Job extends AutoCloseable {
   void resume();
 
   /**
+   * Changes how many items or workers the Job's run uses, in the unit of its {@linkplain
+   * JobBuilder#parallelism parallelism}. Scaling down lets running items finish. The change lasts
+   * until the run stops, and is not stored with the Job.
+   *
+   * @param parallelism between 1 and 10,000
+   * @throws JobException if the number is out of range, the Job has ended, or it is not running
+   */
+  void scale(int parallelism);
+
+  /**
    * Puts all failed items back into the queue with fresh attempts, and reopens the Job if it has
    * ended. A handle from {@link JobBuilder#start} runs them, so that {@link #await()} waits for
    * them. After {@link JobBuilder#attach}, they wait for the Job's own run, or for the next one.

@@ -17,6 +17,7 @@ import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.coordinator.runner.RunListener;
+import io.gleaner.coordinator.runner.ScaleClient;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ErrorKind;
@@ -60,6 +61,7 @@ final class StartedJob implements Job, ResultIterator.Source {
   private final Listener listener;
   private final StopSignal stop;
   private final Resources resources;
+  private final ScaleClient scaler;
   private volatile @Nullable Task task;
 
   private StartedJob(
@@ -79,6 +81,7 @@ final class StartedJob implements Job, ResultIterator.Source {
     this.listener = listener;
     this.stop = stop;
     this.resources = resources;
+    this.scaler = ScaleClient.of(run.session());
   }
 
   /**
@@ -284,6 +287,12 @@ final class StartedJob implements Job, ResultIterator.Source {
   @Override
   public void resume() {
     JobException.translating(() -> session().suspend(false));
+  }
+
+  @Override
+  public void scale(int parallelism) {
+    requireOpen();
+    String unused = JobException.translating(() -> scaler.scale(parallelism));
   }
 
   @Override

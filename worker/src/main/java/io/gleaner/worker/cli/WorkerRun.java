@@ -29,6 +29,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,10 +89,9 @@ public record WorkerRun(
       // Only a standalone worker waits for the broker: a launcher has just connected to it.
       AmqpConnections.await(endpoints, wait);
     }
-    int slots =
-        handling.classpath() == null
-            ? SystemLimits.fit(handling.concurrency(), err::println)
-            : handling.concurrency();
+    IntUnaryOperator limit =
+        wanted -> handling.classpath() == null ? SystemLimits.fit(wanted, err::println) : wanted;
+    int slots = limit.applyAsInt(handling.concurrency());
     CompletableFuture<ByteStreams> connected = new CompletableFuture<>();
     AttemptStreams streams = new AttemptStreams(attempts, connected::join);
     try (HandlerGuard guard = HandlerGuard.start(id);
@@ -111,6 +111,7 @@ public record WorkerRun(
               this::consumer,
               opened,
               guard::deadlineIn);
+      worker.limitSlots(limit);
       try {
         return work.with(worker, opened, ledger);
       } catch (GleanerException e) {

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs handlers in a fixed number of slots, and queues the items that are waiting for one. The
+ * Runs handlers in a limited number of slots, and queues the items that are waiting for one. The
  * thread that reports a handler's end starts the next item itself, without involving the worker's
  * thread.
  *
@@ -41,12 +41,12 @@ final class Slots {
   private final long longestChunkMicros;
 
   private final String job;
-  private final int size;
   private final Handler handler;
   private final Mailbox mailbox;
   private final Map<Grant, Running> runs = new HashMap<>();
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private final BitSet taken = new BitSet();
+  private int size;
   private boolean closed;
 
   Slots(
@@ -87,6 +87,12 @@ final class Slots {
   synchronized void withdraw() {
     waiting.forEach(each -> notStarted(each.grant));
     waiting.clear();
+  }
+
+  /** Changes the number of slots. Handlers that run in surplus slots are not affected. */
+  synchronized void resize(int slots) {
+    size = slots;
+    startNext();
   }
 
   /** Prevents any further handler from starting. Running handlers are not affected. */

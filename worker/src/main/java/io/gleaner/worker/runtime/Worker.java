@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +60,7 @@ public final class Worker {
 
   private @Nullable ItemConsumer consumer;
   private WorkerEffect.@Nullable Exit exit;
+  private IntUnaryOperator slotLimit = IntUnaryOperator.identity();
 
   /**
    * Creates a worker, which does nothing until {@link #run} is called.
@@ -90,6 +92,14 @@ public final class Worker {
   }
 
   /**
+   * Sets the function that says how many of a wanted number of slots fit on this machine, for when
+   * the run is scaled up. Call it before {@link #run}.
+   */
+  public void limitSlots(IntUnaryOperator limit) {
+    slotLimit = limit;
+  }
+
+  /**
    * Asks the worker to stop gracefully, giving running items {@code drainMillis} to finish. May be
    * called from any thread.
    */
@@ -105,6 +115,8 @@ public final class Worker {
    */
   public WorkerEffect.Exit run() throws InterruptedException {
     ledger.subscribe(mailbox);
+    WorkerSettings settings = machine.settings();
+    ledger.subscribe(new ResizeListener(settings.id(), settings.slots(), slotLimit, mailbox));
     try {
       while (exit == null) {
         step();
@@ -187,6 +199,8 @@ public final class Worker {
       slots.start(start.item(), start.grant(), start.attempt(), start.startBy());
     } else if (effect instanceof WorkerEffect.WithdrawHandlers) {
       slots.withdraw();
+    } else if (effect instanceof WorkerEffect.Resize resize) {
+      slots.resize(resize.slots());
     } else if (effect instanceof WorkerEffect.SplitChunk split) {
       slots.split(split.chunk());
     } else if (effect instanceof WorkerEffect.StopHandler stop) {

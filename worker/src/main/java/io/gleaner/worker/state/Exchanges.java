@@ -240,7 +240,7 @@ final class Exchanges {
     // one started was already used: its handler has ended or was withdrawn, and the outcome is no
     // longer known.
     boolean fresh = grant.token() > draft.state.lastStartedToken;
-    if (draft.working() && fresh && draft.now < startBy) {
+    if (draft.working() && draft.slots() > 0 && fresh && draft.now < startBy) {
       draft.state.lastStartedToken = grant.token();
       draft.items.put(running);
       draft.effect(new WorkerEffect.StartHandler(item.work, grant, granted.attempt(), startBy));

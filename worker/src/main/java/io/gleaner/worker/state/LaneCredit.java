@@ -68,8 +68,7 @@ final class LaneCredit {
    * --max-items limit.
    */
   private static int minLaneCredit(WorkerDraft draft) {
-    long ahead =
-        Math.min(draft.state.prefetch.ahead(), draft.remainingItems() - draft.settings.slots());
+    long ahead = Math.min(draft.state.prefetch.ahead(), draft.remainingItems() - draft.slots());
     return draft.state.prefetch.slowBarrier() && ahead > 0 ? (int) (1 + ahead / 2) : 1;
   }
 

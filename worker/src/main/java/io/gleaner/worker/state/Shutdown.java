@@ -25,7 +25,7 @@ final class Shutdown {
     if (draft.working() || !draft.registered()) {
       return;
     }
-    if (draft.items.count(Step.RUNNING) > draft.settings.slots()) {
+    if (draft.items.count(Step.RUNNING) > draft.slots()) {
       draft.effect(new WorkerEffect.WithdrawHandlers());
     }
     for (InFlightItem item : draft.items.values()) {
@@ -190,9 +190,11 @@ final class Shutdown {
           draft,
           draft.remainingItems() <= 0
               ? "Reached the --max-items limit. Any remaining items are left for other workers."
-              : view.suspended()
-                  ? "The Job is suspended. Unfinished items were returned to the queue."
-                  : "Stopped on request. Unfinished items were returned to the queue.");
+              : draft.slots() == 0
+                  ? "The run was scaled down, and needs this worker no more."
+                  : view.suspended()
+                      ? "The Job is suspended. Unfinished items were returned to the queue."
+                      : "Stopped on request. Unfinished items were returned to the queue.");
     } else {
       // The Job's end was rolled back. Keep working; the next heartbeat registers this worker
       // again.

@@ -76,7 +76,7 @@ final class WaitingItems {
   static void withdrawStalled(WorkerDraft draft) {
     Prefetch prefetch = draft.state.prefetch;
     if (draft.working()
-        && draft.items.count(Step.RUNNING) > draft.settings.slots()
+        && draft.items.count(Step.RUNNING) > draft.slots()
         && draft.due(prefetch.stallDeadline(draft.items.hasChunk(), draft.settings))) {
       draft.state.prefetch = prefetch.stalled(draft.settings, draft.now);
       draft.effect(new WorkerEffect.WithdrawHandlers());

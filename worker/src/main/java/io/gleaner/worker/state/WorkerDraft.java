@@ -122,7 +122,9 @@ final class WorkerDraft {
    */
   void fitPrefetch(boolean chunks) {
     if (state.spec == null || !state.spec.paced()) {
-      state.prefetch = state.prefetch.fitted(chunks ? spec().chunk() : 1, items.size(), settings);
+      state.prefetch =
+          state.prefetch.fitted(
+              chunks ? spec().chunk() : 1, items.size(), settings.withSlots(slots()));
     }
   }
 
@@ -131,16 +133,16 @@ final class WorkerDraft {
    * --max-items still allows.
    */
   int freeSlots() {
-    return room(settings.slots());
+    return room(slots());
   }
 
   /** Returns how many more items may be claimed now, counting both free slots and the prefetch. */
   int room() {
-    return room(settings.slots() + state.prefetch.ahead());
+    return room(slots() + state.prefetch.ahead());
   }
 
   private int room(int capacity) {
-    if (items.hasExclusive()) {
+    if (items.hasExclusive() || slots() == 0) {
       return 0;
     }
     int taken = items.count(Step.RUNNING) + items.count(Step.CLAIMING);
@@ -151,6 +153,11 @@ final class WorkerDraft {
   /** Returns how many more items the worker may finish before it reaches --max-items. */
   long remainingItems() {
     return settings.maxItems() - state.done - state.dead;
+  }
+
+  /** Returns how many items the worker may run at once, which changes when the run is scaled. */
+  int slots() {
+    return state.slots(settings);
   }
 
   boolean registered() {
@@ -200,14 +207,17 @@ final class WorkerDraft {
         previews.put(item.index(), OneLine.of(item.work.body().text(), ITEM_PREVIEW_LENGTH));
       }
     }
+    // The ledger must know of every item that runs, because a crash may be the fault of any of
+    // them.
+    int slots = Math.max(slots(), state.occupiedSlots);
     return new WorkerInfo(
         settings.id(),
         settings.host(),
         settings.pid(),
         status,
         state.done,
-        Math.min(items.count(Step.RUNNING), settings.slots()),
-        settings.slots(),
+        Math.min(items.count(Step.RUNNING), slots),
+        slots,
         previews);
   }
 }

@@ -54,6 +54,9 @@ public sealed interface WorkerEffect {
    */
   record Unpack(DeliveryId delivery, List<WorkItem> items) implements WorkerEffect {}
 
+  /** Changes how many handlers may run at once. Running handlers are not affected. */
+  record Resize(int slots) implements WorkerEffect {}
+
   /** Cancels the start of all handlers that are still waiting for a slot. */
   record WithdrawHandlers() implements WorkerEffect {}
 

@@ -75,6 +75,12 @@ public sealed interface WorkerEvent {
    */
   record Freed(long index) implements WorkerEvent {}
 
+  /**
+   * The run was scaled, and the worker is to run this many items at once. With 0 slots, it exits
+   * once its running items have finished.
+   */
+  record Resized(int slots) implements WorkerEvent {}
+
   /** The worker is asked to stop gracefully. Running items get {@code drainMillis} to finish. */
   record StopAsked(long drainMillis) implements WorkerEvent {}
 }

@@ -50,6 +50,7 @@ public record WorkerMachine(WorkerSettings settings) {
     register(draft);
     WaitingItems.wakeParked(draft);
     Acknowledgements.detectSlowBarrier(draft);
+    Resizing.settle(draft);
     Shutdown.windDown(draft);
     Cancellation.killAfterGrace(draft);
     WaitingItems.holdBackWhileDraining(draft);
@@ -118,6 +119,8 @@ public record WorkerMachine(WorkerSettings settings) {
     } else if (event instanceof WorkerEvent.Unanswered) {
       draft.answered(LedgerRequest.Renew.class);
       draft.state.renewDue = draft.now;
+    } else if (event instanceof WorkerEvent.Resized resized) {
+      Resizing.resize(draft, resized.slots());
     } else if (event instanceof WorkerEvent.StopAsked stop) {
       draft.state.stopBy = Math.min(draft.state.stopBy, draft.now + stop.drainMillis());
     }

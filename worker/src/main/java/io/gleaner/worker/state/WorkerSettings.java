@@ -39,4 +39,24 @@ public record WorkerSettings(
   public long longestChunkMillis() {
     return 4 * batchMillis;
   }
+
+  /**
+   * Returns the settings for estimating the prefetch after a resize. They have at least one slot.
+   */
+  WorkerSettings withSlots(int count) {
+    return count == slots
+        ? this
+        : new WorkerSettings(
+            id,
+            host,
+            pid,
+            uid,
+            Math.max(1, count),
+            graceMillis,
+            maxParked,
+            maxItems,
+            pollMillis,
+            maxAhead,
+            batchMillis);
+  }
 }

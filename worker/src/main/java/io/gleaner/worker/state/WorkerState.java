@@ -106,6 +106,12 @@ public final class WorkerState implements Cloneable {
    */
   long lastStartedToken;
 
+  /** The number of slots since the run was scaled, or -1 if it is still that of the settings. */
+  int slots = -1;
+
+  /** How many slots are still in use since the worker was last resized, which may be too many. */
+  int occupiedSlots;
+
   Prefetch prefetch = Prefetch.UNKNOWN;
 
   // The numbers of items that this worker has committed as done and as dead letters.
@@ -130,6 +136,11 @@ public final class WorkerState implements Cloneable {
     return spec;
   }
 
+  /** Returns how many items the worker may run at once now. */
+  public int slots(WorkerSettings settings) {
+    return slots < 0 ? settings.slots() : slots;
+  }
+
   /** Returns how many items this worker has committed as dead letters. */
   public long dead() {
     return dead;
@@ -139,7 +150,8 @@ public final class WorkerState implements Cloneable {
    * Returns how long the worker should collect events before its next step. With short items, one
    * step per item would cost more than the items themselves.
    */
-  public long lingerMillis(WorkerSettings settings) {
+  public long lingerMillis(WorkerSettings initial) {
+    WorkerSettings settings = initial.withSlots(slots(initial));
     int waiting = items.count(InFlightItem.Step.RUNNING) - settings.slots();
     if (spec != null && items.hasChunk()) {
       List<InFlightItem> granted = items.inStep(InFlightItem.Step.RUNNING);

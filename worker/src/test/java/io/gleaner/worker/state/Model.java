@@ -253,6 +253,8 @@ final class Model {
       ModelWorker.Queued last = new ModelWorker.Queued(start.grant(), start.startBy());
       world.workers[w] = worker.queued(worker.queued().plus(last));
       startNext(world, w);
+    } else if (effect instanceof WorkerEffect.Resize) {
+      startNext(world, w);
     } else if (effect instanceof WorkerEffect.WithdrawHandlers) {
       world.workers[w] = worker.queued(TreePVector.empty());
       worker.queued().forEach(each -> notStarted(world, w, each.grant()));
@@ -298,10 +300,15 @@ final class Model {
     happen(world, w, new WorkerEvent.HandlerNotStarted(grant));
   }
 
+  /** Returns how many handlers a worker may run now. */
+  int slots(ModelWorker worker) {
+    return worker.state().slots < 0 ? setup.slots() : worker.state().slots;
+  }
+
   /** What waits for a slot gets one, by the process itself: its machine is not asked. */
   private void startNext(World world, int w) {
     while (!world.workers[w].queued().isEmpty()
-        && world.workers[w].handlers().size() < setup.slots()) {
+        && world.workers[w].handlers().size() < slots(world.workers[w])) {
       ModelWorker worker = world.workers[w];
       ModelWorker.Queued first = worker.queued().get(0);
       worker = worker.queued(worker.queued().minus(0));

@@ -36,6 +36,8 @@ enum ModelFault {
   HASTY_SEAL,
   /** A worker is asked to stop. */
   STOP,
+  /** The run is scaled, and a worker gets a slot more, a slot less, or none at all. */
+  SCALE,
   /** A handler fails. */
   FAILURE,
   /** Somebody asks for the dead letters to be retried. */

@@ -9,6 +9,7 @@ import io.gleaner.queue.QueueEvent;
 import io.gleaner.worker.state.ModelWorker.Life;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -307,6 +308,13 @@ final class Moves {
           ModelFault.FAILURE,
           () -> worker.id() + " handler fails " + grant,
           world -> model.endHandler(world, w, grant, AttemptOutcome.Kind.FAILED));
+    }
+    int slots = model.slots(worker);
+    for (int wanted : new TreeSet<>(List.of(0, Math.max(0, slots - 1), slots + 1))) {
+      fault(
+          ModelFault.SCALE,
+          () -> worker.id() + " is resized to " + wanted,
+          world -> model.happen(world, w, new WorkerEvent.Resized(wanted)));
     }
     if (worker.state().stopBy == WorkerState.NEVER) {
       fault(

@@ -17,6 +17,7 @@ import static io.gleaner.worker.state.ModelFault.RETRY;
 import static io.gleaner.worker.state.ModelFault.REVOKE;
 import static io.gleaner.worker.state.ModelFault.ROLLBACK;
 import static io.gleaner.worker.state.ModelFault.RUN_KILLED;
+import static io.gleaner.worker.state.ModelFault.SCALE;
 import static io.gleaner.worker.state.ModelFault.STOP;
 import static io.gleaner.worker.state.ModelFault.SUSPEND;
 import static io.gleaner.worker.state.ModelFault.WRONGLY_ALONE;
@@ -78,6 +79,11 @@ class ProtocolModelTest {
         Setup.of(2, RUN_KILLED, REDELIVERY).workers(1).slots(2).attempts(1),
         Setup.of(2, CRASH, REVOKE).workers(1).slots(2).attempts(1).relaunching(),
         Setup.of(1, CRASH, STOP).slots(2).attempts(1).relaunching(),
+        // The run is scaled: workers grow, shrink, or finish their items and leave.
+        Setup.of(2, SCALE, SCALE).workers(1).slots(2).attempts(1).relaunching(),
+        Setup.of(2, SCALE, CRASH).workers(1).ahead(1).attempts(1).relaunching(),
+        Setup.of(2, SCALE, FAILURE).workers(1).inChunksOf(2).relaunching(),
+        Setup.of(1, SCALE).workers(1).overlapping().finding(1).relaunching(),
         // Redis restarts in the middle of a batch.
         Setup.of(2, ROLLBACK).workers(1).ahead(1),
         // Two items in one message: run, split, unpacked, and cut off on the way.

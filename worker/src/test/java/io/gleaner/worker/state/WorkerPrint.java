@@ -99,6 +99,8 @@ final class WorkerPrint extends Print {
     add(state.endBarrier == 0 ? 99 : state.endBarrier - state.barriers);
     add(state.awaited.contains(LedgerRequest.Leave.class));
     time(state.stopBy);
+    add(state.slots);
+    add(state.occupiedSlots);
     add(names.sharing() ? state.done + state.dead : 0);
     token(state.lastStartedToken);
     add(state.failure == null);

@@ -80,6 +80,11 @@ public record JobServers(
     }
   }
 
+  /** Returns whether another process is running or filling the Job. */
+  public boolean hasRun(JobSummary summary) {
+    return !own() && !summary.leader().isEmpty();
+  }
+
   /** Connects to the store of objects that were applied to these servers. */
   public ControlPlane control() {
     return ControlPlane.at(endpoints, "cli");

@@ -201,29 +201,6 @@ final class GleanerCommand {
   }
 
   @Command(
-      name = "scale",
-      description = "Change how many workers of a job run at once.",
-      footer = "  gleaner scale job/pi --parallelism 4")
-  void scale(
-      @Mixin CommonOptions common,
-      @Parameters(paramLabel = "TYPE/NAME", arity = "1..*", description = "The Jobs to scale.")
-          List<String> words,
-      @Option(
-              names = {"--parallelism", "--replicas"},
-              paramLabel = "N",
-              required = true,
-              description = "Number of workers to run at once. 0 stops all workers.")
-          int parallelism) {
-    try (ControlPlane open = common.controlPlane()) {
-      CommonOptions.require(parallelism >= 0, "--parallelism must not be negative.");
-      for (ObjectKey key : open.keys(words)) {
-        open.editor().scale(key, parallelism);
-        context.println(key + " scaled");
-      }
-    }
-  }
-
-  @Command(
       name = "create",
       description = {
         "Create the objects in files, a Job from a CronJob's template, a ConfigMap or a Secret.",

@@ -9,6 +9,7 @@ import io.gleaner.coordinator.cli.context.Preloading;
 import io.gleaner.coordinator.cli.jobs.DeadLettersCommand;
 import io.gleaner.coordinator.cli.jobs.ResultsCommand;
 import io.gleaner.coordinator.cli.jobs.RetryCommand;
+import io.gleaner.coordinator.cli.jobs.ScaleCommand;
 import io.gleaner.coordinator.cli.jobs.StatusCommand;
 import io.gleaner.coordinator.cli.jobs.TopCommand;
 import io.gleaner.coordinator.cli.objects.ApplyCommand;
@@ -142,6 +143,7 @@ public final class GleanerMain {
       case "top" -> new TopCommand();
       case "dead-letters" -> new DeadLettersCommand();
       case "retry" -> new RetryCommand();
+      case "scale" -> new ScaleCommand();
       case "results" -> new ResultsCommand();
       case "delete" -> new DeleteCommand();
       case "apply" -> new ApplyCommand();

@@ -16,18 +16,19 @@ import io.gleaner.ledger.JobSummary;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 
 /** A pool that starts and stops workers through a launcher, as {@link JobReconciler} decides. */
 public final class ReconciledPool implements WorkerPool {
   private final WorkerLauncher launcher;
-  private final IntFunction<WorkerOrder> orders;
+  private final Function<SlotRange, WorkerOrder> orders;
   private final SlotPlan plan;
   private final Consumer<String> notices;
 
@@ -38,6 +39,17 @@ public final class ReconciledPool implements WorkerPool {
   private final Map<String, Integer> positions = new HashMap<>();
 
   private final Map<String, ObservedWorker> observed = new LinkedHashMap<>();
+
+  /** The live workers that have been left without slots at some time, and may exit for it. */
+  private final Set<String> retired = new HashSet<>();
+
+  /** The slots of each position. Workers at later positions are surplus. */
+  private List<SlotRange> ranges;
+
+  /** How many workers should run, apart from the surplus ones. */
+  private int wanted;
+
+  private boolean scaled;
   private JobSpec spec;
   private JobStatus status = JobStatus.NEW;
   private Instant due = Instant.MIN;
@@ -51,13 +63,13 @@ public final class ReconciledPool implements WorkerPool {
   /**
    * Creates a pool without workers, which closes the launcher when it is closed.
    *
-   * @param orders returns the settings for the worker at a position of the plan
+   * @param orders returns the settings for the worker with these slots
    * @param notices is told about workers that another process has stopped, and about every wait
    *     before a restart
    */
   public ReconciledPool(
       WorkerLauncher launcher,
-      IntFunction<WorkerOrder> orders,
+      Function<SlotRange, WorkerOrder> orders,
       SlotPlan plan,
       int backoffLimit,
       Consumer<String> notices) {
@@ -65,7 +77,9 @@ public final class ReconciledPool implements WorkerPool {
     this.orders = orders;
     this.plan = plan;
     this.notices = notices;
-    this.spec = JobSpec.workQueue(plan.workersFor(0)).withBackoffLimit(backoffLimit);
+    this.ranges = plan.ranges();
+    this.wanted = plan.workersFor(0);
+    this.spec = JobSpec.workQueue(wanted).withBackoffLimit(backoffLimit);
   }
 
   @Override
@@ -80,6 +94,29 @@ public final class ReconciledPool implements WorkerPool {
   }
 
   @Override
+  public String scale(int parallelism) {
+    ranges = plan.scaledTo(parallelism);
+    wanted = ranges.size();
+    scaled = true;
+    due = Instant.MIN;
+    positions.keySet().stream().filter(this::isSurplus).forEach(retired::add);
+    return plan.describe(parallelism);
+  }
+
+  @Override
+  public Map<String, Integer> slots() {
+    Map<String, Integer> slots = new HashMap<>();
+    if (scaled) {
+      positions.forEach((id, at) -> slots.put(id, isSurplus(id) ? 0 : ranges.get(at).size()));
+    }
+    return slots;
+  }
+
+  private boolean isSurplus(String id) {
+    return positions.getOrDefault(id, 0) >= ranges.size();
+  }
+
+  @Override
   public void dismiss(Instant now) {
     spec = spec.withSuspend(true);
     reconcile(now);
@@ -87,7 +124,9 @@ public final class ReconciledPool implements WorkerPool {
 
   @Override
   public void settle(String id, WorkerEnd end, Instant now) {
-    if (end instanceof WorkerEnd.Excused) {
+    boolean leftAsAsked =
+        retired.remove(id) && end.equals(new WorkerEnd.Exited(ExitCode.STOPPED.code()));
+    if (leftAsAsked || end instanceof WorkerEnd.Excused) {
       excuse(id, now);
     } else {
       ended(
@@ -132,9 +171,10 @@ public final class ReconciledPool implements WorkerPool {
           "No worker can run until that is fixed. No item has failed because of it." + kept);
     }
     boolean suspended = job.view().suspended() || misconfigured;
-    int wanted = Math.max(spec.parallelism(), plan.workersFor(job.filled()));
-    if (spec.suspend() != suspended || spec.parallelism() != wanted) {
-      spec = spec.withSuspend(suspended).withParallelism(wanted);
+    int needed = scaled ? wanted : Math.max(wanted, plan.workersFor(job.filled()));
+    if (spec.suspend() != suspended || wanted != needed) {
+      spec = spec.withSuspend(suspended);
+      wanted = needed;
       due = Instant.MIN;
     }
     if (ready && !now.isBefore(due)) {
@@ -153,6 +193,9 @@ public final class ReconciledPool implements WorkerPool {
   }
 
   private void reconcile(Instant now) {
+    // Surplus workers leave by themselves. They are counted so that the reconciler stops none.
+    int surplus = (int) positions.keySet().stream().filter(this::isSurplus).count();
+    spec = spec.withParallelism(wanted + surplus);
     JobDecision decision =
         JobReconciler.reconcile(spec, status, List.copyOf(observed.values()), now);
     WorkQueueFailures.newWait(spec, status, decision.status(), now).ifPresent(notices);
@@ -176,7 +219,7 @@ public final class ReconciledPool implements WorkerPool {
   private void act(JobAction action, Instant now) {
     if (action instanceof JobAction.Start start) {
       int position = freePosition();
-      String id = launcher.launch(orders.apply(position));
+      String id = launcher.launch(orders.apply(ranges.get(position)));
       positions.put(id, position);
       observed.put(id, ObservedWorker.started(id, start.place(), now));
     } else if (action instanceof JobAction.Stop stop) {

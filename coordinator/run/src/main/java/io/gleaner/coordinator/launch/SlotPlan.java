@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.launch;
 
+import io.gleaner.failure.GleanerException;
 import io.gleaner.options.HandlerSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +13,13 @@ import java.util.stream.IntStream;
  *
  * @param slots how many items run at once, in all workers together
  * @param onDemand whether a worker is started only once there are items for its slots
+ * @param maxPerWorker the most slots that scaling may give one worker if {@code -p} counts items,
+ *     or {@link #COUNTS_WORKERS}
  */
-public record SlotPlan(int workers, int slots, boolean onDemand) {
+public record SlotPlan(int workers, int slots, boolean onDemand, int maxPerWorker) {
+  /** The {@link #maxPerWorker} of a run whose {@code -p} counts workers, which keep their size. */
+  public static final int COUNTS_WORKERS = 0;
+
   /** Requires at least one slot for each worker. */
   public SlotPlan {
     if (workers < 1 || slots < workers) {
@@ -21,8 +27,21 @@ public record SlotPlan(int workers, int slots, boolean onDemand) {
     }
   }
 
+  /** Creates a plan for a run whose {@code -p} counts workers. */
+  public SlotPlan(int workers, int slots, boolean onDemand) {
+    this(workers, slots, onDemand, COUNTS_WORKERS);
+  }
+
   /** The largest value of {@code -p}. */
   public static final int MAX_PARALLELISM = 10_000;
+
+  /** Throws a configuration error unless this is a valid value of {@code -p}. */
+  public static void checkParallelism(int parallelism) {
+    GleanerException.refuseIf(
+        parallelism < 1 || parallelism > MAX_PARALLELISM,
+        "The parallelism must be between 1 and %s, not %s."
+            .formatted(MAX_PARALLELISM, parallelism));
+  }
 
   /** Returns a plan for a number of workers that each run the handler's number of items at once. */
   public static SlotPlan ofWorkers(int workers, HandlerSettings handler) {
@@ -36,14 +55,44 @@ public record SlotPlan(int workers, int slots, boolean onDemand) {
             .filter(count -> handler.fitsInOneWorker(-Math.floorDiv(-slots, count)))
             .findFirst()
             .orElse(slots);
-    return new SlotPlan(workers, slots, onDemand);
+    int maxPerWorker = 1;
+    while (handler.fitsInOneWorker(maxPerWorker + 1)) {
+      maxPerWorker++;
+    }
+    return new SlotPlan(workers, slots, onDemand, maxPerWorker);
   }
 
-  /** Returns the options of {@code gleaner worker} for the worker at this position. */
-  public List<String> workerOptions(HandlerSettings handler, int position) {
-    List<String> options = new ArrayList<>(handler.withConcurrency(size(position)).workerOptions());
-    options.add("--first-slot=" + first(position));
-    return options;
+  /** Returns the slots of each worker, in the order of their positions. */
+  public List<SlotRange> ranges() {
+    return IntStream.range(0, workers)
+        .mapToObj(at -> new SlotRange(at, first(at), size(at)))
+        .toList();
+  }
+
+  /**
+   * Returns the slots of each worker after the run has been scaled to another value of {@code -p}.
+   * A position has the same first slot at every value, so no two running items ever share a slot
+   * number: the highest slots are removed, and new ones go to the last worker until it is full.
+   */
+  public List<SlotRange> scaledTo(int parallelism) {
+    boolean countsWorkers = maxPerWorker == COUNTS_WORKERS;
+    int total = countsWorkers ? parallelism * size(0) : parallelism;
+    int largest = Math.max(maxPerWorker, size(0));
+    List<SlotRange> ranges = new ArrayList<>();
+    for (int next = 1; next <= total; ) {
+      int position = ranges.size();
+      int size = Math.min(total - next + 1, position < workers - 1 ? size(position) : largest);
+      ranges.add(new SlotRange(position, next, size));
+      next += size;
+    }
+    return ranges;
+  }
+
+  /** Returns a phrase for a value of {@code -p}, such as "8 items at once" or "2 workers". */
+  public String describe(int parallelism) {
+    String plural = parallelism == 1 ? "" : "s";
+    return (maxPerWorker == COUNTS_WORKERS ? "%s worker%s" : "%s item%s at once")
+        .formatted(parallelism, plural);
   }
 
   /** Returns how many slots the worker at this position has. */

@@ -1,7 +1,9 @@
 package io.gleaner.coordinator.launch;
 
+import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -16,6 +18,28 @@ public interface WorkerPool extends AutoCloseable {
    * @param ready whether the Job's queue exists; no worker starts before it does
    */
   void tick(JobSummary job, boolean ready, Instant now);
+
+  /**
+   * Changes the run's parallelism, in the unit of its own {@code -p}. It takes effect with the next
+   * {@link #tick}. A pool never stops a busy worker for this, but lowers its {@link #slots}.
+   *
+   * @param parallelism at least 1
+   * @return a phrase for the new parallelism, such as "8 items at once"
+   * @throws GleanerException a configuration error if the pool cannot be scaled to this number
+   */
+  default String scale(int parallelism) {
+    throw GleanerException.configuration(
+        "This Job's workers were started separately, so start or stop some of them instead.");
+  }
+
+  /**
+   * Returns how many slots the workers should have, by id. Workers that are left out keep theirs.
+   * The run passes the numbers on through the ledger, so a backend needs no way to reach a worker.
+   * A worker with 0 slots finishes its running items and then exits with code 75.
+   */
+  default Map<String, Integer> slots() {
+    return Map.of();
+  }
 
   /** Returns the pool's state as of the last call. */
   Status status();

@@ -34,6 +34,7 @@ public final class JobRun implements AutoCloseable {
   private final OpenJob job;
   private final boolean ownsServers;
   private final StopSignal stop;
+  private final LiveScaling scaling = new LiveScaling();
   private volatile JobSession session;
   private volatile @Nullable Filler filler;
   private volatile @Nullable JobRunner runner;
@@ -46,6 +47,7 @@ public final class JobRun implements AutoCloseable {
     this.job = job;
     this.ownsServers = ownsServers;
     this.stop = stop;
+    session.calls().subscribe(scaling);
   }
 
   /**
@@ -114,10 +116,12 @@ public final class JobRun implements AutoCloseable {
 
   private <T> T withWorkers(
       WorkerBackend backend, RunListener listener, BiFunction<JobRunner, WorkerPool, T> work) {
-    JobRunner running = new JobRunner(session, stop, listener::progress, listener::workerNotice);
+    JobRunner running =
+        new JobRunner(session, stop, listener::progress, listener::workerNotice).scaledBy(scaling);
     runner = running;
     try (WorkerPool workers = backend.start(job, running)) {
       pool = workers;
+      scaling.restore(workers);
       try {
         return work.apply(running, workers);
       } catch (StoppedException e) {

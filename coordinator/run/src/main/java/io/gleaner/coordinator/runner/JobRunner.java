@@ -51,6 +51,7 @@ public final class JobRunner implements WorkerListener {
   private final ExcusedDeaths excused = new ExcusedDeaths();
   private StopToken pacing = this::awaitEvent;
   private @Nullable WorkerPool pool;
+  private @Nullable LiveScaling scaling;
   private Supplier<OptionalLong> inputTotal = OptionalLong::empty;
   private @Nullable Thread filling;
   private volatile boolean filled;
@@ -82,6 +83,12 @@ public final class JobRunner implements WorkerListener {
   /** Replaces the wait between two polls. Tests use this to control the loop. */
   public JobRunner pacedBy(StopToken other) {
     pacing = other;
+    return this;
+  }
+
+  /** Makes this runner answer requests to scale its pool. Only the Job's leader may do that. */
+  JobRunner scaledBy(LiveScaling requests) {
+    scaling = requests;
     return this;
   }
 
@@ -168,6 +175,9 @@ public final class JobRunner implements WorkerListener {
       } else {
         for (String id : excused.takeUnexplained(job, Outcomes.of(session), time.instant())) {
           workers.countExcused(id, time.instant());
+        }
+        if (scaling != null) {
+          scaling.reconcile(session, job, workers, time.instant(), notices);
         }
         workers.tick(job, ready, time.instant());
       }

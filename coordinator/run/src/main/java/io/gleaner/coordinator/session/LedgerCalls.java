@@ -98,6 +98,11 @@ public final class LedgerCalls implements AutoCloseable {
     return retry.insist(() -> await(call.apply(ledger.streams())));
   }
 
+  /** Registers a listener for the ledger's notifications, until this connection is closed. */
+  public void subscribe(Ledger.Hints listener) {
+    ledger.subscribe(listener);
+  }
+
   /** Reads from the ledger, retrying after transient errors. */
   public <T> T read(Function<LedgerReading, T> question) {
     return retry.insist(() -> question.apply(reading));

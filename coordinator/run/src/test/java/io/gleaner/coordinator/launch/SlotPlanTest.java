@@ -28,4 +28,25 @@ class SlotPlanTest {
     assertThat(IntStream.of(0, 64, 65, 192, 193, 100_000).map(plan::workersFor))
         .containsExactly(1, 1, 2, 3, 4, 4);
   }
+
+  @Test
+  void scalingRemovesTheHighestSlotsAndFillsTheLastWorkerFirst() {
+    SlotPlan plan = new SlotPlan(2, 7, false, 5);
+
+    assertThat(plan.scaledTo(7)).isEqualTo(plan.ranges());
+    assertThat(plan.scaledTo(3)).containsExactly(new SlotRange(0, 1, 3));
+    assertThat(plan.scaledTo(5)).containsExactly(new SlotRange(0, 1, 4), new SlotRange(1, 5, 1));
+    assertThat(plan.scaledTo(11))
+        .containsExactly(new SlotRange(0, 1, 4), new SlotRange(1, 5, 5), new SlotRange(2, 10, 2));
+    assertThat(plan.describe(11)).isEqualTo("11 items at once");
+  }
+
+  @Test
+  void whereParallelismCountsWorkersEachKeepsItsSize() {
+    SlotPlan plan = new SlotPlan(2, 6, false);
+
+    assertThat(plan.scaledTo(1)).containsExactly(new SlotRange(0, 1, 3));
+    assertThat(plan.scaledTo(3)).endsWith(new SlotRange(1, 4, 3), new SlotRange(2, 7, 3));
+    assertThat(plan.describe(1)).isEqualTo("1 worker");
+  }
 }

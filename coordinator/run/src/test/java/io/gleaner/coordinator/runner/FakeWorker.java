@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.runner;
 
 import io.gleaner.config.Endpoints;
+import io.gleaner.coordinator.launch.SlotRange;
 import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.coordinator.launch.process.StartedWorker;
 import io.gleaner.coordinator.session.MemoryServers;
@@ -24,9 +25,9 @@ final class FakeWorker implements StartedWorker {
   }
 
   /** Returns the order for the worker at a position in the pool. */
-  static WorkerOrder order(int position) {
+  static WorkerOrder order(SlotRange slots) {
     Endpoints nowhere = new Endpoints(URI.create("amqp://h"), URI.create("redis://h"));
-    return new WorkerOrder(MemoryServers.JOB, "uid", nowhere, List.of("" + position), null);
+    return new WorkerOrder(MemoryServers.JOB, "uid", nowhere, List.of("" + slots.position()), null);
   }
 
   @Override

@@ -14,7 +14,10 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The workers of a run on Kubernetes. This class creates and deletes the Kubernetes Job, whose
@@ -33,6 +36,11 @@ final class KubernetesWorkerPool implements WorkerPool {
   private final Duration patience;
   private JobWatcher watcher;
   private PodReplacements replacements;
+  private final SurplusPods surplus = new SurplusPods();
+
+  /** The number of pods that the run was scaled to, or null if it never was. */
+  private @Nullable Integer scaledTo;
+
   private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
   private volatile boolean begun;
   private boolean over;
@@ -78,6 +86,17 @@ final class KubernetesWorkerPool implements WorkerPool {
   }
 
   @Override
+  public String scale(int pods) {
+    scaledTo = pods;
+    return pods + (pods == 1 ? " pod" : " pods");
+  }
+
+  @Override
+  public Map<String, Integer> slots() {
+    return surplus.slots();
+  }
+
+  @Override
   public void countExcused(String workerId, Instant time) {
     replacements.countExcused(workerId);
   }
@@ -111,6 +130,11 @@ final class KubernetesWorkerPool implements WorkerPool {
     active = !seen.ended() && !deleted && !suspended;
     if (active && !replacements.reconcile(watcher.snapshot().pods())) {
       resubmit();
+    }
+    List<PodState> pods = watcher.snapshot().pods();
+    // Until an ended pod is handled, it is not known which Kubernetes Job has one pod too many.
+    if (scaledTo != null && active && watcher.seen() && !replacements.isUndecided(pods)) {
+      replacements.scale(surplus.reconcile(scaledTo, pods, seen));
     }
     if (watcher.seen() && watcher.snapshot().job() == null && !over && !deleted) {
       throw GleanerException.permanent(

@@ -27,7 +27,6 @@ final class PodReplacements {
 
   private final Jobs jobs;
   private final String mainJob;
-  private final int parallelism;
   private final Consumer<String> notices;
 
   /** Maps the name of each ended pod that has been classified to whether its failure is excused. */
@@ -42,6 +41,7 @@ final class PodReplacements {
    */
   private final Set<String> disrupted = new HashSet<>();
 
+  private int parallelism;
   private boolean limitExceeded;
 
   /** The operations on one run's main Kubernetes Job and its replacement Jobs. */
@@ -73,6 +73,14 @@ final class PodReplacements {
     replacements.addAll(jobs.listReplacements());
     // Correct the parallelism, because that process may have died between two related requests.
     jobs.resize(mainParallelism(), 0);
+  }
+
+  /** Changes the number of pods of the main Job and the replacement Jobs together. */
+  void scale(int pods) {
+    if (pods != parallelism) {
+      parallelism = pods;
+      jobs.resize(mainParallelism(), 0);
+    }
   }
 
   /**

@@ -35,12 +35,12 @@ public record LocalBackend(
             listener);
     return new ReconciledPool(
         launcher,
-        position ->
+        slots ->
             new WorkerOrder(
                     job.name(),
                     job.uid(),
                     job.endpoints(),
-                    plan.workerOptions(description.handler(), position),
+                    slots.workerOptions(description.handler()),
                     command)
                 .writingTo(job.files().attempts()),
         plan,

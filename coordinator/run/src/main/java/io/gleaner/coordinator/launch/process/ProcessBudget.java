@@ -45,12 +45,17 @@ public final class ProcessBudget {
     if (needs(wanted.workers(), wanted.slots()) <= room) {
       return wanted;
     }
-    SlotPlan best = new SlotPlan(1, 1, wanted.onDemand());
+    SlotPlan best = new SlotPlan(1, 1, wanted.onDemand(), wanted.maxPerWorker());
     for (int workers = 1; workers <= wanted.workers(); workers++) {
       long affordable = (room - needs(workers, 0)) / ProcessLimit.PER_COMMAND;
       long slots = Math.min(affordable, (long) workers * wanted.size(0));
       if (slots > best.slots()) {
-        best = new SlotPlan(workers, (int) Math.min(slots, wanted.slots()), wanted.onDemand());
+        best =
+            new SlotPlan(
+                workers,
+                (int) Math.min(slots, wanted.slots()),
+                wanted.onDemand(),
+                wanted.maxPerWorker());
       }
     }
     return best;
