@@ -13,13 +13,17 @@ import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.launch.process.LocalBackend;
 import io.gleaner.coordinator.launch.process.ProcessBudget;
+import io.gleaner.coordinator.launch.process.ResourceBudget;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.ItemSetup;
+import io.gleaner.resources.ItemResources;
 import io.gleaner.worker.handler.WorkHandler;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +53,13 @@ public final class JobBuilder {
   private @Nullable Class<? extends WorkHandler> handler;
   private boolean itemsOnStandardInput;
   private int parallelism = Runtime.getRuntime().availableProcessors();
+  private boolean parallelismGiven;
   private @Nullable Integer concurrency;
+  private double itemCpus;
+  private long itemMemory;
+  private double itemGpus;
+  private List<String> gpuDevices = List.of();
+  private final List<String> variables = new ArrayList<>();
   private @Nullable Integer maxAttempts;
   private @Nullable Duration retryDelay;
   private @Nullable Duration itemTimeout;
@@ -153,14 +163,16 @@ public final class JobBuilder {
   }
 
   /**
-   * Sets how many items run at once. The default is the number of processors. With a handler or
-   * with {@link #concurrency}, this is the number of worker JVMs.
+   * Sets how many items run at once. The default is the number of processors, or as many items as
+   * {@link #itemCpus}, {@link #itemMemory} and {@link #itemGpus} let fit. With a handler or with
+   * {@link #concurrency}, this is the number of worker JVMs.
    *
    * @param count from 1 to 10,000
    * @return this builder
    */
   public JobBuilder parallelism(int count) {
     this.parallelism = count;
+    this.parallelismGiven = true;
     return this;
   }
 
@@ -173,6 +185,72 @@ public final class JobBuilder {
    */
   public JobBuilder concurrency(int count) {
     this.concurrency = count;
+    return this;
+  }
+
+  /**
+   * States how many CPUs each item uses, which decides how many items run at once. A command also
+   * gets {@code OMP_NUM_THREADS} and similar variables, unless they are set already.
+   *
+   * @param count a number such as 4 or 0.5
+   * @return this builder
+   */
+  public JobBuilder itemCpus(double count) {
+    this.itemCpus = count;
+    return this;
+  }
+
+  /**
+   * States how much memory each item may use, which limits how many items run at once. A command
+   * that uses more is killed, and its next attempt gets twice as much. A handler is not measured:
+   * its limit is the heap that {@link #workerJavaOptions} sets.
+   *
+   * @param bytes at least 1 MiB
+   * @return this builder
+   */
+  public JobBuilder itemMemory(long bytes) {
+    this.itemMemory = bytes;
+    return this;
+  }
+
+  /**
+   * Gives each running command GPUs of its own, through {@code CUDA_VISIBLE_DEVICES} and {@code
+   * ROCR_VISIBLE_DEVICES}.
+   *
+   * @param count a whole number, or a fraction such as 0.5 to let two commands share each GPU
+   * @return this builder
+   */
+  public JobBuilder itemGpus(double count) {
+    this.itemGpus = count;
+    return this;
+  }
+
+  /**
+   * Lists the GPUs that {@link #itemGpus} hands out. The default is those in this JVM's {@code
+   * CUDA_VISIBLE_DEVICES} or {@code ROCR_VISIBLE_DEVICES}, or else all that {@code nvidia-smi}
+   * lists.
+   *
+   * @param devices the index or UUID of each device
+   * @return this builder
+   */
+  public JobBuilder gpuDevices(String... devices) {
+    this.gpuDevices = List.of(devices);
+    return this;
+  }
+
+  /**
+   * Sets an environment variable for the command. The value appears in the arguments of the worker
+   * JVMs, so it must not be a secret.
+   *
+   * @param variable the variable's name
+   * @param value its value, which may contain the placeholders of {@link #command}
+   * @return this builder
+   */
+  public JobBuilder env(String variable, String value) {
+    require(
+        !variable.contains("="),
+        "env has '%s', which is not a variable's name.".formatted(variable));
+    variables.add(variable + "=" + Objects.requireNonNull(value));
     return this;
   }
 
@@ -342,7 +420,8 @@ public final class JobBuilder {
    * @return the handle, which stops the run when it is closed
    * @throws IllegalArgumentException if a setting is missing or invalid
    * @throws JobException if the servers cannot be started or reached, the Job is already running on
-   *     this machine, or its name belongs to a Job with another command
+   *     this machine, not even one item fits on this machine, or its name belongs to a Job with
+   *     another command
    */
   public Job start() {
     Items given = items;
@@ -351,10 +430,16 @@ public final class JobBuilder {
           "The Job has no items: call items, itemsFromLines or itemsFromCsv.");
     }
     JobDescription description = describe(given.format());
-    SlotPlan plan =
-        handler == null && concurrency == null
+    boolean countsItems = handler == null && concurrency == null;
+    SlotPlan wanted =
+        countsItems
             ? SlotPlan.ofSlots(parallelism, description.handler(), /* onDemand= */ false)
             : SlotPlan.ofWorkers(parallelism, description.handler());
+    SlotPlan plan =
+        JobException.translating(
+            () ->
+                ResourceBudget.fit(
+                    wanted, parallelismGiven, countsItems, description.handler(), env, onNotice));
     if (handler == null) {
       plan = ProcessBudget.fit(plan, onNotice);
     }
@@ -392,16 +477,22 @@ public final class JobBuilder {
             .formatted(SlotPlan.MAX_PARALLELISM, parallelism));
     HandlerSettings settings =
         new HandlerSettings(
-            Objects.requireNonNullElse(concurrency, 1),
-            itemsOnStandardInput,
-            format == ItemFormat.CSV,
-            itemTimeout,
-            HandlerSettings.GRACE,
-            DRAIN,
-            maxResultBytes,
-            handler == null ? null : WorkerJvm.locationOf(handler).toString(),
-            handler == null ? null : handler.getName(),
-            /* output= */ null);
+                Objects.requireNonNullElse(concurrency, 1),
+                itemsOnStandardInput,
+                format == ItemFormat.CSV,
+                itemTimeout,
+                HandlerSettings.GRACE,
+                DRAIN,
+                maxResultBytes,
+                handler == null ? null : WorkerJvm.locationOf(handler).toString(),
+                handler == null ? null : handler.getName(),
+                /* output= */ null)
+            .withSetup(
+                new ItemSetup(
+                    new ItemResources(itemCpus, itemMemory, itemGpus, gpuDevices),
+                    variables,
+                    List.of(),
+                    /* asManyAsFit= */ false));
     JobPolicy policy =
         new JobPolicy(
             lease,
@@ -426,10 +517,10 @@ public final class JobBuilder {
   }
 
   private JobLocator locator() {
-    Map<String, String> variables = Map.copyOf(env);
+    Map<String, String> copy = Map.copyOf(env);
     Optional<Endpoints> configured =
-        Optional.ofNullable(servers).or(() -> Endpoints.find(Map.of(), variables));
-    return new JobLocator(new Program(variables, onNotice), configured, Duration.ZERO);
+        Optional.ofNullable(servers).or(() -> Endpoints.find(Map.of(), copy));
+    return new JobLocator(new Program(copy, onNotice), configured, Duration.ZERO);
   }
 
   private static void require(boolean valid, String message) {

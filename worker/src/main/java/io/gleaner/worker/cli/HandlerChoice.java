@@ -6,6 +6,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.TerminalText;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.OutputSettings;
+import io.gleaner.resources.ControlGroups;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.exec.CommandHandler;
@@ -13,6 +14,7 @@ import io.gleaner.worker.handler.exec.CommandLine;
 import io.gleaner.worker.handler.exec.ExecSettings;
 import io.gleaner.worker.handler.exec.ItemStderr;
 import io.gleaner.worker.handler.exec.OutputFiles;
+import io.gleaner.worker.handler.exec.Provisions;
 import io.gleaner.worker.handler.exec.StreamHandler;
 import io.gleaner.worker.handler.java.JavaHandler;
 import io.gleaner.worker.handler.posix.Environment;
@@ -47,7 +49,8 @@ public interface HandlerChoice {
       List<Bytes> words = CommandLine.ofStream(command, settings.style(), System.getenv());
       Bytes file = ProgramSearch.find(words.get(0), Environment.ofThisProcess());
       return (worker, guard, err, streams) ->
-          new StreamHandler(file, words, exec(settings, worker), guard, printing(err));
+          new StreamHandler(
+              file, words, exec(settings, worker), provisions(settings), guard, printing(err));
     }
     CommandLine line =
         CommandLine.resolve(settings.words(command), settings.stdin(), System.getenv());
@@ -55,7 +58,17 @@ public interface HandlerChoice {
     OutputFiles files = output == null ? null : new OutputFiles(output, (int) settings.maxResult());
     return (worker, guard, err, streams) ->
         new CommandHandler(
-            line, exec(settings, worker), files, guard, printing(err), /* onlyOldCalls= */ false);
+            line,
+            exec(settings, worker),
+            provisions(settings),
+            files,
+            guard,
+            printing(err),
+            /* onlyOldCalls= */ false);
+  }
+
+  private static Provisions provisions(HandlerSettings settings) {
+    return Provisions.of(settings, System.getenv(), ControlGroups.OWN);
   }
 
   private static ExecSettings exec(HandlerSettings settings, String worker) {

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
  * @param ahead supplies further items of the same slot for pipelining, possibly none. The handler
  *     may begin them early. While {@link Handler#isAhead} is true, the worker still calls {@link
  *     Handler#start} for each in turn, or else cancels them with {@link Handler#takeBack}.
+ * @param outOfMemory how many earlier attempts at the item ran out of memory
  */
 public record Assignment(
     String job,
@@ -19,13 +20,26 @@ public record Assignment(
     long token,
     int slot,
     Bytes item,
-    Supplier<List<Assignment>> ahead) {
+    Supplier<List<Assignment>> ahead,
+    int outOfMemory) {
   /** Rejects a negative index, and an attempt or slot number below 1. */
   public Assignment {
     if (index < 0 || attempt < 1 || slot < 1) {
       throw new IllegalArgumentException(
           "index " + index + ", attempt " + attempt + ", slot " + slot);
     }
+  }
+
+  /** Creates the assignment of an item that has never run out of memory. */
+  public Assignment(
+      String job,
+      long index,
+      int attempt,
+      long token,
+      int slot,
+      Bytes item,
+      Supplier<List<Assignment>> ahead) {
+    this(job, index, attempt, token, slot, item, ahead, 0);
   }
 
   /** Returns the item together with its index. */

@@ -68,8 +68,8 @@ final class Slots {
    * Queues an item, whose handler starts when a slot is free and all earlier items have started. If
    * that is not before the time {@code startBy}, the item is reported as not started.
    */
-  synchronized void start(WorkItem item, Grant grant, int attempt, long startBy) {
-    waiting.add(new Waiting(item, grant, attempt, startBy));
+  synchronized void start(WorkItem item, Grant grant, int attempt, long startBy, int outOfMemory) {
+    waiting.add(new Waiting(item, grant, attempt, startBy, outOfMemory));
     startNext();
   }
 
@@ -142,7 +142,7 @@ final class Slots {
     mailbox.post(new WorkerEvent.HandlerNotStarted(grant));
   }
 
-  private record Waiting(WorkItem item, Grant grant, int attempt, long startBy) {}
+  private record Waiting(WorkItem item, Grant grant, int attempt, long startBy, int outOfMemory) {}
 
   /**
    * The run of one item, or of a chunk's items one after another, in one slot. Guarded by the lock
@@ -197,7 +197,8 @@ final class Slots {
 
     private Assignment assignment(WorkItem item) {
       long token = request.grant.token();
-      return new Assignment(job, item.index(), request.attempt, token, slot, item.body(), ahead);
+      return new Assignment(
+          job, item.index(), request.attempt, token, slot, item.body(), ahead, request.outOfMemory);
     }
 
     /**

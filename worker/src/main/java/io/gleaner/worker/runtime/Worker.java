@@ -196,7 +196,8 @@ public final class Worker {
       sender.barrier(barrier.number());
     } else if (effect instanceof WorkerEffect.StartHandler start) {
       warnAt = null;
-      slots.start(start.item(), start.grant(), start.attempt(), start.startBy());
+      slots.start(
+          start.item(), start.grant(), start.attempt(), start.startBy(), start.outOfMemory());
     } else if (effect instanceof WorkerEffect.WithdrawHandlers) {
       slots.withdraw();
     } else if (effect instanceof WorkerEffect.Resize resize) {

@@ -243,7 +243,9 @@ final class Exchanges {
     if (draft.working() && draft.slots() > 0 && fresh && draft.now < startBy) {
       draft.state.lastStartedToken = grant.token();
       draft.items.put(running);
-      draft.effect(new WorkerEffect.StartHandler(item.work, grant, granted.attempt(), startBy));
+      draft.effect(
+          new WorkerEffect.StartHandler(
+              item.work, grant, granted.attempt(), startBy, granted.outOfMemory()));
     } else {
       Shutdown.release(draft, running, false);
     }

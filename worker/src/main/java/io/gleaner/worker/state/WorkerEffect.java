@@ -39,7 +39,7 @@ public sealed interface WorkerEffect {
    * Starts the handler for an item, or for each item of a chunk in turn, as soon as a slot is free.
    * Nothing is started after the time {@code startBy}.
    */
-  record StartHandler(WorkItem item, Grant grant, int attempt, long startBy)
+  record StartHandler(WorkItem item, Grant grant, int attempt, long startBy, int outOfMemory)
       implements WorkerEffect {}
 
   /**

@@ -10,6 +10,7 @@ import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.ledger.Grant;
 import io.gleaner.worker.handler.exec.ExecSettings;
+import io.gleaner.worker.handler.exec.Provisions;
 import io.gleaner.worker.handler.exec.StreamHandler;
 import io.gleaner.worker.handler.posix.NoGuard;
 import io.gleaner.worker.state.WorkerEvent;
@@ -131,10 +132,12 @@ class LinesAheadTest {
             .map(Bytes::utf8)
             .toList();
     ExecSettings settings = new ExecSettings("w", null, Duration.ofMinutes(1), 8 << 20, Set.of());
-    handlers.add(new StreamHandler(words.get(0), words, settings, new NoGuard(), (i, line) -> {}));
+    handlers.add(
+        new StreamHandler(
+            words.get(0), words, settings, Provisions.none(), new NoGuard(), (i, line) -> {}));
     Slots slots = new Slots("job", 1, 1, Duration.ofHours(1).toMillis(), handlers.get(0), mailbox);
     List<Bytes> bodies = Collections.nCopies(16, Bytes.utf8("x".repeat(itemBytes)));
-    slots.start(Chunk.pack(WorkItem.from(0, bodies)), CHUNK, 1, Long.MAX_VALUE);
+    slots.start(Chunk.pack(WorkItem.from(0, bodies)), CHUNK, 1, Long.MAX_VALUE, 0);
     return slots;
   }
 

@@ -10,6 +10,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.retry.RetryPolicy;
 import io.gleaner.worker.handler.exec.ExecSettings;
+import io.gleaner.worker.handler.exec.Provisions;
 import io.gleaner.worker.handler.exec.StreamHandler;
 import io.gleaner.worker.handler.posix.NoGuard;
 import io.gleaner.worker.state.WorkerSettings;
@@ -98,7 +99,8 @@ class MistypedProgramTest extends WorkerCase {
     List<Bytes> words = Stream.of(program).map(Bytes::utf8).toList();
     ExecSettings settings = new ExecSettings("w", null, Duration.ofMinutes(1), 1_000, Set.of());
     try (StreamHandler handler =
-        new StreamHandler(words.get(0), words, settings, new NoGuard(), (item, line) -> {})) {
+        new StreamHandler(
+            words.get(0), words, settings, Provisions.none(), new NoGuard(), (item, line) -> {})) {
       return worker("w", handler, slots, server.connect(), WorkerSettings.UNLIMITED).run().code();
     }
   }

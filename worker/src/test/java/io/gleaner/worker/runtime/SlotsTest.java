@@ -23,9 +23,9 @@ class SlotsTest {
     ClosedMeanwhile handler = new ClosedMeanwhile();
     Slots slots = new Slots("job", 1, 2, 1_000, handler, new Mailbox(event -> {}));
     handler.closer = new Thread(slots::close);
-    slots.start(new WorkItem(0, Bytes.EMPTY), new Grant(0, 1), 1, Long.MAX_VALUE);
+    slots.start(new WorkItem(0, Bytes.EMPTY), new Grant(0, 1), 1, Long.MAX_VALUE, 0);
     handler.closer.join();
-    slots.start(new WorkItem(1, Bytes.EMPTY), new Grant(1, 2), 1, Long.MAX_VALUE);
+    slots.start(new WorkItem(1, Bytes.EMPTY), new Grant(1, 2), 1, Long.MAX_VALUE, 0);
     assertThat(handler.startedBeforeTheEnd).containsExactly(true);
   }
 

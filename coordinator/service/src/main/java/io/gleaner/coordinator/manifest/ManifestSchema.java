@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.config.Quantities;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.resources.MemorySize;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -155,6 +156,10 @@ final class ManifestSchema {
       case "bytes" ->
           new ValueType(
               "a number of bytes, as in 65536 or 1MiB", TEXT.or(INTEGER), Quantities::bytes);
+      case "number" -> new ValueType("a number, as in 2 or 0.5", JsonNode::isNumber);
+      case "memory" ->
+          new ValueType(
+              "an amount of memory, as in 500Mi or 2Gi", TEXT.or(INTEGER), MemorySize::parse);
       case "rate" ->
           new ValueType("a rate, as in 5/s, 100/m or 1000/h", TEXT, Quantities::stepMicros);
       default -> new ValueType(AN_OBJECT, JsonNode::isObject);

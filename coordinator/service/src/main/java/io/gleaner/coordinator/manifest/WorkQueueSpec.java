@@ -24,7 +24,10 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.ItemSetup;
 import io.gleaner.options.OutputSettings;
+import io.gleaner.resources.ItemResources;
+import io.gleaner.resources.MemorySize;
 import io.gleaner.retry.FailureRule;
 import java.time.Duration;
 import java.util.List;
@@ -174,24 +177,48 @@ public record WorkQueueSpec(
     boolean columns =
         handler.path("columns").asBoolean() || spec.at("/items/format").asText().equals("csv");
     return new HandlerSettings(
-        (int) handler.path("concurrency").asLong(1),
-        handler.path("stdin").asBoolean(),
-        columns,
-        handler.has("itemTimeout") ? duration(handler.path("itemTimeout"), Duration.ZERO) : null,
-        duration(handler.path("grace"), HandlerSettings.GRACE),
-        duration(handler.path("drain"), HandlerSettings.DRAIN),
-        bytes(handler.path("maxResultBytes"), SizeLimits.DEFAULT),
-        handler.path("classpath").textValue(),
-        handler.path("stream").asBoolean()
-            ? HandlerSettings.STREAM
-            : handler.path("name").textValue(),
-        handler.has("output")
-            ? new OutputSettings(
-                handler.get("output").asText(),
-                handler.path("whenNewer").textValue(),
-                columns,
-                false)
-            : null);
+            (int) handler.path("concurrency").asLong(1),
+            handler.path("stdin").asBoolean(),
+            columns,
+            handler.has("itemTimeout")
+                ? duration(handler.path("itemTimeout"), Duration.ZERO)
+                : null,
+            duration(handler.path("grace"), HandlerSettings.GRACE),
+            duration(handler.path("drain"), HandlerSettings.DRAIN),
+            bytes(handler.path("maxResultBytes"), SizeLimits.DEFAULT),
+            handler.path("classpath").textValue(),
+            handler.path("stream").asBoolean()
+                ? HandlerSettings.STREAM
+                : handler.path("name").textValue(),
+            handler.has("output")
+                ? new OutputSettings(
+                    handler.get("output").asText(),
+                    handler.path("whenNewer").textValue(),
+                    columns,
+                    false)
+                : null)
+        .withSetup(setup(spec));
+  }
+
+  private static ItemSetup setup(JsonNode spec) {
+    JsonNode handler = spec.path("handler");
+    ItemResources resources =
+        new ItemResources(
+            handler.path("itemCpus").asDouble(),
+            handler.hasNonNull("itemMemory")
+                ? MemorySize.parse(handler.get("itemMemory").asText())
+                : 0,
+            handler.path("itemGpus").asDouble(),
+            texts(handler.path("gpuDevices")));
+    List<String> variables =
+        handler
+            .path("env")
+            .propertyStream()
+            .map(it -> it.getKey() + "=" + it.getValue().asText())
+            .toList();
+    boolean counted = spec.has("parallelism") || handler.has("concurrency");
+    boolean asManyAsFit = resources.isStated() && !counted && !handler.has("classpath");
+    return new ItemSetup(resources, variables, List.of(), asManyAsFit);
   }
 
   /** Returns the description of a spec whose format and rules have been read. It may be invalid. */

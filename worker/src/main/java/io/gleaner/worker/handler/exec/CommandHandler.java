@@ -14,6 +14,8 @@ import io.gleaner.worker.handler.posix.Pipes;
 import io.gleaner.worker.handler.posix.ProcessGuard;
 import io.gleaner.worker.handler.posix.SpawnException;
 import io.gleaner.worker.handler.posix.Spawner;
+import io.gleaner.worker.resources.Allocation;
+import io.gleaner.worker.resources.Allocation.MemoryFailure;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,6 +35,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   private final ProcessGuard guard;
   private final ItemStderr.Sink stderr;
   private final Spawner spawner;
+  private final Provisions provisions;
   private final MoreFiles more;
   private final Shortage shortage = new Shortage();
   private final ThreadLocal<Pipes> pipes = ThreadLocal.withInitial(PipedProgram::newPipes);
@@ -45,6 +48,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   public CommandHandler(
       CommandLine command,
       ExecSettings settings,
+      Provisions provisions,
       @Nullable OutputFiles files,
       ProcessGuard guard,
       ItemStderr.Sink stderr,
@@ -55,13 +59,16 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     this.files = files;
     this.guard = guard;
     this.stderr = stderr;
-    this.spawner = Spawner.forCommands(settings.environment(), onlyOldCalls);
+    this.provisions = provisions;
+    this.spawner =
+        Spawner.forCommands(provisions.variables().without(settings.environment()), onlyOldCalls);
     this.more = new MoreFiles(HandlerGuard.folder(settings.worker()).toFile());
   }
 
   @Override
   public void close() {
     super.close();
+    provisions.allocator().close();
     more.close();
   }
 
@@ -72,16 +79,34 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
 
   @Override
   protected AttemptOutcome run(ProcessAttempt attempt, Assignment assignment, Stopwatch watch) {
-    return files == null
-        ? run(attempt, assignment, null, watch)
-        : files.run(assignment, watch, output -> run(attempt, assignment, output, watch));
+    Allocation allocation =
+        provisions
+            .allocator()
+            .allocate(assignment.job(), assignment.outOfMemory(), attempt::stopRequested);
+    if (allocation == null) {
+      return watch.failed("stopped before it was started");
+    }
+    try (allocation) {
+      // The wait for resources is not part of the attempt's duration.
+      Stopwatch running = Stopwatch.start();
+      return files == null
+          ? run(attempt, assignment, allocation, null, running)
+          : files.run(
+              assignment, running, output -> run(attempt, assignment, allocation, output, running));
+    }
   }
 
   private AttemptOutcome run(
-      ProcessAttempt attempt, Assignment assignment, @Nullable Bytes output, Stopwatch watch) {
+      ProcessAttempt attempt,
+      Assignment assignment,
+      Allocation allocation,
+      @Nullable Bytes output,
+      Stopwatch watch) {
     List<Bytes> words;
+    List<Bytes> variables;
     try {
       words = command.words(assignment, output);
+      variables = provisions.variables().of(assignment, output, allocation);
       if (words.stream().anyMatch(word -> word.latin1().indexOf('\0') >= 0)) {
         throw GleanerException.configuration(
             "the item contains a NUL byte, which cannot be passed as an argument; use -0 if NUL separates the items, or --stdin to pass them on standard input");
@@ -106,7 +131,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       return watch.failed("stopped before it was started");
     }
     String found = more.name(assignment);
-    List<Bytes> variables = settings.variables(assignment, found, output);
+    variables.addAll(settings.variables(assignment, found, output));
     boolean stdin = command.itemOnStdin();
     try (PipedProgram program =
         shortage.retry(
@@ -114,7 +139,9 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
             text -> stderr.line(assignment.workItem(), text),
             () -> PipedProgram.start(spawner, guard, pipes.get(), file, words, variables, stdin))) {
       program.closeChildInputEnd();
-      AttemptOutcome outcome = new Run(program, assignment).awaitOutcome(attempt, watch);
+      allocation.watch(program.process);
+      AttemptOutcome outcome =
+          new Run(program, assignment).awaitOutcome(attempt, allocation, watch);
       if (outcome != null) {
         List<Bytes> items = MoreFiles.take(found, outcome.kind() == Kind.DONE);
         return items.isEmpty() ? outcome : outcome.finding(items);
@@ -129,7 +156,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
               : "the command " + words.get(0).text() + " could not be started: " + e.getMessage();
       return watch.failed(kind, e.exitCode(), error, "");
     }
-    return run(attempt, assignment, output, watch);
+    return run(attempt, assignment, allocation, output, watch);
   }
 
   /**
@@ -155,7 +182,8 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
      * Waits until the command and all its processes have ended, and returns the outcome. Returns
      * null if a signal killed the process before it could execute the command.
      */
-    @Nullable AttemptOutcome awaitOutcome(ProcessAttempt attempt, Stopwatch watch) {
+    @Nullable AttemptOutcome awaitOutcome(
+        ProcessAttempt attempt, Allocation allocation, Stopwatch watch) {
       ExitStatus status;
       try {
         attempt.attach(program.process);
@@ -173,6 +201,13 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       program.pipes.close(PipedProgram.STDIN);
       program.readRest(this::take, errors);
       errors.end();
+      MemoryFailure memory =
+          allocation.memoryFailure(
+              status.exitCode(), tooLarge || timedOut || attempt.stopRequested());
+      if (memory != null) {
+        errors.warn(memory.error());
+        return watch.failed(memory.kind(), memory.exitCode(), memory.error(), errors.tail());
+      }
       String error = error(status);
       Kind kind = tooLarge ? Kind.FAILED_FOR_GOOD : error.isEmpty() ? Kind.DONE : Kind.FAILED;
       // Discard truncated output: it may end in the middle of a line, and would then be joined to

@@ -8,6 +8,7 @@ import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.handler.posix.Pipes;
+import io.gleaner.worker.resources.Allocation;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -32,6 +33,14 @@ final class StreamChild {
   private static final long BATCHING_PAUSE_NANOS = 100_000;
 
   final PipedProgram program;
+  final Allocation allocation;
+
+  /** When the program was started, according to {@link System#nanoTime}. */
+  final long startedAt = System.nanoTime();
+
+  /** When the program's last attempt ended, according to {@link System#nanoTime}. */
+  long idleSince;
+
   private final LineBuffer lines;
   private final Duration grace;
 
@@ -53,8 +62,9 @@ final class StreamChild {
   private boolean hasReplied;
   private @Nullable ItemStderr lastErrors;
 
-  StreamChild(PipedProgram program, ExecSettings settings) {
+  StreamChild(PipedProgram program, Allocation allocation, ExecSettings settings) {
     this.program = program;
+    this.allocation = allocation;
     this.worker = settings.worker();
     this.grace = settings.grace();
     // Allow a line long enough for the largest result, even if every byte is escaped.
@@ -197,11 +207,12 @@ final class StreamChild {
   }
 
   /**
-   * Kills the remaining processes of the program's group, waits for them, and closes the pipes.
-   * Call only once.
+   * Kills the remaining processes of the program's group, waits for them, closes the pipes and
+   * releases its resources. Call only once.
    */
   ExitStatus end() {
-    try (program) {
+    try (allocation;
+        program) {
       ExitStatus status = program.finish();
       readNothing = !hasReplied && program.unread() == written;
       return status;

@@ -13,10 +13,10 @@ import io.gleaner.worker.handler.posix.Pipes;
 import io.gleaner.worker.handler.posix.ProcessGuard;
 import io.gleaner.worker.handler.posix.SpawnException;
 import io.gleaner.worker.handler.posix.Spawner;
+import io.gleaner.worker.resources.Allocation;
+import io.gleaner.worker.resources.Allocation.MemoryFailure;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,8 +47,8 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private final Spawner spawner;
   private final Shortage shortage = new Shortage();
 
-  /** The programs that are currently between two attempts, by slot number. */
-  private final Map<Integer, StreamChild> idle = new ConcurrentHashMap<>();
+  private final Provisions provisions;
+  private final IdlePrograms idle;
 
   private volatile boolean everReplied;
   private volatile @Nullable String defect;
@@ -61,6 +61,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       Bytes file,
       List<Bytes> words,
       ExecSettings settings,
+      Provisions provisions,
       ProcessGuard guard,
       ItemStderr.Sink stderr) {
     super("stream", thread -> {});
@@ -69,7 +70,11 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     this.settings = settings;
     this.guard = guard;
     this.stderr = stderr;
-    this.spawner = Spawner.forCommands(settings.environment(), /* onlyOldCalls= */ false);
+    this.provisions = provisions;
+    this.idle = new IdlePrograms(provisions.allocator(), settings.grace());
+    this.spawner =
+        Spawner.forCommands(
+            provisions.variables().without(settings.environment()), /* onlyOldCalls= */ false);
   }
 
   @Override
@@ -79,14 +84,13 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
 
   @Override
   public boolean isAhead(int slot) {
-    StreamChild child = idle.get(slot);
-    return child != null && child.isAhead();
+    return idle.isAhead(slot);
   }
 
   @Override
   public void takeBack(int slot) {
     if (isAhead(slot)) {
-      ExitStatus unused = Objects.requireNonNull(idle.remove(slot)).end();
+      ExitStatus unused = Objects.requireNonNull(idle.take(slot)).end();
     }
   }
 
@@ -102,14 +106,8 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   @Override
   public void close() {
     super.close();
-    List<StreamChild> left = List.copyOf(idle.values());
-    idle.clear();
-    left.forEach(StreamChild::endInput);
-    long deadline = System.nanoTime() + settings.grace().toNanos();
-    for (StreamChild child : left) {
-      child.awaitEnd(deadline);
-      ExitStatus unused = child.end();
-    }
+    idle.close();
+    provisions.allocator().close();
   }
 
   /** Sends an item to its slot's program and converts the reply into an outcome. */
@@ -124,14 +122,17 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       takeBack(assignment.slot());
       return watch.failed("stopped before it was started");
     }
-    StreamChild child;
+    StreamChild child = idleProgram(assignment);
     try {
-      child =
-          shortage.retry(
-              run, text -> stderr.line(assignment.workItem(), text), () -> program(assignment));
+      if (child == null) {
+        child = start(run, assignment);
+      }
     } catch (SpawnException e) {
       String error = "the program " + name() + " could not be started: " + e.getMessage();
       return watch.failed(Kind.FAILED, e.exitCode(), error, "");
+    }
+    if (child == null) {
+      return watch.failed("stopped before it was started");
     }
     ItemStderr errors = new ItemStderr(stderr, assignment.workItem());
     ItemTimeout alarm = new ItemTimeout(settings.timeout(), settings.grace());
@@ -150,6 +151,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       run.detach();
       if (answer.isBroken() || run.stopRequested()) {
         status = child.end();
+      } else if (assignment.outOfMemory() > 0) {
+        // Only this item was to get more memory.
+        idle.retire(List.of(child));
       } else {
         idle.put(assignment.slot(), child);
       }
@@ -160,6 +164,13 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     }
     if (child.program.process.killedBeforeExec(status)) {
       return run(run, assignment, watch, start);
+    }
+    MemoryFailure memory =
+        child.allocation.memoryFailure(
+            status.exitCode(), child.timedOut || child.lineTooLong() || run.stopRequested());
+    if (memory != null) {
+      errors.warn(memory.error());
+      return watch.failed(memory.kind(), memory.exitCode(), memory.error(), errors.tail());
     }
     if (child.lineTooLong()) {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, settings.tooLarge(), errors.tail());
@@ -191,26 +202,55 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   }
 
   /**
-   * Takes the slot's idle program if it is still usable, and otherwise starts a new one. The caller
-   * must end the program or return it to {@link #idle}.
+   * Takes the slot's idle program, or returns null if it has none that this item can use. The
+   * caller must end the program or return it to {@link #idle}.
    */
-  private StreamChild program(Assignment assignment) throws SpawnException {
-    StreamChild existing = idle.remove(assignment.slot());
-    if (existing != null && (existing.isAhead() || existing.isReusable())) {
+  private @Nullable StreamChild idleProgram(Assignment assignment) {
+    StreamChild existing = idle.take(assignment.slot());
+    if (existing == null || existing.isAhead()) {
       return existing;
     }
-    if (existing != null) {
+    if (!existing.isReusable()) {
       if (existing.wroteWhileIdle()) {
         LOG.warn(
             "{} wrote to standard output between items and is being restarted. Write log messages to standard error instead.",
             name());
       }
       ExitStatus unused = existing.end();
+      return null;
     }
-    List<Bytes> variables = settings.variables(assignment.job());
-    Pipes pipes = PipedProgram.newPipes();
-    return new StreamChild(
-        PipedProgram.start(spawner, guard, pipes, file, words, variables, true), settings);
+    if (assignment.outOfMemory() > 0) {
+      idle.retire(List.of(existing));
+      return null;
+    }
+    return existing;
+  }
+
+  /** Waits for resources and starts a program. Returns null if the attempt is stopped first. */
+  private @Nullable StreamChild start(ProcessAttempt run, Assignment assignment)
+      throws SpawnException {
+    Allocation allocation =
+        provisions
+            .allocator()
+            .allocate(assignment.job(), assignment.outOfMemory(), run::stopRequested);
+    if (allocation == null) {
+      return null;
+    }
+    try {
+      List<Bytes> variables = provisions.variables().of(assignment, null, allocation);
+      variables.addAll(settings.variables(assignment.job()));
+      Pipes pipes = PipedProgram.newPipes();
+      PipedProgram program =
+          shortage.retry(
+              run,
+              text -> stderr.line(assignment.workItem(), text),
+              () -> PipedProgram.start(spawner, guard, pipes, file, words, variables, true));
+      allocation.watch(program.process);
+      return new StreamChild(program, allocation, settings);
+    } catch (SpawnException | RuntimeException e) {
+      allocation.close();
+      throw e;
+    }
   }
 
   private String name() {

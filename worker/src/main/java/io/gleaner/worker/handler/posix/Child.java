@@ -2,8 +2,11 @@ package io.gleaner.worker.handler.posix;
 
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
+import com.sun.jna.Pointer;
+import io.gleaner.ledger.ResourceUsage;
 import io.gleaner.process.ProcessStat;
 import java.io.File;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -38,6 +41,7 @@ public final class Child {
   private final int pid;
   private final int pidfd;
   private volatile @Nullable ExitStatus status;
+  private volatile ResourceUsage usage = ResourceUsage.UNKNOWN;
   private boolean gone;
   private boolean unexecuted;
 
@@ -67,6 +71,24 @@ public final class Child {
     if (!gone) {
       Libc.kill(-pid, signal);
     }
+  }
+
+  /**
+   * Kills the child's group, and those of the given processes that are in its session. Programs
+   * such as timeout(1) move to a group of their own.
+   */
+  public synchronized void killSession(List<Integer> members) {
+    signalGroup(KILL);
+    for (int member : members) {
+      if (!gone && Sessions.leaderOf(member) == pid) {
+        Libc.kill(member, KILL);
+      }
+    }
+  }
+
+  /** Returns what the kernel reports about the child. Nothing is known until it has been reaped. */
+  public ResourceUsage usage() {
+    return usage;
   }
 
   /** Returns true if the process has exited, without reaping it. */
@@ -126,13 +148,16 @@ public final class Child {
     if (known != null) {
       return known;
     }
-    try (Memory word = new Memory(Integer.BYTES)) {
+    // One allocation holds the usage, followed by the status word.
+    try (Memory used = new Memory(Rusage.SIZE + Integer.BYTES)) {
+      Pointer word = used.share(Rusage.SIZE);
       word.setInt(0, 0);
       int result;
       do {
-        result = Libc.waitpid(pid, word, 0);
+        result = Libc.wait4(pid, word, 0, used);
       } while (result < 0 && Native.getLastError() == Libc.EINTR);
       known = ExitStatus.of(word.getInt(0));
+      usage = result < 0 ? ResourceUsage.UNKNOWN : Rusage.ofChild(used);
       status = known;
       return known;
     }

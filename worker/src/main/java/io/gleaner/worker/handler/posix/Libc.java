@@ -79,7 +79,13 @@ final class Libc {
 
   static native int getpgid(int pid);
 
+  static native int getsid(int pid);
+
   static native int waitpid(int pid, Pointer status, int options);
+
+  static native int wait4(int pid, Pointer status, int options, Pointer usage);
+
+  static native int getrusage(int who, Pointer usage);
 
   static native int waitid(int idType, int id, Pointer info, int options);
 

@@ -30,7 +30,9 @@ final class Commands implements AutoCloseable {
   private Commands(
       CommandLine line, ExecSettings settings, @Nullable OutputFiles files, boolean onlyOldCalls) {
     ItemStderr.Sink sink = (item, text) -> stderr.add(item.index() + ": " + text);
-    handler = new CommandHandler(line, settings, files, new NoGuard(), sink, onlyOldCalls);
+    handler =
+        new CommandHandler(
+            line, settings, Provisions.none(), files, new NoGuard(), sink, onlyOldCalls);
   }
 
   static Commands of(String... words) {

@@ -50,6 +50,7 @@ final class Streams implements AutoCloseable {
             ProgramSearch.find(words.get(0), Environment.ofThisProcess()),
             words,
             settings,
+            Provisions.none(),
             guard,
             (item, text) -> stderr.add(item.index() + ": " + text));
   }

@@ -5,6 +5,7 @@ import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.exec.CommandHandler;
 import io.gleaner.worker.handler.exec.CommandLine;
 import io.gleaner.worker.handler.exec.ExecSettings;
+import io.gleaner.worker.handler.exec.Provisions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -29,6 +30,7 @@ final class GuardedWorker {
         new CommandHandler(
             CommandLine.resolve(words, true, false),
             settings,
+            Provisions.none(),
             null,
             told,
             (index, line) -> {},

@@ -10,6 +10,7 @@ import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.launch.process.LocalBackend;
 import io.gleaner.coordinator.launch.process.ProcessBudget;
+import io.gleaner.coordinator.launch.process.ResourceBudget;
 import io.gleaner.coordinator.launch.process.StartedWorker;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.function.Function;
 /** Creates the backend for workers on this machine. It has no options of its own. */
 public final class LocalOptions implements BackendOptions {
   private boolean mayRunInProcess;
+  private boolean parallelismGiven;
 
   @Override
   public String name() {
@@ -28,6 +30,7 @@ public final class LocalOptions implements BackendOptions {
   public void check(WorkOptions work, ParallelismOptions parallelism, Map<String, String> env) {
     work.check(env);
     mayRunInProcess = work.mayShare();
+    parallelismGiven = parallelism.isGiven();
   }
 
   @Override
@@ -39,10 +42,14 @@ public final class LocalOptions implements BackendOptions {
   public WorkerBackend create(
       JobDescription job, SlotPlan wanted, int backoffLimit, CommonOptions common) {
     Map<String, String> env = common.context.env();
+    boolean countsItems = mayRunInProcess && !job.policy().speculate();
+    SlotPlan fitted =
+        ResourceBudget.fit(
+            wanted, parallelismGiven, countsItems, job.handler(), env, common.context::say);
     SlotPlan plan =
-        job.handler().classpath() == null ? ProcessBudget.fit(wanted, common.context::say) : wanted;
+        job.handler().classpath() == null ? ProcessBudget.fit(fitted, common.context::say) : fitted;
     Function<OpenJob, StartedWorker.Starter> usual =
-        mayRunInProcess && plan.workers() == 1 && !job.policy().speculate()
+        countsItems && plan.workers() == 1
             ? InProcessWorker.program(job.handler().withConcurrency(plan.slots()), job.command())
             : separate(env);
     // An item may have killed the previous run, and would kill this one too if it ran in-process.

@@ -1,0 +1,117 @@
+package io.gleaner.worker.handler.exec;
+
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.CommandWords.ReplacementValues;
+import io.gleaner.item.TextTemplate;
+import io.gleaner.options.HandlerSettings;
+import io.gleaner.resources.GpuDevices;
+import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.posix.Environment;
+import io.gleaner.worker.resources.Allocation;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The environment variables that come from --env and from an item's resources. */
+public final class ItemVariables {
+  /** Sets no variables. */
+  static final ItemVariables NONE = new ItemVariables(Map.of(), Set.of());
+
+  private static final String OPEN_MP = "OMP_NUM_THREADS";
+
+  /** The variables that set the number of threads in common numerical libraries. */
+  private static final List<String> THREAD_VARIABLES =
+      List.of(
+          OPEN_MP,
+          "OPENBLAS_NUM_THREADS",
+          "MKL_NUM_THREADS",
+          "BLIS_NUM_THREADS",
+          "VECLIB_MAXIMUM_THREADS",
+          "NUMEXPR_NUM_THREADS",
+          "NUMBA_NUM_THREADS",
+          "RAYON_NUM_THREADS");
+
+  private final Map<String, Function<ReplacementValues, Bytes>> values;
+
+  /** The inherited variables that these replace. */
+  private final Set<String> replaced;
+
+  private ItemVariables(
+      Map<String, Function<ReplacementValues, Bytes>> values, Set<String> replaced) {
+    this.values = values;
+    this.replaced = replaced;
+  }
+
+  /** Returns the variables for a handler of a worker that has this environment. */
+  static ItemVariables of(HandlerSettings settings, Map<String, String> env) {
+    Map<String, Function<ReplacementValues, Bytes>> values = new LinkedHashMap<>();
+    for (String variable : settings.setup().variables()) {
+      String[] parts = variable.split("=", 2);
+      values.put(parts[0], template(parts[1], settings));
+    }
+    // The libraries fall back on OMP_NUM_THREADS, so their own variables would override the user's.
+    double cpus = settings.resources().cpus();
+    if (cpus > 0 && !values.containsKey(OPEN_MP) && !env.containsKey(OPEN_MP)) {
+      Bytes threads = Bytes.utf8(Long.toString(Math.max(1, (long) cpus)));
+      THREAD_VARIABLES.stream()
+          .filter(name -> !env.containsKey(name))
+          .forEach(name -> values.putIfAbsent(name, item -> threads));
+    }
+    Set<String> replaced = new HashSet<>(values.keySet());
+    if (settings.resources().gpus() > 0) {
+      replaced.addAll(GpuDevices.VARIABLES);
+    }
+    return new ItemVariables(values, replaced);
+  }
+
+  private static Function<ReplacementValues, Bytes> template(
+      String text, HandlerSettings settings) {
+    if (settings.isStream()) {
+      // The program outlives its first item, so only its slot can be filled in.
+      return item -> Bytes.utf8(text.replace("{%}", Integer.toString(item.slot())));
+    }
+    return new TextTemplate(Bytes.utf8(text), settings.columns(), settings.style().replace())
+        ::expand;
+  }
+
+  /** Returns an environment without the variables that are set for each item. */
+  Environment without(Environment inherited) {
+    return inherited.filter(name -> !replaced.contains(name));
+  }
+
+  /**
+   * Returns a modifiable list of the entries for one item. Throws a configuration error if the item
+   * cannot be put into a variable.
+   */
+  List<Bytes> of(Assignment assignment, @Nullable Bytes output, Allocation allocation) {
+    List<Bytes> entries = new ArrayList<>();
+    if (values.isEmpty() && allocation.variables().isEmpty()) {
+      return entries;
+    }
+    ReplacementValues item =
+        new ReplacementValues(assignment.item(), assignment.index(), assignment.slot(), output);
+    values.forEach(
+        (name, template) -> {
+          String value = template.apply(item).latin1();
+          GleanerException.refuseIf(
+              value.indexOf('\0') >= 0,
+              "the item contains a NUL byte, which cannot be put into the variable " + name);
+          entries.add(Bytes.latin1(name + "=" + value));
+        });
+    allocation
+        .variables()
+        .forEach(
+            (name, value) -> {
+              if (!values.containsKey(name)) {
+                entries.add(Bytes.utf8(name + "=" + value));
+              }
+            });
+    return entries;
+  }
+}

@@ -1,0 +1,29 @@
+package io.gleaner.worker.handler.exec;
+
+import io.gleaner.options.HandlerSettings;
+import io.gleaner.resources.ControlGroups;
+import io.gleaner.resources.ItemResources;
+import io.gleaner.worker.resources.Allocator;
+import java.util.Map;
+
+/**
+ * What a handler gives each program that it starts: resources and environment variables. The
+ * handler closes the allocator.
+ */
+public record Provisions(Allocator allocator, ItemVariables variables) {
+  /**
+   * Returns the provisions of a worker with this environment. Throws a configuration error if not
+   * even one item fits on this machine.
+   */
+  public static Provisions of(
+      HandlerSettings settings, Map<String, String> env, ControlGroups groups) {
+    Allocator allocator = new Allocator(settings.resources(), env, groups);
+    return new Provisions(allocator, ItemVariables.of(settings, env));
+  }
+
+  /** Returns the provisions for items that need nothing in particular. */
+  public static Provisions none() {
+    return new Provisions(
+        new Allocator(ItemResources.NONE, Map.of(), ControlGroups.OWN), ItemVariables.NONE);
+  }
+}

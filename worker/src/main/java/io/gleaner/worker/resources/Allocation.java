@@ -1,0 +1,98 @@
+package io.gleaner.worker.resources;
+
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.ledger.FailedAttempt;
+import io.gleaner.ledger.ResourceUsage;
+import io.gleaner.resources.MemorySize;
+import io.gleaner.worker.handler.posix.Child;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The resources of one command, or of one process of a stream handler. Closing gives them back.
+ * Only one thread at a time may use an instance.
+ */
+public final class Allocation implements AutoCloseable {
+  /** The exit code of a process that SIGKILL ended, and of a shell that ran such a process. */
+  private static final int KILLED = 128 + Child.KILL;
+
+  private final MemoryMonitor monitor;
+  private final long memoryBytes;
+  private final Map<String, String> variables;
+  private @Nullable Runnable release;
+  private @Nullable WatchedCommand watched;
+
+  Allocation(
+      MemoryMonitor monitor, long memoryBytes, Map<String, String> variables, Runnable release) {
+    this.monitor = monitor;
+    this.memoryBytes = memoryBytes;
+    this.variables = variables;
+    this.release = release;
+  }
+
+  /** An attempt's failure for lack of memory. */
+  public record MemoryFailure(Kind kind, int exitCode, String error) {}
+
+  /** Returns the variables that restrict the command to its GPUs. */
+  public Map<String, String> variables() {
+    return variables;
+  }
+
+  /** Returns true if the command's memory is limited. */
+  public boolean limitsMemory() {
+    return memoryBytes > 0;
+  }
+
+  /** Starts to measure the memory of a command that has just started, and to enforce its limit. */
+  public void watch(Child process) {
+    stopWatching();
+    watched = monitor.watch(process, memoryBytes);
+  }
+
+  /** Returns what the command has used. Its CPU time is known only once it has been reaped. */
+  public ResourceUsage usage() {
+    return watched == null ? ResourceUsage.UNKNOWN : watched.usage();
+  }
+
+  /**
+   * Returns the failure to report if the command, which has ended, was killed for memory. Otherwise returns null.
+   *
+   * @param signalled whether the worker has signalled the command for another reason
+   */
+  public @Nullable MemoryFailure memoryFailure(int exitCode, boolean signalled) {
+    WatchedCommand command = watched;
+    if (command != null && command.exceededLimit()) {
+      return outOfMemory("it used more than " + MemorySize.text(memoryBytes));
+    }
+    if (command == null || exitCode != KILLED || signalled || !monitor.kernelHasJustKilled(command)) {
+      return null;
+    }
+    long peak = command.usage().peakMemoryBytes();
+    boolean withinLimit = !limitsMemory() || peak <= memoryBytes;
+    return withinLimit && monitor.largestBeside(command) > peak
+        ?             new MemoryFailure(
+                Kind.REFUNDED, KILLED, "the kernel killed it when a larger item used up the memory")
+        : outOfMemory("the kernel killed it");
+  }
+
+  private static MemoryFailure outOfMemory(String how) {
+    return new MemoryFailure(Kind.FAILED, KILLED, FailedAttempt.OUT_OF_MEMORY + ": " + how);
+  }
+
+  private void stopWatching() {
+    if (watched != null) {
+      monitor.forget(watched);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (release != null) {
+      stopWatching();
+      release.run();
+      release = null;
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package io.gleaner.worker.resources;
+
+import io.gleaner.failure.GleanerException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Locks that exclude all of a user's worker processes on this machine. Each is a range of bytes in
+ * one empty file, so the system releases it when its process dies. This class is thread-safe.
+ */
+final class RangeLocks {
+  /** The number of bytes in the region of one resource. */
+  static final long REGION_SIZE = 1L << 31;
+
+  private static final Logger LOG = LoggerFactory.getLogger(RangeLocks.class);
+  private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rw-------");
+
+  private static @Nullable RangeLocks shared;
+
+  /** The open file, or null if the locks only exclude the threads of this process. */
+  private final @Nullable FileChannel file;
+
+  private final Map<Long, @Nullable FileLock> held = new HashMap<>();
+
+  private RangeLocks(@Nullable FileChannel file) {
+    this.file = file;
+  }
+
+  /**
+   * Returns the locks of this process. They are never closed, because closing any descriptor of a
+   * file releases all the locks that the process has on it.
+   */
+  static synchronized RangeLocks shared() {
+    if (shared == null) {
+      String name = "gleaner-resources-" + System.getProperty("user.name") + ".lock";
+      shared = new RangeLocks(open(Path.of(System.getProperty("java.io.tmpdir"), name)));
+    }
+    return shared;
+  }
+
+  private static @Nullable FileChannel open(Path path) {
+    try {
+      if (Files.exists(path) && !Files.getPosixFilePermissions(path).equals(PRIVATE)) {
+        throw new IOException("other users have access to it");
+      }
+      return FileChannel.open(
+          path,
+          Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
+          PosixFilePermissions.asFileAttribute(PRIVATE));
+    } catch (IOException e) {
+      LOG.warn(
+          "{} cannot be used ({}), so other workers on this machine may hand out the same CPUs, memory and GPUs.",
+          path,
+          e.getMessage());
+      return null;
+    }
+  }
+
+  /** Returns the offset of the region that belongs to the resource with this name. */
+  static long region(String name) {
+    long hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+    return (hash >>> 33) * REGION_SIZE;
+  }
+
+  /** Locks a range, unless somebody has locked any part of it. */
+  synchronized boolean tryLock(long offset, long size) {
+    if (held.containsKey(offset)) {
+      return false;
+    }
+    try {
+      FileLock lock = file == null ? null : file.tryLock(offset, size, false);
+      if (file != null && lock == null) {
+        return false;
+      }
+      held.put(offset, lock);
+      return true;
+    } catch (OverlappingFileLockException e) {
+      return false;
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  /** Unlocks the range that begins at this offset. */
+  synchronized void unlock(long offset) {
+    FileLock lock = held.remove(offset);
+    try {
+      if (lock != null) {
+        lock.release();
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private static GleanerException failure(IOException e) {
+    return GleanerException.permanent(
+        "Files in the temporary folder cannot be locked (%s)."
+            .formatted(e.getMessage()),
+        e);
+  }
+}
