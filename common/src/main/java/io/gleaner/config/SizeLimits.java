@@ -15,23 +15,14 @@ public final class SizeLimits {
    */
   public static final int MAX_ITEM_BYTES = 8 << 20;
 
-  /**
-   * The upper bound, in bytes, for the configurable result size limit. The bound is lower for a
-   * worker that runs more than four items at once.
-   */
-  public static final int MAX_RESULT_BYTES = 16 << 20;
-
-  /**
-   * The default size limit, in bytes, for both items and results. It is allowed however many items
-   * a worker runs at once.
-   */
+  /** The default size limit for items, and the size up to which any output is inside its result. */
   public static final int DEFAULT = 1 << 20;
 
-  /**
-   * The maximum total size, in bytes, of the results of all items that a worker runs at once. The
-   * worker's heap holds all of them, some in several copies.
-   */
-  private static final int MAX_BYTES_PER_WORKER = 64 << 20;
+  /** The value of the limit on results that stands for no limit, which is the default. */
+  public static final long UNLIMITED = Long.MAX_VALUE;
+
+  /** The most bytes of output that can be inside a result, and so in one reply of Redis. */
+  public static final int MAX_INLINE_BYTES = 16 << 20;
 
   private SizeLimits() {}
 
@@ -45,14 +36,13 @@ public final class SizeLimits {
   }
 
   /**
-   * Checks a result size limit for workers that each run {@code slots} items at once. Returns the
-   * error text, to be printed after the option's name, or empty if the limit is valid.
+   * Checks a result size limit. Returns the error text, to be printed after the option's name, or
+   * empty if the limit is valid.
    */
-  public static Optional<String> checkResultLimit(long bytes, long slots) {
-    long max =
-        Math.max(DEFAULT, Math.min(MAX_RESULT_BYTES, MAX_BYTES_PER_WORKER / Math.max(1, slots)));
-    String where = max < MAX_RESULT_BYTES ? " with " + slots + " items at once in a worker" : "";
-    return checkRange(bytes, max, where + ": write more to a file, and print only its name.");
+  public static Optional<String> checkResultLimit(long bytes) {
+    return bytes >= 1
+        ? Optional.empty()
+        : Optional.of("must be at least 1 byte; leave it out for no limit.");
   }
 
   private static Optional<String> checkRange(long bytes, long max, String advice) {
@@ -60,13 +50,6 @@ public final class SizeLimits {
     return bytes >= 1 && bytes <= max
         ? Optional.empty()
         : Optional.of("must be between 1 byte and " + text + advice);
-  }
-
-  /**
-   * Returns whether a worker's heap has room for {@code slots} results of {@code bytes} bytes each.
-   */
-  public static boolean fitsIn(long bytes, long slots) {
-    return bytes * slots <= MAX_BYTES_PER_WORKER;
   }
 
   /**

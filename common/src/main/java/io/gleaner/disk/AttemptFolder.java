@@ -1,6 +1,6 @@
 package io.gleaner.disk;
 
-import io.gleaner.ledger.AttemptId;
+import io.gleaner.item.AttemptId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,9 +31,15 @@ public record AttemptFolder(Path path) {
     return createIfMissing(path.resolve(kind));
   }
 
+  private static Path createDurably(Path folder) throws IOException {
+    Path created = Files.createDirectory(folder);
+    BulkFile.syncFolder(folder.resolve(".."));
+    return created;
+  }
+
   private static Path createIfMissing(Path folder) throws IOException {
     try {
-      return Files.isDirectory(folder) ? folder : Files.createDirectory(folder);
+      return Files.isDirectory(folder) ? folder : createDurably(folder);
     } catch (IOException e) {
       if (Files.isDirectory(folder)) {
         return folder;

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +72,32 @@ public final class DiskSpace {
    * is the path or description shown in the message to the user.
    */
   public static <T> T insist(Object target, Write<T> write) throws IOException {
+    return insist(target, write, pause);
+  }
+
+  /**
+   * Runs a write as {@link #insist(Object, Write)} does, for a caller that has its own reason to
+   * stop waiting. Once {@code stopped} returns true, a full disk causes an {@link
+   * InterruptedIOException}.
+   */
+  public static <T> T insistUntil(BooleanSupplier stopped, Object target, Write<T> write)
+      throws IOException {
+    Write<T> unlessStopped =
+        () -> {
+          try {
+            return write.write();
+          } catch (IOException e) {
+            if (stopped.getAsBoolean()) {
+              throw new InterruptedIOException("stopped");
+            }
+            throw e;
+          }
+        };
+    return insist(target, unlessStopped, DiskSpace::sleep);
+  }
+
+  private static <T> T insist(Object target, Write<T> write, Consumer<Duration> pause)
+      throws IOException {
     boolean waited = false;
     boolean written = false;
     try {

@@ -7,10 +7,16 @@ package io.gleaner.item;
  *     target that was already up to date. It is a relative path if the content is sent with the
  *     result, and empty if there is no file.
  * @param content the file's bytes if they are sent with the result, and otherwise empty
+ * @param large the file's bytes if they were sent ahead of the result, as a stream
  */
-public record OutputFile(Bytes name, Bytes content) {
+public record OutputFile(Bytes name, Bytes content, LargeOutput large) {
   /** The value for a result without an output file. */
   public static final OutputFile NONE = new OutputFile(Bytes.EMPTY, Bytes.EMPTY);
+
+  /** Creates a file whose content, if any, is inside the result. */
+  public OutputFile(Bytes name, Bytes content) {
+    this(name, content, LargeOutput.NONE);
+  }
 
   /** Returns a reference to a file on disk, whose content is not sent with the result. */
   public static OutputFile at(Bytes name) {

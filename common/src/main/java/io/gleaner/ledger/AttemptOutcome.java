@@ -1,6 +1,7 @@
 package io.gleaner.ledger;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
 import io.gleaner.retry.FailureAction;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.List;
  *     unless the attempt succeeded
  * @param file the output file that the attempt wrote; after a failure, only the name that the file
  *     would have had
+ * @param large the output if it is too large for {@code output}, which is then empty
  */
 public record AttemptOutcome(
     Kind kind,
@@ -30,7 +32,32 @@ public record AttemptOutcome(
     long startedAt,
     long durationMillis,
     List<Bytes> found,
-    OutputFile file) {
+    OutputFile file,
+    LargeOutput large) {
+  /** Creates an outcome that contains its output. */
+  public AttemptOutcome(
+      Kind kind,
+      int exitCode,
+      Bytes output,
+      String error,
+      String errorTail,
+      long startedAt,
+      long durationMillis,
+      List<Bytes> found,
+      OutputFile file) {
+    this(
+        kind,
+        exitCode,
+        output,
+        error,
+        errorTail,
+        startedAt,
+        durationMillis,
+        found,
+        file,
+        LargeOutput.NONE);
+  }
+
   /** Says whether an attempt succeeded and, if not, what happens to its item next. */
   public enum Kind {
     /** The attempt succeeded, so the item is done. */
@@ -68,7 +95,7 @@ public record AttemptOutcome(
   /** Returns a copy of this outcome with a different kind. */
   public AttemptOutcome as(Kind other) {
     return new AttemptOutcome(
-        other, exitCode, output, error, errorTail, startedAt, durationMillis, found, file);
+        other, exitCode, output, error, errorTail, startedAt, durationMillis, found, file, large);
   }
 
   /**
@@ -86,24 +113,36 @@ public record AttemptOutcome(
         startedAt,
         durationMillis,
         List.of(),
-        nameOnly);
+        nameOnly,
+        large);
   }
 
   /** Returns a copy of this outcome with the given found items. */
   public AttemptOutcome finding(List<Bytes> items) {
     return new AttemptOutcome(
-        kind, exitCode, output, error, errorTail, startedAt, durationMillis, items, file);
+        kind, exitCode, output, error, errorTail, startedAt, durationMillis, items, file, large);
   }
 
   /** Returns a copy of this outcome with the given output file. */
   public AttemptOutcome with(OutputFile written) {
     return new AttemptOutcome(
-        kind, exitCode, output, error, errorTail, startedAt, durationMillis, found, written);
+        kind, exitCode, output, error, errorTail, startedAt, durationMillis, found, written, large);
+  }
+
+  /** Returns a copy of this outcome with the given output, which is either small or large. */
+  public AttemptOutcome withOutput(Bytes small, LargeOutput stored) {
+    return new AttemptOutcome(
+        kind, exitCode, small, error, errorTail, startedAt, durationMillis, found, file, stored);
+  }
+
+  /** Returns the size of the output in bytes, wherever it is. */
+  public long outputSize() {
+    return output.size() + large.size();
   }
 
   /**
    * Returns the total size in bytes of the output, the output file and the found items. Error texts
-   * are not counted.
+   * and large outputs are not counted.
    */
   public long size() {
     long size = (long) output.size() + file.size();

@@ -1,6 +1,7 @@
 package io.gleaner.ledger;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
 import java.util.List;
 
@@ -17,6 +18,7 @@ import java.util.List;
  * @param error why the item failed; empty on success
  * @param file the output file that the item wrote; after collection it has its final name
  * @param earlier the most recent failed attempts that ran before or concurrently with the final one
+ * @param large the output if it is too large for {@code output}, which is then empty
  */
 public record ItemResult(
     long number,
@@ -31,18 +33,61 @@ public record ItemResult(
     Bytes output,
     String error,
     OutputFile file,
-    List<FailedAttempt> earlier) {
+    List<FailedAttempt> earlier,
+    LargeOutput large) {
+  /** Creates a result that contains its output. */
+  public ItemResult(
+      long number,
+      long index,
+      Bytes item,
+      int attempt,
+      String worker,
+      boolean done,
+      int exitCode,
+      long startedAt,
+      long durationMillis,
+      Bytes output,
+      String error,
+      OutputFile file,
+      List<FailedAttempt> earlier) {
+    this(
+        number,
+        index,
+        item,
+        attempt,
+        worker,
+        done,
+        exitCode,
+        startedAt,
+        durationMillis,
+        output,
+        error,
+        file,
+        earlier,
+        LargeOutput.NONE);
+  }
+
+  /** Returns the size of the output in bytes, wherever it is. */
+  public long outputSize() {
+    return output.size() + large.size();
+  }
+
+  /** Returns a copy of this result with a different large output. */
+  public ItemResult with(LargeOutput other) {
+    return copy(0, file, other);
+  }
+
   /** Returns a copy of this result with a different output file. */
   public ItemResult with(OutputFile other) {
-    return copy(0, other);
+    return copy(0, other, large);
   }
 
   /** Returns a copy of this result with {@code offset} added to both its number and its index. */
   public ItemResult moved(long offset) {
-    return offset == 0 ? this : copy(offset, file);
+    return offset == 0 ? this : copy(offset, file, large);
   }
 
-  private ItemResult copy(long offset, OutputFile other) {
+  private ItemResult copy(long offset, OutputFile other, LargeOutput stored) {
     return new ItemResult(
         number + offset,
         index + offset,
@@ -56,6 +101,7 @@ public record ItemResult(
         output,
         error,
         other,
-        earlier);
+        earlier,
+        stored);
   }
 }

@@ -127,10 +127,8 @@ public class HandlerOptions {
       converter = Converters.OfSize.class,
       description =
           "Maximum size of one item's standard output, such as 64k or 8MiB. An item that"
-              + " prints more fails and is not retried. Default: 1MiB, or more with --pipe.")
-  private @Nullable Long maxResult;
-
-  private long defaultMaxResult = SizeLimits.DEFAULT;
+              + " prints more fails and is not retried. Default: no limit.")
+  private long maxResult = SizeLimits.UNLIMITED;
 
   @Option(
       names = "--handler-classpath",
@@ -198,13 +196,9 @@ public class HandlerOptions {
     itemUse = use;
   }
 
-  /**
-   * Sends items to the command's standard input, as {@code --stdin} does, and changes the default
-   * of {@code --max-result}.
-   */
-  protected void useStandardInput(long defaultMaxResult) {
-    this.stdin = true;
-    this.defaultMaxResult = defaultMaxResult;
+  /** Sends items to the command's standard input, as {@code --stdin} does. */
+  protected void useStandardInput() {
+    stdin = true;
   }
 
   /** Adds column names that some items are known to have. */
@@ -241,10 +235,6 @@ public class HandlerOptions {
         shell, quote && shell, Objects.equals(replace, "{}") ? null : replace, workdir, itemUse);
   }
 
-  private long maxResult() {
-    return maxResult == null ? defaultMaxResult : maxResult;
-  }
-
   /**
    * Returns the settings that these options describe, without the command.
    *
@@ -258,7 +248,7 @@ public class HandlerOptions {
         itemTimeout != null || timeout == null || timeout.isZero() ? itemTimeout : timeout,
         grace,
         drain,
-        maxResult(),
+        maxResult,
         handlerClasspath,
         handler,
         output == null ? null : new OutputSettings(output, whenNewer, columns, false),

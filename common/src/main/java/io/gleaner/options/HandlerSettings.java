@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param itemTimeout the time limit for one attempt at an item, or null for no limit
  * @param grace the time between SIGTERM and SIGKILL
  * @param drain how long running items may continue after the worker has been asked to stop
- * @param maxResult the maximum size of an item's output, in bytes
+ * @param maxResult the maximum size of an item's output in bytes, or {@link SizeLimits#UNLIMITED}
  * @param classpath the jars and folders of a Java handler, or null for a command
  * @param handler the name of the Java handler to use, or {@link #STREAM}, or null if neither was
  *     given
@@ -138,7 +138,7 @@ public record HandlerSettings(
       String range = "must be between 1 and %s, not %s.".formatted(MAX_CONCURRENCY, concurrency);
       problems.accept(Setting.CONCURRENCY, range);
     }
-    SizeLimits.checkResultLimit(maxResult, concurrency)
+    SizeLimits.checkResultLimit(maxResult)
         .ifPresent(why -> problems.accept(Setting.MAX_RESULT, why));
     if (itemTimeout != null && itemTimeout.toMillis() <= 0) {
       problems.accept(Setting.ITEM_TIMEOUT, "must be more than 0; leave it out for no limit.");
@@ -176,9 +176,18 @@ public record HandlerSettings(
     return classpath == null && Objects.equals(handler, STREAM);
   }
 
-  /** Returns whether one worker can run this many items at once and hold their results. */
+  /**
+   * Returns the most bytes of output that travel inside a result; more go to a file. A user who
+   * sets a limit expects output of that size, and a filter prints about as much as it reads.
+   */
+  public int inlineBytes() {
+    boolean larger = maxResult != SizeLimits.UNLIMITED || stdin;
+    return larger ? (int) Math.min(maxResult, SizeLimits.MAX_INLINE_BYTES) : SizeLimits.DEFAULT;
+  }
+
+  /** Returns whether one worker can run this many items at once. */
   public boolean fitsInOneWorker(int slots) {
-    return slots <= MAX_CONCURRENCY && SizeLimits.fitsIn(maxResult, slots);
+    return slots <= MAX_CONCURRENCY;
   }
 
   /** How many items a {@link Chunk} should have for such a handler. */
@@ -313,7 +322,7 @@ public record HandlerSettings(
             "--concurrency=" + concurrency,
             "--grace=" + grace.toMillis() + "ms",
             "--drain=" + drain.toMillis() + "ms",
-            "--max-result=" + maxResult,
+            maxResult == SizeLimits.UNLIMITED ? "" : "--max-result=" + maxResult,
             stdin ? "--stdin" : "",
             columns ? "--columns" : "",
             itemTimeout == null ? "" : "--item-timeout=" + itemTimeout.toMillis() + "ms",

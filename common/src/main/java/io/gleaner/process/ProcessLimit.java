@@ -6,11 +6,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Finds out how many more processes and threads Linux lets this process start. */
 public final class ProcessLimit {
   /** The room that one command needs: a thread of its worker, the command, and two children. */
   public static final int PER_COMMAND = 4;
+
+  /** A command's pipes, the descriptor that reports its exit, and the file of a large output. */
+  private static final int FILES_PER_COMMAND = 7;
+
+  private static final int RESERVED_FILES = 256;
+
+  /** Under a very low limit, workers run fewer commands rather than becoming many. */
+  private static final int MIN_COMMANDS_PER_WORKER = 64;
 
   private static final String LIMIT_LABEL = "\nMax processes";
   private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
@@ -57,6 +67,20 @@ public final class ProcessLimit {
       }
     }
     return room;
+  }
+
+  /**
+   * Returns how many commands one worker process can run under the limit on open files. That limit
+   * applies to each process, so more commands need more workers.
+   */
+  public static long commandsPerWorker() {
+    return commandsPerWorker(read(Path.of("/proc/self/limits")));
+  }
+
+  static long commandsPerWorker(String limits) {
+    Matcher hard = Pattern.compile("\nMax open files +\\S+ +([0-9]{1,18})").matcher(limits);
+    long files = hard.find() ? Long.parseLong(hard.group(1)) : Long.MAX_VALUE;
+    return Math.max(MIN_COMMANDS_PER_WORKER, (files - RESERVED_FILES) / FILES_PER_COMMAND);
   }
 
   /** Returns the soft limit in the text of {@code /proc/PID/limits}; empty if it is unlimited. */

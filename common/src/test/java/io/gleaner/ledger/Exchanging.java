@@ -220,7 +220,8 @@ final class Exchanging {
         outcome.output(),
         outcome.error(),
         outcome.file(),
-        earlier);
+        earlier,
+        outcome.large());
   }
 
   /** Doubling up to the cap, half of it fixed and half by the jitter that the caller has drawn. */

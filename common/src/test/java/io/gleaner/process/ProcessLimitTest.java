@@ -29,4 +29,13 @@ class ProcessLimitTest {
     assertThat(ProcessLimit.roomOfControlGroup("0::/user/job\n", mount)).isEqualTo(80);
     assertThat(ProcessLimit.roomOfControlGroup("0::/other\n", mount)).isEqualTo(Long.MAX_VALUE);
   }
+
+  @Test
+  void theHardLimitOnOpenFilesDecidesHowManyCommandsOneWorkerGets() {
+    String limits = "Limit  Soft Limit  Hard Limit  Units\nMax open files  1024  %s  files\n";
+
+    assertThat(ProcessLimit.commandsPerWorker(limits.formatted("4096"))).isEqualTo(548);
+    assertThat(ProcessLimit.commandsPerWorker(limits.formatted("256"))).isEqualTo(64);
+    assertThat(ProcessLimit.commandsPerWorker("")).isGreaterThan(1000);
+  }
 }

@@ -1,10 +1,13 @@
 package io.gleaner.ledger.redis;
 
+import io.gleaner.item.AttemptId;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.ItemResult;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +21,9 @@ import java.util.stream.Stream;
  * <p>The header has the number of results, the bytes that they count towards the limit on
  * uncollected results, and the worker's id. Each result then has its index, item, attempt, done
  * flag, exit code, start time, duration, output, error, and the output file's name and content. The
- * index and the start time are stored as differences from the previous result.
+ * index and the start time are stored as differences from the previous result. The done flag is the
+ * lowest bit of its byte. Further bits say that the output, or the file's content, is large, and
+ * that its field holds its size and the name of its stream.
  *
  * @param packed true if the value has several results. Numbers are then varints, because Redis
  *     takes time in proportion to the size. A single result has fixed-width numbers, so that the
@@ -31,16 +36,23 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
    */
   private static final int OVERHEAD = 64;
 
+  private static final int DONE = 1;
+  private static final int LARGE_OUTPUT = 2;
+  private static final int LARGE_FILE = 4;
+
   static byte[] of(String worker, List<Commit> commits) {
     long weight = 0;
+    long references = 0;
     for (Commit commit : commits) {
       AttemptOutcome outcome = commit.outcome();
       long error = Bytes.utf8(outcome.error()).size();
       weight +=
           OVERHEAD + error + commit.item().size() + outcome.output().size() + outcome.file().size();
+      references += reference(outcome.large()).size() + reference(outcome.file().large()).size();
     }
     Bytes id = Bytes.utf8(worker);
-    ByteBuffer buffer = ByteBuffer.allocate(Math.toIntExact(OVERHEAD + id.size() + weight));
+    ByteBuffer buffer =
+        ByteBuffer.allocate(Math.toIntExact(OVERHEAD + id.size() + weight + references));
     buffer.putInt(commits.size()).putInt((int) weight);
     ResultBlob out = new ResultBlob(buffer, commits.size() > 1).put(id);
     long index = 0;
@@ -49,11 +61,15 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
       AttemptOutcome outcome = commit.outcome();
       out.put(commit.grant().index() - index, Long.BYTES).put(commit.item());
       out.put(commit.attempt(), Integer.BYTES);
-      buffer.put((byte) (outcome.kind() == AttemptOutcome.Kind.DONE ? 1 : 0));
+      boolean largeOutput = outcome.large().isThere();
+      boolean largeFile = outcome.file().large().isThere();
+      int flags = outcome.kind() == AttemptOutcome.Kind.DONE ? DONE : 0;
+      buffer.put((byte) (flags | (largeOutput ? LARGE_OUTPUT : 0) | (largeFile ? LARGE_FILE : 0)));
       out.put(outcome.exitCode(), Integer.BYTES);
       out.put(outcome.startedAt() - start, Long.BYTES).put(outcome.durationMillis(), Long.BYTES);
-      out.put(outcome.output()).put(Bytes.utf8(outcome.error()));
-      out.put(outcome.file().name()).put(outcome.file().content());
+      out.put(largeOutput ? reference(outcome.large()) : outcome.output());
+      out.put(Bytes.utf8(outcome.error())).put(outcome.file().name());
+      out.put(largeFile ? reference(outcome.file().large()) : outcome.file().content());
       index = commit.grant().index();
       start = outcome.startedAt();
     }
@@ -101,26 +117,52 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
     long index = 0;
     long start = 0;
     while (results.size() < count) {
-      ItemResult result =
+      index += in.number(Long.BYTES);
+      Bytes item = in.bytes();
+      int attempt = (int) in.number(Integer.BYTES);
+      int flags = buffer.get();
+      int exitCode = (int) in.number(Integer.BYTES);
+      start += in.number(Long.BYTES);
+      long millis = in.number(Long.BYTES);
+      Bytes output = in.bytes();
+      String error = in.bytes().text();
+      Bytes name = in.bytes();
+      Bytes content = in.bytes();
+      boolean largeOutput = (flags & LARGE_OUTPUT) != 0;
+      results.add(
           new ItemResult(
               number + results.size(),
-              index + in.number(Long.BYTES),
-              in.bytes(),
-              (int) in.number(Integer.BYTES),
+              index,
+              item,
+              attempt,
               worker,
-              buffer.get() == 1,
-              (int) in.number(Integer.BYTES),
-              start + in.number(Long.BYTES),
-              in.number(Long.BYTES),
-              in.bytes(),
-              in.bytes().text(),
-              new OutputFile(in.bytes(), in.bytes()),
-              in.packed ? List.of() : LedgerBlobs.failures(buffer));
-      results.add(result);
-      index = result.index();
-      start = result.startedAt();
+              (flags & DONE) != 0,
+              exitCode,
+              start,
+              millis,
+              largeOutput ? Bytes.EMPTY : output,
+              error,
+              (flags & LARGE_FILE) != 0
+                  ? new OutputFile(name, Bytes.EMPTY, referenced(content))
+                  : new OutputFile(name, content),
+              in.packed ? List.of() : LedgerBlobs.failures(buffer),
+              largeOutput ? referenced(output) : LargeOutput.NONE));
     }
     return results;
+  }
+
+  private static Bytes reference(LargeOutput large) {
+    return large.isThere() ? Bytes.latin1(large.size() + " " + large.name()) : Bytes.EMPTY;
+  }
+
+  private static LargeOutput referenced(Bytes reference) {
+    String[] parts = reference.latin1().split(" ", 2);
+    if (parts.length < 2
+        || !parts[0].matches("[1-9][0-9]{0,17}")
+        || AttemptId.of(parts[1]).isEmpty()) {
+      throw new BufferUnderflowException();
+    }
+    return new LargeOutput(parts[1], Long.parseLong(parts[0]));
   }
 
   private ResultBlob put(Bytes value) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.AttemptId;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Commit;
@@ -90,6 +92,12 @@ class CodecProperties {
                 List.of(),
                 OutputFile.NONE)
             .with(new OutputFile(bytes(random), bytes(random)));
+    if (random.nextInt(4) == 0) {
+      outcome = outcome.withOutput(Bytes.EMPTY, large(random));
+    }
+    if (random.nextInt(4) == 0) {
+      outcome = outcome.with(new OutputFile(bytes(random), Bytes.EMPTY, large(random)));
+    }
     Grant grant = new Grant(random.nextLong() >>> 1, random.nextLong());
     return new Commit(grant, random.nextInt(), bytes(random), outcome, random.nextInt());
   }
@@ -109,7 +117,14 @@ class CodecProperties {
         outcome.output(),
         outcome.error(),
         outcome.file(),
-        List.of());
+        List.of(),
+        outcome.large());
+  }
+
+  private static LargeOutput large(Random random) {
+    AttemptId attempt = new AttemptId(random.nextInt() >>> 1, random.nextLong() >>> 11);
+    return new LargeOutput(
+        attempt.name(LargeOutput.KIND, "stdout"), 1 + (random.nextLong() >>> 20));
   }
 
   private static DeadLetter letter(Random random) {

@@ -67,7 +67,7 @@ public final class JobBuilder {
   private @Nullable Duration lease;
   private @Nullable Long maxFailedItems;
   private @Nullable Long tolerateFailedItems;
-  private long maxResultBytes = SizeLimits.DEFAULT;
+  private long maxResultBytes = SizeLimits.UNLIMITED;
   private @Nullable Endpoints servers;
   private List<String> workerJavaOptions = List.of();
   private Consumer<JobSummary> onProgress = summary -> {};
@@ -336,9 +336,9 @@ public final class JobBuilder {
   }
 
   /**
-   * Fails an item whose output is larger than this. The default is 1 MiB.
+   * Fails an item whose output is larger than this. By default there is no limit.
    *
-   * @param bytes up to 16 MiB
+   * @param bytes at least 1
    * @return this builder
    */
   public JobBuilder maxResultBytes(long bytes) {

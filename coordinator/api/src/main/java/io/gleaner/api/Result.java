@@ -1,11 +1,18 @@
 package io.gleaner.api;
 
+import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 
 /** The outcome of one item. It is immutable. */
 public final class Result {
+  private static final int MAX_ARRAY_BYTES = Integer.MAX_VALUE - 8;
+
   private final ItemResult result;
 
   private final String errorOutput;
@@ -55,18 +62,53 @@ public final class Result {
    * Returns the command's standard output, or what the handler returned.
    *
    * @return the output, decoded as UTF-8, with its final newline if it has one
+   * @throws JobException see {@link #outputBytes}
    */
   public String output() {
-    return result.output().text();
+    return result.large().isThere() ? Bytes.wrap(outputBytes()).text() : result.output().text();
   }
 
   /**
    * Returns the output exactly.
    *
    * @return a new array
+   * @throws JobException if the output is too large for an array, or for the reasons of {@link
+   *     #openOutput}
    */
   public byte[] outputBytes() {
-    return result.output().array().clone();
+    if (outputSize() > MAX_ARRAY_BYTES) {
+      String problem = "The output has %s bytes, too many for an array: use openOutput().";
+      throw new JobException(problem.formatted(outputSize()), new ArithmeticException());
+    }
+    try (InputStream in = openOutput()) {
+      return in.readAllBytes();
+    } catch (IOException e) {
+      throw new JobException("Cannot read the output: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns the size of the output without reading it.
+   *
+   * @return the number of bytes
+   */
+  public long outputSize() {
+    return result.outputSize();
+  }
+
+  /**
+   * Opens the output, which may have any size. An output of more than 1 MiB may be kept in a file
+   * of the Job. Read it before the Job is deleted, which happens when an unnamed Job is closed.
+   *
+   * @return a new stream, which the caller must close
+   * @throws JobException if the output's file cannot be read
+   */
+  public InputStream openOutput() {
+    try {
+      return ResultOutput.open(result);
+    } catch (GleanerException e) {
+      throw new JobException(e.getMessage() + " A large output lasts only as long as its Job.", e);
+    }
   }
 
   /**
@@ -119,7 +161,7 @@ public final class Result {
   public String toString() {
     return item()
         + (succeeded()
-            ? ": " + output().stripTrailing()
+            ? ": " + (result.large().isThere() ? outputSize() + " bytes" : output().stripTrailing())
             : " failed: " + Texts.reason(error(), errorOutput));
   }
 }

@@ -34,7 +34,7 @@ class JobBuilderTest {
         mistake("retryDelay must not be negative.", it -> it.retryDelay(Duration.ofSeconds(-1))),
         mistake("itemTimeout must be more than 0", it -> it.itemTimeout(Duration.ofSeconds(-1))),
         mistake("deadline must be more than 0.", it -> it.deadline(Duration.ZERO)),
-        mistake("maxResultBytes must be between", it -> it.maxResultBytes(0)),
+        mistake("maxResultBytes must be at least 1 byte", it -> it.maxResultBytes(0)),
         mistake("nothing to run", it -> it.command()),
         mistake("not both", it -> it.handler(Hidden.class)),
         mistake("must be a public class", it -> it.command().handler(Hidden.class)),

@@ -17,6 +17,7 @@ import io.gleaner.worker.handler.exec.OutputFiles;
 import io.gleaner.worker.handler.exec.Provisions;
 import io.gleaner.worker.handler.exec.StreamHandler;
 import io.gleaner.worker.handler.java.JavaHandler;
+import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.handler.posix.HandlerGuard;
 import io.gleaner.worker.handler.posix.ProgramSearch;
@@ -32,7 +33,8 @@ public interface HandlerChoice {
    * Opens the handler for the worker with this id. The standard error of commands is printed to
    * {@code err}.
    */
-  Handler open(String worker, HandlerGuard guard, PrintStream err, AttemptStreams streams);
+  Handler open(
+      String worker, HandlerGuard guard, PrintStream err, AttemptStreams streams, Outputs outputs);
 
   /**
    * Selects a command handler, a stream handler or a Java handler according to the settings. Throws
@@ -42,26 +44,31 @@ public interface HandlerChoice {
     String classpath = settings.classpath();
     if (classpath != null) {
       List<Path> path = Stream.of(classpath.split(File.pathSeparator, -1)).map(Path::of).toList();
-      return (worker, guard, err, streams) ->
-          JavaHandler.load(path, settings.handler(), exec(settings, worker), HandlerChoice::halt);
+      return (worker, guard, err, streams, outputs) ->
+          JavaHandler.load(
+              path, settings.handler(), exec(settings, worker, outputs), HandlerChoice::halt);
     }
     if (settings.isStream()) {
       List<Bytes> words = CommandLine.ofStream(command, settings.style(), System.getenv());
       Bytes file = ProgramSearch.find(words.get(0), Environment.ofThisProcess());
-      return (worker, guard, err, streams) ->
+      return (worker, guard, err, streams, outputs) ->
           new StreamHandler(
-              file, words, exec(settings, worker), provisions(settings), guard, printing(err));
+              file,
+              words,
+              exec(settings, worker, outputs),
+              provisions(settings),
+              guard,
+              printing(err));
     }
     CommandLine line =
         CommandLine.resolve(settings.words(command), settings.stdin(), System.getenv());
     OutputSettings output = settings.output();
-    OutputFiles files = output == null ? null : new OutputFiles(output, (int) settings.maxResult());
-    return (worker, guard, err, streams) ->
+    return (worker, guard, err, streams, outputs) ->
         new CommandHandler(
             line,
-            exec(settings, worker),
+            exec(settings, worker, outputs),
             provisions(settings),
-            files,
+            output == null ? null : new OutputFiles(output, outputs),
             guard,
             printing(err),
             /* onlyOldCalls= */ false);
@@ -71,12 +78,12 @@ public interface HandlerChoice {
     return Provisions.of(settings, System.getenv(), ControlGroups.OWN);
   }
 
-  private static ExecSettings exec(HandlerSettings settings, String worker) {
+  private static ExecSettings exec(HandlerSettings settings, String worker, Outputs outputs) {
     return new ExecSettings(
         worker,
         settings.itemTimeout(),
         settings.grace(),
-        (int) settings.maxResult(),
+        outputs,
         Endpoints.VARIABLES,
         settings.linger());
   }

@@ -122,7 +122,7 @@ final class WorkerCommand implements Callable<Integer> {
   @Option(
       names = "--send-output",
       description =
-          "Send each item's --output file along with its result. Use this when results are collected on a machine that cannot see this worker's files. The file counts towards --max-result, and is saved under the directory in which results are collected.")
+          "Send each item's --output file along with its result. Use this when results are collected on a machine that cannot see this worker's files. The file counts towards --max-result if that is given, and is saved under the directory in which results are collected.")
   private boolean sendOutput;
 
   @Option(

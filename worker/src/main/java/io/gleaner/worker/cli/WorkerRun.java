@@ -21,6 +21,8 @@ import io.gleaner.queue.amqp.AmqpItemConsumer;
 import io.gleaner.queue.redis.RedisItemConsumer;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.handler.output.Outputs;
+import io.gleaner.worker.handler.output.ResultMemory;
 import io.gleaner.worker.handler.posix.HandlerGuard;
 import io.gleaner.worker.handler.posix.SystemLimits;
 import io.gleaner.worker.runtime.Worker;
@@ -94,8 +96,11 @@ public record WorkerRun(
     int slots = limit.applyAsInt(handling.concurrency());
     CompletableFuture<ByteStreams> connected = new CompletableFuture<>();
     AttemptStreams streams = new AttemptStreams(attempts, connected::join);
+    ResultMemory memory = new ResultMemory();
+    Outputs outputs =
+        new Outputs(handling.maxResult(), handling.inlineBytes(), streams, memory, err::println);
     try (HandlerGuard guard = HandlerGuard.start(id);
-        Handler opened = handler.open(id, guard, err, streams);
+        Handler opened = handler.open(id, guard, err, streams, outputs);
         RedisLedger ledger =
             wait.connect(
                 () ->
@@ -112,6 +117,7 @@ public record WorkerRun(
               opened,
               guard::deadlineIn);
       worker.limitSlots(limit);
+      worker.replenish(memory);
       try {
         return work.with(worker, opened, ledger);
       } catch (GleanerException e) {

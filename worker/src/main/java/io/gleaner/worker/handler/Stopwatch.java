@@ -45,6 +45,7 @@ public record Stopwatch(long startedAt, long startedNanos) {
    * unacceptable. Its standard output and standard error are kept.
    */
   public AttemptOutcome rejected(AttemptOutcome ran, Kind kind, String error) {
-    return outcome(kind, 1, ran.output(), error, ran.errorTail());
+    return outcome(kind, 1, Bytes.EMPTY, error, ran.errorTail())
+        .withOutput(ran.output(), ran.large());
   }
 }

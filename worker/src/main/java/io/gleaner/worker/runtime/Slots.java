@@ -34,6 +34,9 @@ final class Slots {
    */
   private static final long MAX_CHUNK_OUTPUT_BYTES = 4 << 20;
 
+  /** Limits the output that the running chunks of all slots hold, by ending each of them sooner. */
+  private static final long MAX_OUTPUT_BYTES_OF_ALL_CHUNKS = 64 << 20;
+
   /**
    * The time limit of a chunk. A chunk that is projected to exceed it ends after half this time, so
    * that other workers get its remaining items sooner.
@@ -138,6 +141,10 @@ final class Slots {
     runs.put(running.grant, running);
   }
 
+  private long maxChunkOutput() {
+    return Math.min(MAX_CHUNK_OUTPUT_BYTES, MAX_OUTPUT_BYTES_OF_ALL_CHUNKS / Math.max(1, size));
+  }
+
   private void notStarted(Grant grant) {
     mailbox.post(new WorkerEvent.HandlerNotStarted(grant));
   }
@@ -207,7 +214,7 @@ final class Slots {
      */
     private List<Assignment> handOut() {
       synchronized (Slots.this) {
-        boolean room = micros() < longestChunkMicros / 4 && output < MAX_CHUNK_OUTPUT_BYTES / 4;
+        boolean room = micros() < longestChunkMicros / 4 && output < maxChunkOutput() / 4;
         if (!room || overdue || stopped || !Chunk.is(grant.index())) {
           return List.of();
         }
@@ -243,7 +250,7 @@ final class Slots {
         boolean begun = handler.isAhead(slot);
         handedOut = begun ? handedOut : 0;
         boolean inTime = begun || (!overdue && fits(micros()) && Mailbox.now() < request.startBy);
-        boolean last = outcomes.size() == items.size() || output >= MAX_CHUNK_OUTPUT_BYTES;
+        boolean last = outcomes.size() == items.size() || output >= maxChunkOutput();
         if (chunk && !last && inTime && !stopped && !closed) {
           begin();
           return;

@@ -7,6 +7,7 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.Lanes;
 import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.handler.output.ResultMemory;
 import io.gleaner.worker.state.WorkerEffect;
 import io.gleaner.worker.state.WorkerEvent;
 import io.gleaner.worker.state.WorkerMachine;
@@ -50,6 +51,7 @@ public final class Worker {
   /** Written only by the worker's thread; other threads may read it. */
   private volatile WorkerState state = WorkerState.START;
 
+  private ResultMemory memory = new ResultMemory();
   private long wakeAt = Mailbox.now();
 
   /**
@@ -159,6 +161,14 @@ public final class Worker {
    * Waits for an event or for the next scheduled time, and then runs one step of the state machine
    * with all events that have arrived.
    */
+  /**
+   * Names the budget under which the handler's results wait, which this worker replenishes as it
+   * commits them. Call it before {@link #run}.
+   */
+  public void replenish(ResultMemory budget) {
+    memory = budget;
+  }
+
   private void step() throws InterruptedException {
     Runnable task = mailbox.next(wakeAt);
     long linger = task == null ? 0 : state.lingerMillis(machine.settings());
@@ -186,6 +196,7 @@ public final class Worker {
       guard.accept(Duration.ofMillis(Math.min(left, spec.leaseMillis())));
     }
     next.effects().forEach(this::carryOut);
+    memory.recount(state::uncommittedBytes);
   }
 
   private void carryOut(WorkerEffect effect) {

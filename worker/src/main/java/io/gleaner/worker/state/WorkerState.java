@@ -171,4 +171,15 @@ public final class WorkerState implements Cloneable {
         .min()
         .orElse(NEVER);
   }
+
+  /** Returns the total size of the outcomes that are about to be committed, or are being. */
+  public long uncommittedBytes() {
+    long bytes = 0;
+    for (InFlightItem.Step step : List.of(InFlightItem.Step.ENDED, InFlightItem.Step.COMMITTING)) {
+      for (InFlightItem item : items.inStep(step)) {
+        bytes += item.outcome == null ? 0 : item.outcome.size();
+      }
+    }
+    return bytes;
+  }
 }

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * from the ledger. If the process is killed at any point, the next collector continues after the
  * last result in the log.
  *
+ * <p>Large outputs reach the disk before their results are committed: a {@link StreamReceiver} on
+ * another thread writes those that workers send. The log takes over only the file that a result
+ * names.
+ *
  * <p>Printing has its own thread, so a reader that stalls blocks neither the workers nor the exit
  * of an interrupted run.
  */
@@ -35,6 +39,7 @@ public final class Collector {
   private static final long PAGE_BYTES = 4L << 20;
   private static final Duration MIN_PAUSE = Duration.ofMillis(100);
   private static final long MAX_PAUSE_MILLIS = 1_000;
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** How many poll intervals an interrupted run waits for printing to finish before it gives up. */
@@ -44,12 +49,15 @@ public final class Collector {
   private final Results results;
   private final Consumer<RuntimeException> failed;
   private final OutputFileMover files;
+  private final StreamReceiver receiver;
+  private final AttemptOutputs outputs;
   private final StopSignal stopCollecting = new StopSignal();
   private final StopSignal stopPrinting = new StopSignal();
   private volatile boolean caughtUp;
   private volatile boolean over;
   private volatile @Nullable RuntimeException printFailure;
   private @Nullable Thread collecting;
+  private @Nullable Thread receiving;
   private @Nullable Thread printing;
   private long discarded;
   private long breaksAtDiscard;
@@ -59,6 +67,8 @@ public final class Collector {
     this.results = results;
     this.failed = failed;
     this.files = new OutputFileMover(session);
+    this.receiver = new StreamReceiver(session.calls(), results.attempts());
+    this.outputs = new AttemptOutputs(session, results.attempts(), receiver);
   }
 
   /**
@@ -67,7 +77,9 @@ public final class Collector {
    */
   public static void showNow(JobSession session, Results results) {
     if (results.claim()) {
-      new Collector(session, results, error -> {}).catchUp();
+      Collector collector = new Collector(session, results, error -> {});
+      collector.receiver.receiveBriefly();
+      collector.catchUp();
     } else {
       results.refresh();
     }
@@ -81,6 +93,9 @@ public final class Collector {
   public static boolean showAll(JobSession session, Results results) {
     try {
       showNow(session, results);
+      if (results.claim()) {
+        new Collector(session, results, error -> {}).tidy(session.summary().view());
+      }
       results.print(true);
       return true;
     } catch (OutputClosedException e) {
@@ -90,6 +105,7 @@ public final class Collector {
 
   public void start() {
     collecting = Background.run("collector", this::collect, failed);
+    receiving = Background.run("receiver", () -> receiver.receiveUntil(stopCollecting), failed);
     if (results.prints()) {
       printing = Background.run("printer", this::print, failed);
     }
@@ -100,7 +116,12 @@ public final class Collector {
     catchUp();
     caughtUp = true;
     Duration pause = MIN_PAUSE;
+    long sweepAt = System.nanoTime();
     while (!stopCollecting.requested()) {
+      if (System.nanoTime() - sweepAt >= 0) {
+        outputs.sweep(this::catchUp);
+        sweepAt = System.nanoTime() + SWEEP_INTERVAL.toNanos();
+      }
       if (collectOnce()) {
         pause = MIN_PAUSE;
       } else {
@@ -178,14 +199,20 @@ public final class Collector {
     page.stream()
         .forEach(
             result -> {
-              if (result.file().isThere() || !withFiles.isEmpty()) {
+              if (result.file().isThere()
+                  || AttemptOutputs.areUsedBy(result)
+                  || !withFiles.isEmpty()) {
                 withFiles.add(result);
               } else if (result.number() >= firstNew) {
                 results.add(result);
               }
             });
     files
-        .place(withFiles.stream().filter(result -> result.number() >= firstNew).toList())
+        .place(
+            withFiles.stream()
+                .filter(result -> result.number() >= firstNew)
+                .map(outputs::locate)
+                .toList())
         .forEach(results::add);
     long through = results.next();
     return () -> {
@@ -193,6 +220,7 @@ public final class Collector {
         results.sync();
       }
       files.clean(withFiles);
+      outputs.clean(withFiles);
       discard(through);
     };
   }
@@ -205,6 +233,14 @@ public final class Collector {
       session.asLeader(token -> new LedgerRequest.Discard(token, through));
       discarded = through;
       breaksAtDiscard = breaks;
+    }
+  }
+
+  /** Removes what attempts that were not committed have left. */
+  private void tidy(JobView job) {
+    outputs.sweep(this::catchUp);
+    if (job.isOver()) {
+      outputs.finish();
     }
   }
 
@@ -225,6 +261,7 @@ public final class Collector {
   public void stop() {
     stopCollecting.request();
     Background.join(collecting, Duration.ZERO);
+    Background.join(receiving, Duration.ZERO);
   }
 
   /**
@@ -237,6 +274,7 @@ public final class Collector {
     JobView end = session.summary().view();
     over = end.phase().terminal();
     files.finish(end.isOver());
+    tidy(end);
     stopPrinting.request();
     int polls = 0;
     while (printing != null && printing.isAlive()) {

@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.PrivateFile;
@@ -117,6 +118,10 @@ final class OutputFileMover {
         to.target(),
         () -> {
           to.makeFolders();
+          if (file.large().isThere()) {
+            OutputFolder.linkOrCopy(Path.of(file.large().name()), to.path());
+            return to.path();
+          }
           return Files.write(to.path(), file.content().array(), CREATE, TRUNCATE_EXISTING, DSYNC);
         });
   }

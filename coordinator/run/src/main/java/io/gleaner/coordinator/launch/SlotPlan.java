@@ -2,6 +2,7 @@ package io.gleaner.coordinator.launch;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.process.ProcessLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -48,17 +49,14 @@ public record SlotPlan(int workers, int slots, boolean onDemand, int maxPerWorke
     return new SlotPlan(workers, workers * handler.concurrency(), false);
   }
 
-  /** Returns a plan with the fewest workers that can run these slots and hold their results. */
+  /** Returns a plan with the fewest workers that can run these slots. */
   public static SlotPlan ofSlots(int slots, HandlerSettings handler, boolean onDemand) {
-    int workers =
-        IntStream.rangeClosed(1, slots)
-            .filter(count -> handler.fitsInOneWorker(-Math.floorDiv(-slots, count)))
-            .findFirst()
-            .orElse(slots);
+    long byOpenFiles = ProcessLimit.commandsPerWorker();
     int maxPerWorker = 1;
-    while (handler.fitsInOneWorker(maxPerWorker + 1)) {
+    while (maxPerWorker < byOpenFiles && handler.fitsInOneWorker(maxPerWorker + 1)) {
       maxPerWorker++;
     }
+    int workers = -Math.floorDiv(-slots, maxPerWorker);
     return new SlotPlan(workers, slots, onDemand, maxPerWorker);
   }
 

@@ -144,7 +144,7 @@ final class JobLog implements ResultSink {
       exitValue = timedOut ? -1 : 0;
     }
     int signal = signalled ? code - 128 : 0;
-    String figures = "0\t" + outcome.output().size() + "\t" + exitValue + "\t" + signal + "\t";
+    String figures = "0\t" + outcome.outputSize() + "\t" + exitValue + "\t" + signal + "\t";
     String text = command.latin1().replace('\n', '\0');
     return Bytes.latin1(Bytes.utf8(identity(outcome) + figures).latin1() + text + "\n").array();
   }

@@ -138,17 +138,30 @@ public final class OutputPlace implements AutoCloseable {
       return 0;
     }
     writing = true;
+    int there = proceed(output);
     try {
-      if (compared >= 0) {
-        int there = common(file, output);
-        compared = there == output.length ? compared + there : -1;
-        if (there > 0) {
-          // The note keeps the offset at which the interrupted write began.
-          return there;
-        }
+      // Otherwise the note keeps the offset at which the interrupted write began.
+      if (there == 0) {
+        write();
       }
-      write();
+      return there;
+    } catch (IOException e) {
+      throw FileErrors.writing(noted, e);
+    }
+  }
+
+  /**
+   * Returns how many bytes of the next piece of an output a killed run has already written. The
+   * note keeps the offset at which the output began.
+   */
+  int proceed(byte[] piece) {
+    if (file == null || compared < 0) {
       return 0;
+    }
+    try {
+      int there = common(file, piece);
+      compared = there == piece.length ? compared + there : -1;
+      return there;
     } catch (IOException e) {
       throw FileErrors.writing(noted, e);
     }

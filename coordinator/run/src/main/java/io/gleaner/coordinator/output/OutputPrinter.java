@@ -2,15 +2,17 @@ package io.gleaner.coordinator.output;
 
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.output.OutputPlace.Shown;
+import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
+import io.gleaner.ledger.ItemResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Arrays;
 
 /**
  * Writes each item's output to standard output, whole and unchanged. As with GNU parallel, a
@@ -18,7 +20,6 @@ import java.util.regex.Pattern;
  */
 public final class OutputPrinter implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
-  private static final Pattern LINE = Pattern.compile("[^\n]++\n?|\n");
 
   private final OutputStream out;
   private final boolean tag;
@@ -64,6 +65,34 @@ public final class OutputPrinter implements AutoCloseable {
     }
   }
 
+  /** Prints an output that is kept in a file, piece by piece and without anything in between. */
+  void printLarge(ItemResult result, Decoration decoration, Shown now) {
+    flush();
+    Decoration all = tag ? new Decoration(decoration.heading(), name(result.item())) : decoration;
+    show(
+        () -> {
+          Pieces pieces = new Pieces();
+          OutputStream decorated = all.begin(pieces);
+          try (InputStream in = ResultOutput.open(result)) {
+            byte[] bytes = new byte[BUFFER_BYTES];
+            for (int count; (count = read(in, bytes, result)) > 0; ) {
+              decorated.write(bytes, 0, count);
+            }
+          }
+          return pieces.finish();
+        });
+    shown = now;
+    flush();
+  }
+
+  private static int read(InputStream in, byte[] bytes, ItemResult result) {
+    try {
+      return in.read(bytes);
+    } catch (IOException e) {
+      throw FileErrors.reading(result.large().name(), e);
+    }
+  }
+
   /** Advances the record of shown results without printing anything. */
   void pass(Shown now) {
     shown = now;
@@ -83,13 +112,17 @@ public final class OutputPrinter implements AutoCloseable {
     if (there == bytes.length) {
       return;
     }
+    show(
+        () -> {
+          out.write(bytes, there, bytes.length - there);
+          out.flush();
+          return bytes[bytes.length - 1] == '\n';
+        });
+  }
+
+  private void show(Screen.Output output) {
     try {
-      screen.makeRoomFor(
-          () -> {
-            out.write(bytes, there, bytes.length - there);
-            out.flush();
-            return bytes[bytes.length - 1] == '\n';
-          });
+      screen.makeRoomFor(output);
     } catch (IOException e) {
       throw FileErrors.isBrokenPipe(e)
           ? new OutputClosedException(e)
@@ -114,14 +147,53 @@ public final class OutputPrinter implements AutoCloseable {
 
   /** Returns an output with a label and a tab before each line. */
   public static Bytes tagged(Bytes label, Bytes output) {
-    String tag = Matcher.quoteReplacement(label.latin1() + "\t");
-    return Bytes.latin1(LINE.matcher(output.latin1()).replaceAll(tag + "$0"));
+    return new Decoration(Bytes.EMPTY, label).apply(output);
   }
 
   /** Closes the record, and discards any buffered output. */
   @Override
   public void close() {
     place.close();
+  }
+
+  /** Writes one large output in pieces, except for what a killed run has written of it. */
+  private final class Pieces extends OutputStream {
+    private final byte[] piece = new byte[BUFFER_BYTES];
+    private int size;
+    private boolean begun;
+
+    @Override
+    public void write(int b) throws IOException {
+      write(new byte[] {(byte) b}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int count) throws IOException {
+      for (int done = 0; done < count; ) {
+        if (size == piece.length) {
+          send(piece);
+        }
+        int part = Math.min(count - done, piece.length - size);
+        System.arraycopy(bytes, from + done, piece, size, part);
+        size += part;
+        done += part;
+      }
+    }
+
+    /** Writes the last piece, and returns whether it ends with a newline. */
+    boolean finish() throws IOException {
+      boolean endsLine = piece[size - 1] == '\n';
+      send(Arrays.copyOf(piece, size));
+      out.flush();
+      return endsLine;
+    }
+
+    private void send(byte[] bytes) throws IOException {
+      int there = begun ? place.proceed(bytes) : place.begin(bytes);
+      begun = true;
+      out.write(bytes, there, bytes.length - there);
+      size = 0;
+    }
   }
 
   /** The reader of standard output has gone, as {@code head} does, so the run should stop. */

@@ -3,7 +3,6 @@ package io.gleaner.coordinator.output;
 import io.gleaner.coordinator.output.OutputPlace.Shown;
 import io.gleaner.coordinator.store.ItemOffsets;
 import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -22,7 +21,7 @@ final class PrintedResults implements AutoCloseable {
   private final boolean keepOrder;
   private final ItemOffsets held = new ItemOffsets();
   private final ReentrantLock printing = new ReentrantLock();
-  private Function<ItemResult, Bytes> text = ItemResult::output;
+  private Function<ItemResult, Decoration> decoration = outcome -> Decoration.NONE;
   private Shown shown;
   private long at;
   private boolean closed;
@@ -42,9 +41,9 @@ final class PrintedResults implements AutoCloseable {
     this.at = keepOrder ? from : shown.all();
   }
 
-  /** Sets what is printed for an outcome, instead of its output. */
-  void printAs(Function<ItemResult, Bytes> other) {
-    text = other;
+  /** Sets what is printed along with each output. */
+  void decorate(Function<ItemResult, Decoration> other) {
+    decoration = other;
   }
 
   /**
@@ -120,7 +119,11 @@ final class PrintedResults implements AutoCloseable {
   }
 
   private void print(ItemResult outcome) {
-    printer.print(outcome.item(), text.apply(outcome), shown);
+    if (outcome.large().isThere()) {
+      printer.printLarge(outcome, decoration.apply(outcome), shown);
+    } else {
+      printer.print(outcome.item(), decoration.apply(outcome).apply(outcome.output()), shown);
+    }
   }
 
   @Override

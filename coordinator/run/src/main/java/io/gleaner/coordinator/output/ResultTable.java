@@ -5,6 +5,7 @@ import de.siegmar.fastcsv.writer.LineDelimiter;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.store.ItemOffsets;
+import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
@@ -179,6 +180,7 @@ public final class ResultTable {
         }
         Rows rows = new Rows(out::append, rawCells);
         render(log, rows);
+        rows.largeOutputs.forEach(OutputFolder.beside(file)::keep);
         out.sync();
         if (foreign && Files.exists(file)) {
           Files.copy(
@@ -209,7 +211,7 @@ public final class ResultTable {
     }
   }
 
-  private static void render(ResultLog log, Rows out) {
+  private void render(ResultLog log, Rows out) {
     ItemOffsets rows = new ItemOffsets();
     Cells items = new Cells("item", false);
     Cells outputs = new Cells("output", true);
@@ -219,7 +221,9 @@ public final class ResultTable {
             entry -> {
               if (log.isNewest(entry)) {
                 items.see(entry.outcome().item(), true);
-                outputs.see(entry.outcome().output(), entry.outcome().done());
+                // A path does not keep other outputs from being split into columns.
+                boolean large = entry.outcome().large().isThere();
+                outputs.see(output(entry.outcome()), entry.outcome().done() && !large);
                 long unusedBefore = rows.put(entry.outcome().index(), entry.offset());
               }
             });
@@ -240,14 +244,25 @@ public final class ResultTable {
                   String.valueOf(outcome.exitCode()),
                   BigDecimal.valueOf(outcome.durationMillis(), 3).toPlainString(),
                   outcome.done() ? "" : outcome.error());
-          out.append(first, items.cells(outcome.item()), outputs.cells(outcome.output()));
+          out.append(first, items.cells(outcome.item()), outputs.cells(output(outcome)));
+          if (outcome.large().isThere()) {
+            out.largeOutputs.add(outcome);
+          }
         });
+  }
+
+  /** Returns an output, or the path that stands for it if it is large. */
+  private Bytes output(ItemResult result) {
+    return result.large().isThere()
+        ? Bytes.utf8(OutputFolder.beside(file).locate(result).large().name())
+        : result.output();
   }
 
   /** Writes rows, and counts the cells that it alters. */
   private final class Rows {
     private final Consumer<byte[]> out;
     private final boolean raw;
+    private final List<ItemResult> largeOutputs = new ArrayList<>();
     private long binaryOutputs;
     private long escapedCells;
 
@@ -277,6 +292,12 @@ public final class ResultTable {
     }
 
     void tellAlterations() {
+      if (!largeOutputs.isEmpty()) {
+        notices.accept(
+            "too large for a cell: %s. The table has the path of each, in %s."
+                .formatted(
+                    Texts.count(largeOutputs.size(), "output"), OutputFolder.beside(file).path()));
+      }
       if (binaryOutputs > 0) {
         notices.accept(
             "not text, and so altered in the table: %s. A file of JSON Lines has every byte: --results FILE.jsonl."

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.output;
 
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.ResultSink;
+import io.gleaner.disk.AttemptFolder;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Results implements AutoCloseable {
   private final ResultLog log;
+  private final AttemptFolder attempts;
 
   /** The index, and the number, in the log that correspond to 0 in the current ledger. */
   private final long first;
@@ -29,9 +31,19 @@ public final class Results implements AutoCloseable {
   private Consumer<ItemResult> listener = outcome -> {};
   private long recalled;
 
-  /** Wraps a log, which has no destinations yet. Closing this closes the log. */
+  /** Wraps a log, beside which large outputs wait until they are committed. */
   public Results(ResultLog log) {
+    this(log, new AttemptFolder(log.file().toAbsolutePath().resolveSibling("attempts")));
+  }
+
+  /**
+   * Wraps a log, which has no destinations yet. Closing this closes the log.
+   *
+   * @param attempts where large outputs wait until they are committed
+   */
+  public Results(ResultLog log, AttemptFolder attempts) {
     this.log = log;
+    this.attempts = attempts;
     this.first = log.earlier().count();
     this.recalled = log.earlier().bytes();
   }
@@ -84,10 +96,10 @@ public final class Results implements AutoCloseable {
     printed = new PrintedResults(log, printer, keepOrder, whole ? 0 : log.earlier().shown());
   }
 
-  /** Sets what is printed for each result. Call it after {@link #printTo}. */
-  public void printAs(Function<ItemResult, Bytes> text) {
+  /** Sets what is printed along with each output. Call it after {@link #printTo}. */
+  public void decorate(Function<ItemResult, Decoration> decoration) {
     if (printed != null) {
-      printed.printAs(text);
+      printed.decorate(decoration);
     }
   }
 
@@ -107,6 +119,11 @@ public final class Results implements AutoCloseable {
   /** Returns the log. Its indexes also count the items of earlier lists. */
   public ResultLog log() {
     return log;
+  }
+
+  /** Returns the folder in which large outputs wait until they are committed. */
+  public AttemptFolder attempts() {
+    return attempts;
   }
 
   /** Returns the readable length of the log, in bytes. */

@@ -6,6 +6,7 @@ import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.store.EarlierResults;
+import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.upgrade.FolderUpgrade;
 import io.gleaner.disk.AttemptFolder;
@@ -114,7 +115,9 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   private Results resultsIn(ResultLog log) {
     deliveredBeforeUpgrade.ifPresent(count -> log.continueAfter(upgrade().delivered(count)));
-    return new Results(log);
+    // If the user's own file is the log, the state folder may be small or may not last.
+    Path hidden = log.file().toAbsolutePath().resolveSibling(".gleaner-" + named("attempts"));
+    return new Results(log, log.file().equals(results()) ? attempts() : new AttemptFolder(hidden));
   }
 
   private FolderUpgrade upgrade() {
@@ -281,7 +284,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   public JobFiles prepare() {
     takeOver();
     names(folder).stream()
-        .filter(name -> JOB_FILE_NAME.matcher(name).matches() && !name.endsWith(named("")))
+        .filter(name -> JOB_FILE_NAME.matcher(name).matches() && !isOwn(name))
         .forEach(folder::delete);
     return this;
   }
@@ -295,6 +298,10 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     upgrade().run();
     left(folder).filter(other -> !other.named("").equals(named(""))).ifPresent(this::takeOver);
     return this;
+  }
+
+  private boolean isOwn(String name) {
+    return name.endsWith(named("")) || name.equals(named("results") + OutputFolder.SUFFIX);
   }
 
   private void takeOver(JobFiles other) {
@@ -313,6 +320,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
         rename(name, named(what));
       }
     }
+    rename(other.named("results") + OutputFolder.SUFFIX, named("results") + OutputFolder.SUFFIX);
     rename(other.named("list"), named("items"));
     // Delete this last, so that the next process completes the takeover if this one is killed.
     folder.delete(other.named("next"));

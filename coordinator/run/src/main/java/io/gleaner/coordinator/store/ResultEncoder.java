@@ -65,7 +65,13 @@ final class ResultEncoder {
     put(beforeExitCode(outcome.worker())).number(outcome.exitCode());
     put(STARTED_AT).number(outcome.startedAt());
     put(DURATION).number(outcome.durationMillis());
-    put(OUTPUT).bytes(outcome.output());
+    if (outcome.large().isThere()) {
+      put(OUTPUT).put(utf8("{\"path\":")).text(Bytes.utf8(outcome.large().name()), Long.MAX_VALUE);
+      put(utf8(",\"bytes\":")).number(outcome.large().size());
+      put(utf8("}"));
+    } else {
+      put(OUTPUT).bytes(outcome.output());
+    }
     if (outcome.file().isThere()) {
       put(utf8(",\"file\":")).bytes(outcome.file().name());
     }

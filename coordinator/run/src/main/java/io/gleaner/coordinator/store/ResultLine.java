@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.config.JobName;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ItemResult;
@@ -94,7 +95,20 @@ record ResultLine(String uid, long index, long number, String status) {
       int code = at("exitCode", json).getIntValue();
       long start = at("startedAtMillis", json).getLongValue();
       long millis = at("durationMillis", json).getLongValue();
-      Bytes output = bytes(at("output", json));
+      Bytes output = Bytes.EMPTY;
+      LargeOutput large = LargeOutput.NONE;
+      if (at("output", json).hasToken(JsonToken.VALUE_STRING)) {
+        output = bytes(json);
+      } else {
+        // An object holds either the bytes, or the path and size of a file.
+        json.nextValue();
+        if (json.currentName().equals("path")) {
+          large = new LargeOutput(json.getText(), at("bytes", json).getLongValue());
+        } else {
+          output = Bytes.wrap(json.getBinaryValue());
+        }
+        json.nextToken();
+      }
       OutputFile file = OutputFile.NONE;
       String error = "";
       List<FailedAttempt> earlier = List.of();
@@ -108,7 +122,7 @@ record ResultLine(String uid, long index, long number, String status) {
       }
       return new ItemResult(
           number, index, item, attempt, worker, done, code, start, millis, output, error, file,
-          earlier);
+          earlier, large);
     }
   }
 

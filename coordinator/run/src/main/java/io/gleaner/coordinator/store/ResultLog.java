@@ -27,13 +27,14 @@ import org.jspecify.annotations.Nullable;
  * <p>The format is the documented JSON Lines of {@code --results}. When a failed item is retried
  * and ends again, its new line is appended and the old line's status becomes "retried", so that
  * every item counts once. {@code --update} marks all failures in the same way, and continues the
- * same log.
+ * same log. The line of a large output has the path of a file in the log's {@link OutputFolder}.
  */
 public final class ResultLog implements ResultSink {
   private final Path file;
   private final String job;
   private final EarlierResults earlier;
   private final ResultEncoder encoder;
+  private final OutputFolder outputs;
 
   /** For each item whose newest result is a failure, the offset of that result's line. */
   private final ItemOffsets failures = new ItemOffsets();
@@ -57,6 +58,7 @@ public final class ResultLog implements ResultSink {
     this.job = job;
     this.earlier = earlier;
     this.encoder = new ResultEncoder(job, earlier.uid());
+    this.outputs = OutputFolder.beside(file);
     this.highest = known - 1;
     this.next = known;
     this.end = bytes;
@@ -99,6 +101,7 @@ public final class ResultLog implements ResultSink {
       ResultLine line = first.next() ? ResultLine.parse(first.line()) : null;
       if (line != null && !line.uid().equals(earlier.uid()) && ResultLine.isUnnamed(first.line())) {
         there.truncate(0);
+        OutputFolder.beside(to).clear();
       }
     }
     ResultLog copy = new ResultLog(to, job, earlier, 0, 0).opened();
@@ -256,6 +259,11 @@ public final class ResultLog implements ResultSink {
             + " Name another file with --results, or move this one away.");
   }
 
+  /** Returns the log's file. */
+  public Path file() {
+    return file;
+  }
+
   public String job() {
     return job;
   }
@@ -269,9 +277,19 @@ public final class ResultLog implements ResultSink {
    * or is already done and ran again only because the ledger lost data.
    */
   @Override
-  public synchronized void accept(ItemResult outcome) {
+  public void accept(ItemResult outcome) {
+    // Keeping a large output may mean copying it, which must not hold up readers.
+    append(outcome.large().isThere() && isWanted(outcome) ? outputs.keep(outcome) : outcome);
+  }
+
+  private synchronized boolean isWanted(ItemResult outcome) {
     long index = outcome.index();
-    if (outcome.number() < next || done.get(Math.toIntExact(index)) || !earlier.stands(index)) {
+    return outcome.number() >= next && !done.get(Math.toIntExact(index)) && earlier.stands(index);
+  }
+
+  private synchronized void append(ItemResult outcome) {
+    long index = outcome.index();
+    if (!isWanted(outcome)) {
       next = Math.max(next, outcome.number() + 1);
       return;
     }
@@ -373,7 +391,9 @@ public final class ResultLog implements ResultSink {
           throw new IOException("no outcome at byte " + reader.offset());
         }
       }
-      return new Entry(reader.offset(), reader.end(), ResultLine.decode(reader.line()));
+      // The log and its folder may have been renamed since the line was written.
+      ItemResult result = outputs.locate(ResultLine.decode(reader.line()));
+      return new Entry(reader.offset(), reader.end(), result);
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
     }

@@ -185,7 +185,7 @@ public record WorkQueueSpec(
                 : null,
             duration(handler.path("grace"), HandlerSettings.GRACE),
             duration(handler.path("drain"), HandlerSettings.DRAIN),
-            bytes(handler.path("maxResultBytes"), SizeLimits.DEFAULT),
+            bytes(handler.path("maxResultBytes"), SizeLimits.UNLIMITED),
             handler.path("classpath").textValue(),
             handler.path("stream").asBoolean()
                 ? HandlerSettings.STREAM

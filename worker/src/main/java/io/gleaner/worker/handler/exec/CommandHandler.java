@@ -7,6 +7,7 @@ import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
+import io.gleaner.worker.handler.output.OutputBuffer;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.handler.posix.HandlerGuard;
@@ -16,7 +17,6 @@ import io.gleaner.worker.handler.posix.SpawnException;
 import io.gleaner.worker.handler.posix.Spawner;
 import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.resources.Allocation.MemoryFailure;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -92,7 +92,10 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       return files == null
           ? run(attempt, assignment, allocation, null, running)
           : files.run(
-              assignment, running, output -> run(attempt, assignment, allocation, output, running));
+              assignment,
+              running,
+              attempt::stopRequested,
+              output -> run(attempt, assignment, allocation, output, running));
     }
   }
 
@@ -134,15 +137,19 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     variables.addAll(settings.variables(assignment, found, output));
     boolean stdin = command.itemOnStdin();
     try (PipedProgram program =
-        shortage.retry(
-            attempt,
-            text -> stderr.line(assignment.workItem(), text),
-            () -> PipedProgram.start(spawner, guard, pipes.get(), file, words, variables, stdin))) {
+            shortage.retry(
+                attempt,
+                text -> stderr.line(assignment.workItem(), text),
+                () ->
+                    PipedProgram.start(
+                        spawner, guard, pipes.get(), file, words, variables, stdin));
+        OutputBuffer printed = settings.outputs().buffer(assignment, attempt::stopRequested)) {
       program.closeChildInputEnd();
       allocation.watch(program.process);
       AttemptOutcome outcome =
-          new Run(program, assignment).awaitOutcome(attempt, allocation, watch);
+          new Run(program, assignment, printed).awaitOutcome(attempt, allocation, watch);
       if (outcome != null) {
+        outcome = settings.outputs().deliver(outcome, printed, assignment, watch);
         List<Bytes> items = MoreFiles.take(found, outcome.kind() == Kind.DONE);
         return items.isEmpty() ? outcome : outcome.finding(items);
       }
@@ -160,27 +167,28 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   }
 
   /**
-   * One run of a command. The command is killed if it exceeds its time limit or its output limit.
+   * One run of a command. The command is killed if it exceeds its time limit, or if its output
+   * cannot be kept.
    */
   private final class Run {
     private final PipedProgram program;
     private final ItemStderr errors;
     private final byte[] input;
-    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final OutputBuffer output;
     private int written;
-    private boolean tooLarge;
     private boolean timedOut;
     private boolean cutShort;
 
-    Run(PipedProgram program, Assignment assignment) {
+    Run(PipedProgram program, Assignment assignment, OutputBuffer output) {
+      this.output = output;
       this.program = program;
       this.errors = new ItemStderr(stderr, assignment.workItem());
       this.input = (command.itemOnStdin() ? assignment.item() : Bytes.EMPTY).array();
     }
 
     /**
-     * Waits until the command and all its processes have ended, and returns the outcome. Returns
-     * null if a signal killed the process before it could execute the command.
+     * Waits until the command and all its processes have ended, and returns the outcome without the
+     * output. Returns null if a signal killed the process before it could execute the command.
      */
     @Nullable AttemptOutcome awaitOutcome(
         ProcessAttempt attempt, Allocation allocation, Stopwatch watch) {
@@ -189,7 +197,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
         attempt.attach(program.process);
         ItemTimeout alarm = new ItemTimeout(settings.timeout(), settings.grace());
         awaitEnd(alarm);
-        if (!tooLarge && !timedOut && !attempt.stopRequested()) {
+        if (!output.isBroken() && !timedOut && !attempt.stopRequested()) {
           awaitSurvivors(attempt, alarm);
         }
       } finally {
@@ -203,24 +211,18 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       errors.end();
       MemoryFailure memory =
           allocation.memoryFailure(
-              status.exitCode(), tooLarge || timedOut || attempt.stopRequested());
+              status.exitCode(), output.isBroken() || timedOut || attempt.stopRequested());
       if (memory != null) {
         errors.warn(memory.error());
         return watch.failed(memory.kind(), memory.exitCode(), memory.error(), errors.tail());
       }
       String error = error(status);
-      Kind kind = tooLarge ? Kind.FAILED_FOR_GOOD : error.isEmpty() ? Kind.DONE : Kind.FAILED;
-      // Discard truncated output: it may end in the middle of a line, and would then be joined to
-      // the next result.
-      Bytes result = tooLarge ? Bytes.EMPTY : Bytes.wrap(output.toByteArray());
-      return watch.outcome(kind, status.exitCode(), result, error, errors.tail());
+      Kind kind = error.isEmpty() ? Kind.DONE : Kind.FAILED;
+      return watch.outcome(kind, status.exitCode(), Bytes.EMPTY, error, errors.tail());
     }
 
     /** Returns why the attempt has failed, or an empty string if it has succeeded. */
     private String error(ExitStatus status) {
-      if (tooLarge) {
-        return settings.tooLarge();
-      }
       if (timedOut) {
         return settings.timedOut();
       }
@@ -239,11 +241,11 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       Duration linger = timeoutFirst ? left : settings.linger();
       program.pipes.close(PipedProgram.STDIN);
       boolean finished =
-          program.awaitSurvivors(linger, settings.grace(), this::take, errors, () -> tooLarge);
+          program.awaitSurvivors(linger, settings.grace(), this::take, errors, output::isBroken);
       // If the attempt was stopped, files written by background processes may be incomplete, so the
       // item must run again.
       cutShort = attempt.stopRequested();
-      if (!finished && !cutShort && !tooLarge) {
+      if (!finished && !cutShort && !output.isBroken()) {
         errors.warn(PipedProgram.killedSurvivors(timeoutFirst ? "--item-timeout" : "--linger"));
       }
     }
@@ -260,7 +262,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
         if (program.ended()) {
           return;
         }
-        if (tooLarge) {
+        if (output.isBroken()) {
           program.process.signalGroup(Child.KILL);
         }
         int due = alarm.dueSignal();
@@ -272,9 +274,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     }
 
     private void take(byte[] bytes, int count) {
-      int room = settings.maxResult() - output.size();
-      tooLarge |= count > room;
-      output.write(bytes, 0, Math.min(count, room));
+      output.write(bytes, 0, count);
     }
   }
 }

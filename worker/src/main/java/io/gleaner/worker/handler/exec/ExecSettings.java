@@ -2,13 +2,13 @@ package io.gleaner.worker.handler.exec;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Environment;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the time limit for one item, or null for no limit
  * @param grace the time between SIGTERM and SIGKILL, or how long Java code may continue after an
  *     interrupt
- * @param maxResult the maximum size of an item's result, in bytes
+ * @param outputs turns what attempts produce into results
  * @param secrets the names of environment variables to hide from commands
  * @param linger how long a command's background processes may continue after it has exited
  */
@@ -28,7 +28,7 @@ public record ExecSettings(
     String worker,
     @Nullable Duration timeout,
     Duration grace,
-    int maxResult,
+    Outputs outputs,
     Set<String> secrets,
     Duration linger) {
   private static final int MILLI_DIGITS = 3;
@@ -44,13 +44,14 @@ public record ExecSettings(
   /** Copies the set of secrets and rejects negative limits. */
   public ExecSettings {
     secrets = Set.copyOf(secrets);
-    if (maxResult < 0 || grace.isNegative() || (timeout != null && timeout.isNegative())) {
-      throw new IllegalArgumentException("maxResult, grace and timeout must not be negative");
+    if (grace.isNegative() || (timeout != null && timeout.isNegative())) {
+      throw new IllegalArgumentException("grace and timeout must not be negative");
     }
   }
 
   /**
-   * Creates settings under which a command's background processes are stopped as soon as it exits.
+   * Creates settings under which a command's background processes are stopped as soon as it exits,
+   * and every output is inside its result.
    */
   public ExecSettings(
       String worker,
@@ -58,7 +59,7 @@ public record ExecSettings(
       Duration grace,
       int maxResult,
       Set<String> secrets) {
-    this(worker, timeout, grace, maxResult, secrets, Duration.ZERO);
+    this(worker, timeout, grace, Outputs.inline(maxResult), secrets, Duration.ZERO);
   }
 
   /**
@@ -102,14 +103,6 @@ public record ExecSettings(
 
   private static Bytes variable(String name, String value) {
     return Bytes.utf8(name + "=" + value);
-  }
-
-  /** Returns the failure reason for a result that exceeds {@link #maxResult}. */
-  public String tooLarge() {
-    return String.format(
-        Locale.ROOT,
-        "its output is larger than %,d bytes, the limit that --max-result sets",
-        maxResult);
   }
 
   /** Returns the failure reason for an item that exceeds its {@link #timeout}. */

@@ -12,13 +12,14 @@ import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.options.OutputSettings;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
+import io.gleaner.worker.handler.output.Outputs;
 import java.io.IOException;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Locale;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,11 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements --output in the worker. Each attempt writes to its own {@linkplain PrivateFile private
  * file}, and the result collector later moves the committed attempt's file to its final name.
- *
- * @param maxResult the maximum size of an item's result in bytes, including the file if it is sent
- *     with the result
  */
-public record OutputFiles(OutputSettings settings, int maxResult) {
+public record OutputFiles(OutputSettings settings, Outputs outputs) {
   static final String MISSING = "exited with 0, but has not written {output}";
 
   private static final int MAX_FILES_LISTED = 3;
@@ -42,7 +40,10 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
    * the command if the existing file is up to date.
    */
   AttemptOutcome run(
-      Assignment assignment, Stopwatch watch, Function<Bytes, AttemptOutcome> command) {
+      Assignment assignment,
+      Stopwatch watch,
+      BooleanSupplier stopped,
+      Function<Bytes, AttemptOutcome> command) {
     ReplacementValues values =
         new ReplacementValues(assignment.item(), assignment.index(), assignment.slot());
     Bytes name;
@@ -74,7 +75,10 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
       privateFile.makeFolders();
       outcome =
           finished(
-              command.apply(RawPath.name(privateFile.path())), privateFile.path(), name, watch);
+              command.apply(RawPath.name(privateFile.path())),
+              privateFile.path(),
+              watch,
+              (ran, file) -> outputs.deliverFile(ran, name, file, assignment, watch, stopped));
     } catch (IOException e) {
       String error = "its --output, '%s', cannot be written: %s";
       outcome = watch.failed(error.formatted(name.text(), DiskSpace.reason(e)));
@@ -113,9 +117,13 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
 
   /**
    * Checks the output file after the command has ended. The attempt succeeds only if the file
-   * exists and has been synced to disk or attached to the result.
+   * exists and has been synced to disk or sent to the collector.
    */
-  private AttemptOutcome finished(AttemptOutcome outcome, Path written, Bytes name, Stopwatch watch)
+  private AttemptOutcome finished(
+      AttemptOutcome outcome,
+      Path written,
+      Stopwatch watch,
+      BiFunction<AttemptOutcome, FileChannel, AttemptOutcome> sending)
       throws IOException {
     if (outcome.kind() != Kind.DONE) {
       // Report the path even on failure, so that the collector can remove the files that the item's
@@ -130,15 +138,7 @@ public record OutputFiles(OutputSettings settings, int maxResult) {
         file.force(true);
         return outcome.with(OutputFile.at(RawPath.name(written)));
       }
-      long size = file.size() + outcome.output().size();
-      if (size > maxResult) {
-        String error =
-            "its output and its --output file total %,d bytes, which exceeds --max-result (%,d bytes)";
-        error = String.format(Locale.ROOT, error, size, maxResult);
-        return watch.rejected(outcome, Kind.FAILED_FOR_GOOD, error);
-      }
-      Bytes content = Bytes.wrap(Channels.newInputStream(file).readAllBytes());
-      return outcome.with(new OutputFile(name, content));
+      return sending.apply(outcome, file);
     }
   }
 

@@ -5,6 +5,8 @@ import static io.gleaner.worker.handler.exec.PipedProgram.STDIN;
 import static io.gleaner.worker.handler.exec.PipedProgram.STDOUT;
 
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.output.OutputBuffer;
+import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.handler.posix.Pipes;
@@ -25,6 +27,9 @@ final class StreamChild {
   private static final long MAX_ESCAPE_LENGTH = 6;
   private static final long OTHER_FIELDS_BYTES = 64 * 1024;
 
+  /** A line that is longer than this leaves the line buffer, and may go to disk. */
+  private static final int MAX_BUFFERED_LINE_BYTES = 64 * 1024;
+
   private static final Duration FLUSH_HINT_DELAY = Duration.ofSeconds(15);
 
   // While many replies are outstanding, pause briefly so that several arrive together. Waking up
@@ -41,7 +46,9 @@ final class StreamChild {
   /** When the program's last attempt ended, according to {@link System#nanoTime}. */
   long idleSince;
 
-  private final LineBuffer lines;
+  private final LineBuffer lines = new LineBuffer();
+  private final Outputs outputs;
+  private final long maxLineLength;
   private final Duration grace;
 
   /** True if the program exceeded the item timeout and was signalled. */
@@ -62,14 +69,18 @@ final class StreamChild {
   private boolean hasReplied;
   private @Nullable ItemStderr lastErrors;
 
+  /** The beginning of the current line, if that is long. */
+  private @Nullable OutputBuffer longLine;
+
   StreamChild(PipedProgram program, Allocation allocation, ExecSettings settings) {
     this.program = program;
     this.allocation = allocation;
     this.worker = settings.worker();
     this.grace = settings.grace();
+    this.outputs = settings.outputs();
     // Allow a line long enough for the largest result, even if every byte is escaped.
-    long maxLength = MAX_ESCAPE_LENGTH * settings.maxResult() + OTHER_FIELDS_BYTES;
-    this.lines = new LineBuffer((int) Math.min(maxLength, 1 << 30));
+    long maxResult = Math.min(outputs.maxResult(), Long.MAX_VALUE / (MAX_ESCAPE_LENGTH + 1));
+    this.maxLineLength = MAX_ESCAPE_LENGTH * maxResult + OTHER_FIELDS_BYTES;
     program.closeChildOutputEnds();
   }
 
@@ -99,9 +110,10 @@ final class StreamChild {
   /**
    * Sends an item to the program, unless it was already sent through pipelining, and returns the
    * reply line. Returns null if the program exits without a reply, times out, or writes a line that
-   * is too long.
+   * is too long. Of a long line it returns only the end, and {@link #takeLongLine} has the rest.
    */
-  byte @Nullable [] ask(Assignment assignment, ItemStderr errors, ItemTimeout alarm) {
+  byte @Nullable [] ask(
+      Assignment assignment, ProcessAttempt attempt, ItemStderr errors, ItemTimeout alarm) {
     lastErrors = errors;
     if (!isAhead()) {
       List<Assignment> others = wantsAhead ? assignment.ahead().get() : List.of();
@@ -111,7 +123,17 @@ final class StreamChild {
     }
     unanswered--;
     byte[] line = answer();
-    return line == null ? awaitAnswer(errors, alarm) : line;
+    return line == null ? awaitAnswer(assignment, attempt, errors, alarm) : line;
+  }
+
+  /**
+   * Returns the beginning of the line that was read last if that line is long, and otherwise null.
+   * Call it after each {@link #ask}, and close the buffer.
+   */
+  @Nullable OutputBuffer takeLongLine() {
+    OutputBuffer taken = longLine;
+    longLine = null;
+    return taken;
   }
 
   /**
@@ -123,7 +145,8 @@ final class StreamChild {
     return timedOut || early || lineTooLong() ? null : lines.next();
   }
 
-  private byte @Nullable [] awaitAnswer(ItemStderr errors, ItemTimeout alarm) {
+  private byte @Nullable [] awaitAnswer(
+      Assignment assignment, ProcessAttempt attempt, ItemStderr errors, ItemTimeout alarm) {
     boolean pipeClosed = false;
     // Limits how long the program may keep running after it has closed its standard input or
     // output.
@@ -157,6 +180,12 @@ final class StreamChild {
       if (ended) {
         return null;
       }
+      if (lines.unfinishedLength() > (longLine == null ? MAX_BUFFERED_LINE_BYTES : 0)) {
+        if (longLine == null) {
+          longLine = outputs.scratch(assignment, maxLineLength, attempt::stopRequested);
+        }
+        lines.moveTo(longLine);
+      }
       if (!pipeClosed && hasClosedPipe()) {
         pipeClosed = true;
         exitTimeout = new ItemTimeout(grace, grace);
@@ -171,9 +200,12 @@ final class StreamChild {
     return null;
   }
 
-  /** Returns true if the program's current output line exceeds the maximum length. */
+  /**
+   * Returns true if the program's current output line exceeds the maximum length, or cannot be
+   * stored.
+   */
   boolean lineTooLong() {
-    return lines.tooLong();
+    return longLine == null ? lines.nextLength() > maxLineLength : longLine.isBroken();
   }
 
   /** Closes the program's standard input, which makes a well-behaved program exit. */
@@ -230,16 +262,10 @@ final class StreamChild {
 
   /** Collects bytes and splits them into lines. Not thread-safe. */
   private static final class LineBuffer {
-    private final int maxLength;
     private byte[] bytes = new byte[8 * 1024];
     private int start;
     private int length;
     private int searched;
-
-    /** Creates a buffer for lines of at most {@code maxLength} bytes, not counting the newline. */
-    LineBuffer(int maxLength) {
-      this.maxLength = maxLength;
-    }
 
     /** Appends the first {@code count} bytes of the array. */
     void add(byte[] more, int count) {
@@ -271,9 +297,22 @@ final class StreamChild {
       return line;
     }
 
-    /** Returns true if the next line exceeds the maximum length, even if it is not complete yet. */
-    boolean tooLong() {
-      return firstEnd() - start > maxLength;
+    /** Returns the length of the next line, even if it is not complete yet. */
+    int nextLength() {
+      return firstEnd() - start;
+    }
+
+    /** Returns the length of the next line if it is not complete yet, and otherwise 0. */
+    int unfinishedLength() {
+      return firstEnd() == length ? length - start : 0;
+    }
+
+    /** Moves all bytes to another buffer. */
+    void moveTo(OutputBuffer other) {
+      other.write(bytes, start, length - start);
+      start = 0;
+      length = 0;
+      searched = 0;
     }
 
     boolean isEmpty() {

@@ -8,6 +8,8 @@ import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
 import io.gleaner.worker.handler.exec.StreamLines.Answer;
+import io.gleaner.worker.handler.output.OutputBuffer;
+import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.handler.posix.Pipes;
 import io.gleaner.worker.handler.posix.ProcessGuard;
@@ -15,6 +17,7 @@ import io.gleaner.worker.handler.posix.SpawnException;
 import io.gleaner.worker.handler.posix.Spawner;
 import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.resources.Allocation.MemoryFailure;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -139,14 +142,31 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     byte[] line = null;
     Answer answer = Answer.broken("is missing");
     ExitStatus status = null;
+    OutputBuffer result = null;
+    IOException notStored = null;
+    boolean tooLong = false;
     try {
       run.attach(child.program.process);
-      line = child.ask(assignment, errors, alarm);
+      line = child.ask(assignment, run, errors, alarm);
+      tooLong = line == null && child.lineTooLong();
+      try (OutputBuffer longLine = child.takeLongLine()) {
+        if (longLine != null && line != null) {
+          longLine.write(line, 0, line.length);
+          tooLong = longLine.isTooLarge();
+          result = settings.outputs().buffer(assignment, run::stopRequested);
+          answer = StreamLines.answer(longLine, result, assignment);
+        } else if (longLine != null) {
+          longLine.requireWritten();
+        } else if (line != null) {
+          answer = StreamLines.answer(line, assignment);
+        }
+      }
       if (line != null) {
-        answer = StreamLines.answer(line, assignment);
         child.wantsAhead = answer.ahead();
         everReplied = true;
       }
+    } catch (IOException e) {
+      notStored = e;
     } finally {
       run.detach();
       if (answer.isBroken() || run.stopRequested()) {
@@ -159,21 +179,26 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       }
       errors.end();
     }
-    if (line != null || status == null) {
-      return answered(answer, errors.tail(), watch);
+    try (OutputBuffer longResult = result) {
+      if (notStored != null) {
+        return settings.outputs().notStored(notStored, errors.tail(), watch);
+      }
+      if (tooLong) {
+        return settings.outputs().tooLarge(1, errors.tail(), watch);
+      }
+      if (line != null || status == null) {
+        return delivered(
+            answered(answer, errors.tail(), watch), longResult, run, assignment, watch);
+      }
     }
     if (child.program.process.killedBeforeExec(status)) {
       return run(run, assignment, watch, start);
     }
     MemoryFailure memory =
-        child.allocation.memoryFailure(
-            status.exitCode(), child.timedOut || child.lineTooLong() || run.stopRequested());
+        child.allocation.memoryFailure(status.exitCode(), child.timedOut || run.stopRequested());
     if (memory != null) {
       errors.warn(memory.error());
       return watch.failed(memory.kind(), memory.exitCode(), memory.error(), errors.tail());
-    }
-    if (child.lineTooLong()) {
-      return watch.failed(Kind.FAILED_FOR_GOOD, 1, settings.tooLarge(), errors.tail());
     }
     boolean exitedNormally = status.signal() == 0 && !child.timedOut && !run.stopRequested();
     // The program counts as broken only if it has never replied. Otherwise this is an ordinary
@@ -257,12 +282,27 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     return words.get(0).text();
   }
 
-  private AttemptOutcome answered(Answer answer, String tail, Stopwatch watch) {
+  private static AttemptOutcome answered(Answer answer, String tail, Stopwatch watch) {
     if (answer.exitCode() != 0) {
       return watch.failed(Kind.FAILED, answer.exitCode(), answer.error(), tail);
     }
-    return answer.result().size() > settings.maxResult()
-        ? watch.failed(Kind.FAILED_FOR_GOOD, 1, settings.tooLarge(), tail)
-        : watch.outcome(Kind.DONE, 0, answer.result(), "", tail).finding(answer.more());
+    return watch.outcome(Kind.DONE, 0, answer.result(), "", tail).finding(answer.more());
+  }
+
+  /** Delivers an answer's result, which is in {@code longResult} if the reply was long. */
+  private AttemptOutcome delivered(
+      AttemptOutcome outcome,
+      @Nullable OutputBuffer longResult,
+      ProcessAttempt run,
+      Assignment assignment,
+      Stopwatch watch) {
+    Outputs outputs = settings.outputs();
+    if (outcome.kind() != Kind.DONE
+        || (longResult == null && outputs.isTrivial(outcome.output()))) {
+      return outcome;
+    }
+    return longResult == null
+        ? outputs.deliver(outcome, assignment, watch, run::stopRequested)
+        : outputs.deliver(outcome, longResult, assignment, watch);
   }
 }

@@ -7,9 +7,15 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.gleaner.config.SizeLimits;
 import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.ThreadedHandler;
+import io.gleaner.worker.handler.output.OutputBuffer;
 import java.io.ByteArrayOutputStream;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -26,12 +32,15 @@ final class StreamLines {
   private static final int MAX_EXCERPT_LENGTH = 120;
   private static final int MAX_EXIT_CODE = 255;
 
-  // Jackson's limit on string length is lifted because StreamChild already limits the length of a
-  // line.
+  /** Limits the strings that are read into memory, which a result that is a string never is. */
+  private static final int MAX_STRING_LENGTH = SizeLimits.MAX_INLINE_BYTES;
+
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(
-              StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+              StreamReadConstraints.builder().maxStringLength(MAX_STRING_LENGTH).build())
+          .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+          .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .build();
 
@@ -45,7 +54,17 @@ final class StreamLines {
   private long exitCode = 1;
   private boolean ahead;
 
-  private StreamLines() {}
+  /** Receives the result of a reply that is too long for memory; null for any other reply. */
+  private final @Nullable OutputBuffer longResult;
+
+  /** The offset at which the text of a long reply's result begins, if that is a string. */
+  private long stringOffset = -1;
+
+  private long foundBytes;
+
+  private StreamLines(@Nullable OutputBuffer longResult) {
+    this.longResult = longResult;
+  }
 
   /**
    * Returns the request lines for {@code first} and then {@code others}, each ending in a newline.
@@ -90,14 +109,7 @@ final class StreamLines {
    */
   static Answer answer(byte[] line, Assignment assignment) {
     try (JsonParser json = JSON.createParser(line)) {
-      StreamLines answer = new StreamLines();
-      require(json.nextToken() == JsonToken.START_OBJECT, "is not a JSON object");
-      while (json.nextToken() != JsonToken.END_OBJECT) {
-        String name = json.currentName();
-        answer.field(name, json.nextToken(), json);
-      }
-      require(json.nextToken() == null, "has extra text after its JSON object");
-      return answer.validate(assignment);
+      return new StreamLines(null).parse(json, assignment);
     } catch (IllegalArgumentException e) {
       return Answer.broken(String.valueOf(e.getMessage()));
     } catch (JsonProcessingException e) {
@@ -107,16 +119,53 @@ final class StreamLines {
     }
   }
 
+  /**
+   * Parses a reply line of any length in bounded memory. Its result is written to {@code result}
+   * instead of into the answer.
+   */
+  static Answer answer(OutputBuffer line, OutputBuffer result, Assignment assignment)
+      throws IOException {
+    line.requireWritten();
+    StreamLines reply = new StreamLines(result);
+    Answer answer;
+    try (JsonParser json = JSON.createParser(line.readFrom(0))) {
+      answer = reply.parse(json, assignment);
+    } catch (IllegalArgumentException e) {
+      return Answer.broken(String.valueOf(e.getMessage()));
+    } catch (StreamConstraintsException e) {
+      return Answer.broken("is too large to parse: return a large result as one string");
+    } catch (JsonProcessingException | CharConversionException e) {
+      byte[] beginning = line.readFrom(0).readNBytes(MAX_EXCERPT_LENGTH + 1);
+      return Answer.broken("is not JSON: " + excerpt(beginning));
+    }
+    if (reply.stringOffset >= 0 && answer.exitCode() == 0) {
+      JsonString.copy(line.readFrom(reply.stringOffset), result);
+    }
+    return answer;
+  }
+
+  private Answer parse(JsonParser json, Assignment assignment) throws IOException {
+    require(json.nextToken() == JsonToken.START_OBJECT, "is not a JSON object");
+    while (json.nextToken() != JsonToken.END_OBJECT) {
+      String name = json.currentName();
+      field(name, json.nextToken(), json);
+    }
+    require(json.nextToken() == null, "has extra text after its JSON object");
+    return validate(assignment);
+  }
+
   private void field(String name, JsonToken value, JsonParser json) throws IOException {
     switch (name) {
       case "index" -> index = integer(name, value, json);
       case "attempt" -> attempt = integer(name, value, json);
       case "ok" -> ok = flag(name, value);
-      case "result" -> result = result(value, json);
+      case "result" ->
+          result = longResult == null ? result(value, json) : copyResult(value, json, longResult);
       case "resultBase64" -> {
         require(value == JsonToken.VALUE_STRING, "has a resultBase64 that is not a string");
         try {
-          result = Bytes.wrap(json.getBinaryValue());
+          result =
+              longResult == null ? Bytes.wrap(json.getBinaryValue()) : copyBase64(json, longResult);
         } catch (JsonProcessingException e) {
           throw new IllegalArgumentException("has a resultBase64 that is not Base64", e);
         }
@@ -124,7 +173,7 @@ final class StreamLines {
       case "more" -> {
         require(value == JsonToken.START_ARRAY, "has a more field that is not an array");
         while (json.nextToken() != JsonToken.END_ARRAY) {
-          more.add(text(json.currentToken(), json));
+          addFound(text(json.currentToken(), json));
         }
       }
       case "error" -> error = shortened(text(value, json).text(), MAX_ERROR_LENGTH);
@@ -135,6 +184,42 @@ final class StreamLines {
         json.skipChildren();
       }
     }
+  }
+
+  /** Keeps a found item, unless there are already so many that the attempt will be rejected. */
+  private void addFound(Bytes item) {
+    if (more.size() <= ThreadedHandler.MAX_FOUND_ITEMS
+        && foundBytes <= ThreadedHandler.MAX_FOUND_BYTES) {
+      more.add(item);
+      foundBytes += item.size();
+    }
+  }
+
+  private Bytes copyResult(JsonToken value, JsonParser json, OutputBuffer out) throws IOException {
+    if (value != JsonToken.VALUE_NULL) {
+      requireFirstResult(out);
+    }
+    if (value == JsonToken.VALUE_STRING) {
+      // The parser has read only the opening quote. It validates the rest as it skips it.
+      stringOffset = json.currentLocation().getByteOffset();
+      require(stringOffset > 0, "is not UTF-8");
+    } else if (value != JsonToken.VALUE_NULL) {
+      try (JsonGenerator copy = JSON.createGenerator(out)) {
+        copy.copyCurrentStructureExact(json);
+      }
+      out.write('\n');
+    }
+    return Bytes.EMPTY;
+  }
+
+  private Bytes copyBase64(JsonParser json, OutputBuffer out) throws IOException {
+    requireFirstResult(out);
+    json.readBinaryValue(out);
+    return Bytes.EMPTY;
+  }
+
+  private void requireFirstResult(OutputBuffer out) {
+    require(stringOffset < 0 && out.size() == 0, "has both a result and a resultBase64");
   }
 
   private static void require(boolean condition, String problem) {

@@ -146,10 +146,10 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     if (result == null) {
       return failed(watch, Kind.FAILED, "the handler returned null instead of a result", null);
     }
-    if (result.size() > settings.maxResult()) {
-      return failed(watch, Kind.FAILED_FOR_GOOD, settings.tooLarge(), null);
-    }
-    return watch.outcome(Kind.DONE, 0, result, "", "").finding(run.more());
+    AttemptOutcome done = watch.outcome(Kind.DONE, 0, result, "", "").finding(run.more());
+    return settings.outputs().isTrivial(result)
+        ? done
+        : settings.outputs().deliver(done, run.assignment, watch, run::cancelled);
   }
 
   private AttemptOutcome failed(

@@ -7,6 +7,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.process.LeftoverProcesses;
+import io.gleaner.worker.handler.output.Outputs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -49,7 +50,12 @@ class CommandGroupTest {
   void childrenLeftInTheBackgroundGetTimeToFinish() throws Exception {
     ExecSettings patient =
         new ExecSettings(
-            Commands.WORKER, null, Duration.ZERO, 1000, Set.of(), Duration.ofMinutes(1));
+            Commands.WORKER,
+            null,
+            Duration.ZERO,
+            Outputs.inline(1000),
+            Set.of(),
+            Duration.ofMinutes(1));
     String afterTheParent = "(while kill -0 $$ 2>/dev/null; do :; done; echo late) & echo early";
     try (Commands commands = Commands.of(patient, false, "sh", "-c", afterTheParent, "sh")) {
       AttemptOutcome ending = commands.run("");

@@ -8,6 +8,7 @@ import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.options.OutputSettings;
+import io.gleaner.worker.handler.output.Outputs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -106,7 +107,8 @@ class OutputFilesTest {
 
   private static AttemptOutcome run(OutputSettings settings, String item, String... words)
       throws Exception {
-    try (Commands commands = Commands.writing(new OutputFiles(settings, 10), words)) {
+    try (Commands commands =
+        Commands.writing(new OutputFiles(settings, Outputs.inline(10)), words)) {
       return commands.run(item);
     }
   }

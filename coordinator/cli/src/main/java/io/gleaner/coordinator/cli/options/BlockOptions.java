@@ -2,7 +2,6 @@ package io.gleaner.coordinator.cli.options;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
-import io.gleaner.config.SizeLimits;
 import io.gleaner.coordinator.input.InputNotices;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
@@ -81,13 +80,6 @@ public final class BlockOptions {
   /** GNU parallel ends a block before the given size with --pipe, and after it with --pipepart. */
   boolean cutsAfterSize() {
     return pipePart;
-  }
-
-  /** Returns a default for --max-result that leaves room for a command that prints its block. */
-  long resultBytes() {
-    String given = givenSize();
-    boolean small = given == null || (!dependsOnSlots() && parse(given) <= DEFAULT_BYTES);
-    return small ? 4 * DEFAULT_BYTES : SizeLimits.MAX_RESULT_BYTES;
   }
 
   /**

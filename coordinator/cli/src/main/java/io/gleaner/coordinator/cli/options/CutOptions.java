@@ -138,7 +138,7 @@ public final class CutOptions {
     command = work.decodedCommand();
     usedNames = csv() == null ? Set.of() : work.columnNames();
     if (blocks.enabled()) {
-      work.pipeItems(blocks.resultBytes());
+      work.pipeItems();
     } else if (count() == 0) {
       work.omitItems();
     } else if (fillAndRepeat) {

@@ -5,6 +5,7 @@ import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.output.Decoration;
 import io.gleaner.coordinator.output.OutputPlace;
 import io.gleaner.coordinator.output.OutputPrinter;
 import io.gleaner.coordinator.output.OutputPrinter.Screen;
@@ -224,7 +225,7 @@ public final class ResultOptions {
             keepOrder,
             again);
         if (decorated) {
-          kept.printAs(outcome -> decorate(outcome, job));
+          kept.decorate(outcome -> decorate(outcome, job));
         }
       } else if (table()) {
         kept.tabulateIn(new ResultTable(results, rawCells, job.files()::shown, job.context()::say));
@@ -243,19 +244,17 @@ public final class ResultOptions {
     }
   }
 
-  /** Returns an output with its tags, and after its command if that was asked for. */
-  private Bytes decorate(ItemResult outcome, ShownJob job) {
-    Bytes text = outcome.output();
+  /** Returns an output's tag, and its command if that was asked for. */
+  private Decoration decorate(ItemResult outcome, ShownJob job) {
+    Bytes label = tag ? OutputPrinter.name(outcome.item()) : null;
     if (customTag != null) {
-      ItemResult inWholeInput =
-          outcome.moved(skipped == null ? 0 : skipped.before(outcome.index()));
-      text = OutputPrinter.tagged(customTag.apply(inWholeInput), text);
-    } else if (tag) {
-      text = OutputPrinter.tagged(OutputPrinter.name(outcome.item()), text);
+      label = customTag.apply(outcome.moved(skipped == null ? 0 : skipped.before(outcome.index())));
     }
-    return commandsToStandardOutput
-        ? Bytes.latin1(job.command().apply(outcome).latin1() + "\n" + text.latin1())
-        : text;
+    return new Decoration(
+        commandsToStandardOutput
+            ? Bytes.latin1(job.command().apply(outcome).latin1() + "\n")
+            : Bytes.EMPTY,
+        label);
   }
 
   /**

@@ -73,8 +73,8 @@ public final class WorkOptions extends HandlerOptions {
   }
 
   /** Writes each item to standard input only, as --pipe does. */
-  void pipeItems(long defaultMaxResult) {
-    useStandardInput(defaultMaxResult);
+  void pipeItems() {
+    useStandardInput();
     omitItems();
   }
 

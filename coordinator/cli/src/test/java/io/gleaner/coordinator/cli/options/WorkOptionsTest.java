@@ -65,11 +65,11 @@ class WorkOptionsTest {
   }
 
   @Test
-  void as_few_workers_as_can_hold_the_results_run_so_many_items_at_once() {
+  void one_worker_runs_many_items_at_once_whatever_the_size_of_their_results() {
     assertThat(workers(parse("--", "true"), 16)).isEqualTo(1);
-    assertThat(workers(parse("--max-result", "16MiB", "--", "true"), 16)).isEqualTo(4);
-    assertThat(workers(parse("--max-result", "16MiB", "--", "true"), 7)).isEqualTo(2);
-    assertThat(workers(parse("--", "true"), 101)).isEqualTo(2);
+    assertThat(workers(parse("--max-result", "16MiB", "--", "true"), 16)).isEqualTo(1);
+    assertThat(workers(parse("--", "true"), 100)).isEqualTo(1);
+    assertThat(workers(parse("--", "true"), 1001)).isGreaterThan(1);
     assertThat(workers(parse("-c", "1", "--", "true"), 16)).isEqualTo(16);
     assertThat(workers(parse("--handler-classpath", "x.jar"), 16)).isEqualTo(16);
   }
@@ -239,8 +239,7 @@ class WorkOptionsTest {
     "--concurrency=0,--concurrency must be between 1 and 1000",
     "--concurrency=-1,--concurrency must be between 1 and 1000",
     "--concurrency=1001,--concurrency must be between 1 and 1000",
-    "--max-result=0,--max-result must be between 1 byte and 16MiB: write more to a file",
-    "--max-result=200MiB,--max-result must be between 1 byte and 16MiB: write more to a file"
+    "--max-result=0,--max-result must be at least 1 byte"
   })
   void a_number_out_of_range_is_told(String option, String sentence) {
     assertRefused(sentence, option, "program");

@@ -1,4 +1,4 @@
-package io.gleaner.ledger;
+package io.gleaner.item;
 
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -21,9 +21,9 @@ public record AttemptId(long index, long token) {
   }
 
   /**
-   * Returns {@code KIND/INDEX.TOKEN.PART}, which names one of this attempt's {@linkplain
-   * ByteStreams streams}, and also its file below the Job's folder of attempts. The kind and the
-   * part consist of lowercase letters and hyphens.
+   * Returns {@code KIND/INDEX.TOKEN.PART}, which names one of this attempt's streams in the ledger,
+   * and also its file below the Job's folder of attempts. The kind and the part consist of
+   * lowercase letters and hyphens.
    */
   public String name(String kind, String part) {
     return kind + "/" + index + "." + token + "." + part;
