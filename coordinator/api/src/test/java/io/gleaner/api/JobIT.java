@@ -1,5 +1,8 @@
 package io.gleaner.api;
 
+import java.io.OutputStream;
+import java.io.InputStream;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -50,6 +53,27 @@ public class JobIT {
   /** Runs a script for each item, which is $1. The test's folder is $0. */
   private JobBuilder script(String script) {
     return named().command("sh", "-c", script, home.toString(), "{}");
+  }
+
+  @Test
+  void aLargeResultIsReadAsAStreamForAsLongAsItsJobExists() throws IOException {
+    List<Result> results;
+    try (Job job =
+        on(Gleaner.job()).items(List.of(20_000_000, 3)).handler(Zeros.class).parallelism(1).start()) {
+      results = job.resultsInOrder().toList();
+
+      assertThat(results).extracting(Result::outputSize).containsExactly(20_000_000L, 3L);
+      try (InputStream output = results.get(0).openOutput()) {
+        assertThat(output.transferTo(OutputStream.nullOutputStream())).isEqualTo(20_000_000);
+      }
+      assertThat(results.get(0).outputBytes().length).isEqualTo(20_000_000);
+      assertThat(results.get(0)).hasToString("20000000: 20000000 bytes");
+    }
+
+    assertThat(results.get(1).openOutput()).hasBinaryContent(new byte[3]);
+    assertThatThrownBy(results.get(0)::openOutput)
+        .isInstanceOf(JobException.class)
+        .hasMessageContaining("lasts only as long as its Job");
   }
 
   @Test
@@ -217,6 +241,14 @@ public class JobIT {
     assertThatThrownBy(() -> named().attach())
         .isInstanceOf(JobException.class)
         .hasMessageContaining(name);
+  }
+
+  /** Returns as many zero bytes as the item says. */
+  public static final class Zeros implements WorkHandler {
+    @Override
+    public Bytes handle(WorkContext context, Bytes item) {
+      return Bytes.wrap(new byte[Integer.parseInt(item.text())]);
+    }
   }
 
   /** Squares a number. */

@@ -1,5 +1,7 @@
 package io.gleaner.worker.state;
 
+import io.gleaner.item.AttemptId;
+import io.gleaner.item.LargeOutput;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.OutputFile;
@@ -130,6 +132,7 @@ final class Model {
     if (applied.reply() instanceof LedgerReply.Exchanged exchanged
         && request instanceof LedgerRequest.Exchange exchange) {
       ProtocolInvariants.commits(world, before, exchange, exchanged);
+      StreamInvariants.commits(world, exchange, exchanged);
       ProtocolInvariants.inTime(this, world, exchanged);
       ProtocolInvariants.startsNothingUnwanted(this, world, before, exchange, exchanged);
       Attempts.exchanged(this, world, exchange, exchanged);
@@ -137,6 +140,7 @@ final class Model {
     } else if (applied.reply() instanceof LedgerReply.Exchanged exchanged
         && request instanceof LedgerRequest.CommitChunk commit) {
       ProtocolInvariants.commits(this, world, before, commit, exchanged);
+      StreamInvariants.commits(world, commit, exchanged);
       Attempts.exchanged(this, world, commit, exchanged);
     } else if (applied.reply() instanceof LedgerReply.Retrying retrying) {
       world.retried = world.retried.plusAll(retrying.indexes());
@@ -331,7 +335,8 @@ final class Model {
       List<Bytes> found = Collections.nCopies(finds ? setup.finds() : 0, Bytes.EMPTY);
       AttemptOutcome outcome =
           new AttemptOutcome(kind, 0, Bytes.EMPTY, "", "", 0, 0, List.of(), OutputFile.NONE)
-              .finding(found);
+              .finding(found)
+              .withOutput(Bytes.EMPTY, output(new Grant(items(grant.index()).get(0), grant.token())));
       if (worker.running()) {
         startNext(world, w);
       }
@@ -339,18 +344,26 @@ final class Model {
           world,
           w,
           Chunk.is(grant.index())
-              ? new WorkerEvent.ChunkEnded(grant, outcomes(outcome), false, 0)
+              ? new WorkerEvent.ChunkEnded(grant, outcomes(grant, outcome), false, 0)
               : new WorkerEvent.HandlerEnded(grant, outcome, 0));
     }
   }
 
   /** Of a chunk all are done, or the first one has failed, and the others are done. */
-  private List<AttemptOutcome> outcomes(AttemptOutcome first) {
+  private List<AttemptOutcome> outcomes(Grant chunk, AttemptOutcome first) {
     List<AttemptOutcome> outcomes = new ArrayList<>(List.of(first));
     while (outcomes.size() < setup.chunk()) {
-      outcomes.add(first.as(AttemptOutcome.Kind.DONE).finding(List.of()));
+      Grant own = new Grant(items(chunk.index()).get(outcomes.size()), chunk.token());
+      outcomes.add(
+          first.as(AttemptOutcome.Kind.DONE).finding(List.of()).withOutput(Bytes.EMPTY, output(own)));
     }
     return outcomes;
+  }
+
+  /** Returns the stream that an attempt has stored when its handler ends. */
+  static LargeOutput output(Grant grant) {
+    AttemptId attempt = new AttemptId(grant.index(), grant.token());
+    return new LargeOutput(attempt.name(LargeOutput.KIND, "stdout"), 1);
   }
 
   void deliver(World world, int w, int lane) {

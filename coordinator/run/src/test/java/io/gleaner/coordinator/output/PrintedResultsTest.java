@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.output;
 
+import io.gleaner.item.LargeOutput;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -279,6 +280,24 @@ class PrintedResultsTest {
     } catch (GleanerException e) {
       assertThat(e).hasMessageContaining("killed");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2, 3, 65_538, 65_539, 131_074, 150_000, 200_002})
+  void aLargeOutputContinuesWhereAKilledRunStoppedWritingIt(int killedAt) throws IOException {
+    String large = "123456789\n".repeat(20_000);
+    Path file = Files.writeString(folder.resolve("1.5.stdout"), large);
+    ItemResults.add(
+        log,
+        ItemResults.done(0, "a\n"),
+        ItemResults.done(1, "").with(new LargeOutput(file.toString(), large.length())),
+        ItemResults.done(2, "c\n"));
+
+    killedRun(APPENDED, killedAt);
+    killedRun(APPENDED, 10_000);
+    run(APPENDED);
+
+    assertThat(file().equals("a\n" + large + "c\n")).isTrue();
   }
 
   private void run(boolean append, ItemResult... outcomes) throws IOException {

@@ -65,7 +65,8 @@ public final class ItemResults {
         outcome.output(),
         outcome.error(),
         OutputFile.NONE,
-        outcome.earlier());
+        outcome.earlier())
+.with(outcome.large());
   }
 
   /** Adds outcomes to a log, with the next numbers, and makes them durable. */
