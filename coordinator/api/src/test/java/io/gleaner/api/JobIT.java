@@ -1,8 +1,5 @@
 package io.gleaner.api;
 
-import java.io.OutputStream;
-import java.io.InputStream;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -12,6 +9,9 @@ import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.WorkContext;
 import io.gleaner.worker.handler.WorkHandler;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,7 +59,11 @@ public class JobIT {
   void aLargeResultIsReadAsAStreamForAsLongAsItsJobExists() throws IOException {
     List<Result> results;
     try (Job job =
-        on(Gleaner.job()).items(List.of(20_000_000, 3)).handler(Zeros.class).parallelism(1).start()) {
+        on(Gleaner.job())
+            .items(List.of(20_000_000, 3))
+            .handler(Zeros.class)
+            .parallelism(1)
+            .start()) {
       results = job.resultsInOrder().toList();
 
       assertThat(results).extracting(Result::outputSize).containsExactly(20_000_000L, 3L);

@@ -1,9 +1,9 @@
 package io.gleaner.worker.state;
 
 import io.gleaner.item.AttemptId;
-import io.gleaner.item.LargeOutput;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
+import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Grant;
@@ -336,7 +336,8 @@ final class Model {
       AttemptOutcome outcome =
           new AttemptOutcome(kind, 0, Bytes.EMPTY, "", "", 0, 0, List.of(), OutputFile.NONE)
               .finding(found)
-              .withOutput(Bytes.EMPTY, output(new Grant(items(grant.index()).get(0), grant.token())));
+              .withOutput(
+                  Bytes.EMPTY, output(new Grant(items(grant.index()).get(0), grant.token())));
       if (worker.running()) {
         startNext(world, w);
       }
@@ -355,7 +356,10 @@ final class Model {
     while (outcomes.size() < setup.chunk()) {
       Grant own = new Grant(items(chunk.index()).get(outcomes.size()), chunk.token());
       outcomes.add(
-          first.as(AttemptOutcome.Kind.DONE).finding(List.of()).withOutput(Bytes.EMPTY, output(own)));
+          first
+              .as(AttemptOutcome.Kind.DONE)
+              .finding(List.of())
+              .withOutput(Bytes.EMPTY, output(own)));
     }
     return outcomes;
   }

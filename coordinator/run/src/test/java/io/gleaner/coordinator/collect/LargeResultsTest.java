@@ -54,7 +54,8 @@ class LargeResultsTest {
 
   @BeforeEach
   void fillTwoItems() {
-    files = new JobFiles(new StateFolder(MemoryServers.JOB, folder.resolve("state")), "u").prepare();
+    files =
+        new JobFiles(new StateFolder(MemoryServers.JOB, folder.resolve("state")), "u").prepare();
     servers.filler(session, MemoryServers.input(2)).fill(true);
     worker.send(new LedgerRequest.Register(Samples.worker("w")));
   }
@@ -126,7 +127,9 @@ class LargeResultsTest {
   void jsonLinesAndTablesGetPathsThatOutliveTheJob() throws IOException {
     commit(claim(0), "large\n");
     Grant small = claim(1);
-    commit(small, Samples.commit(small).outcome().withOutput(Bytes.utf8("{\"a\":1}"), LargeOutput.NONE));
+    commit(
+        small,
+        Samples.commit(small).outcome().withOutput(Bytes.utf8("{\"a\":1}"), LargeOutput.NONE));
 
     try (Results results = files.openResults(files.results())) {
       results.copyTo(folder.resolve("out.jsonl"));

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.output;
 
-import io.gleaner.item.LargeOutput;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ItemResults;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.LargeOutput;
 import io.gleaner.ledger.ItemResult;
 import java.io.File;
 import java.io.FileOutputStream;

@@ -53,20 +53,20 @@ public final class ItemResults {
   /** The same outcome at another place in the order in which items ended. */
   public static ItemResult numbered(long number, ItemResult outcome) {
     return new ItemResult(
-        number,
-        outcome.index(),
-        outcome.item(),
-        outcome.attempt(),
-        outcome.worker(),
-        outcome.done(),
-        outcome.exitCode(),
-        outcome.startedAt() + number,
-        outcome.durationMillis(),
-        outcome.output(),
-        outcome.error(),
-        OutputFile.NONE,
-        outcome.earlier())
-.with(outcome.large());
+            number,
+            outcome.index(),
+            outcome.item(),
+            outcome.attempt(),
+            outcome.worker(),
+            outcome.done(),
+            outcome.exitCode(),
+            outcome.startedAt() + number,
+            outcome.durationMillis(),
+            outcome.output(),
+            outcome.error(),
+            OutputFile.NONE,
+            outcome.earlier())
+        .with(outcome.large());
   }
 
   /** Adds outcomes to a log, with the next numbers, and makes them durable. */

@@ -48,6 +48,7 @@ public final class Contenders {
         yield all;
       }
       case RUN -> new LinePrograms(site).runs();
+      case OUTPUT -> new LargeOutputs(site).all();
       case STREAM -> {
         List<Contender> all = new ArrayList<>(List.of(rates.streamAhead(), rates.stream()));
         Optional<Path> other = site.before();

@@ -7,6 +7,7 @@ public enum Column {
   /** Items, or commands. */
   RATE("items/s", "%,.0f"),
   /** Processor time of everybody. */
+  THROUGHPUT("MB/s", "%,.0f"),
   CPU("CPU µs/item", "%.1f"),
   /** RabbitMQ's part of it. */
   CPU_BROKER("broker", "%.1f"),

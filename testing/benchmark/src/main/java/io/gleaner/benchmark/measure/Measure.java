@@ -21,6 +21,9 @@ public enum Measure {
   /** What a person waits for who tries it. */
   RUN("A short run", "`echo` for ten lines, two at once, from program start to exit."),
   /** Many items for each start of a program. */
+  OUTPUT(
+      "Large output",
+      "Four items print 1 GB each, one item at a time, into a pipe. Timed from program start to exit, on the embedded servers."),
   STREAM(
       "One program for many items",
       "A Python echo program, two at once. Gleaner tracks every item; the peers track only whole batches."),

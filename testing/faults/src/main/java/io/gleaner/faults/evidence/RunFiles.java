@@ -16,6 +16,9 @@ import java.util.Map;
 public final class RunFiles {
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  /** How often the handler of a wordy item prints its token: handler.sh. */
+  private static final int WORDY_LINES = 100_001;
+
   private RunFiles() {}
 
   /** The journal. A last line that a kill has torn is not one. */
@@ -45,7 +48,9 @@ public final class RunFiles {
     try {
       JsonNode node = JSON.readTree(line);
       // The handler prints its token and nothing else.
-      String output = node.path("output").asText().strip();
+      String file = node.at("/output/path").asText();
+      String output =
+          file.isEmpty() ? node.path("output").asText().strip() : repeatedLine(Path.of(file));
       return new Result(
           node.path("index").asInt(),
           node.path("status").asText().equals("done"),
@@ -56,6 +61,16 @@ public final class RunFiles {
     } catch (IOException e) {
       throw new UncheckedIOException("no line of results: " + line, e);
     }
+  }
+
+  /**
+   * Returns the line that a wordy handler has repeated, or an empty string if the output is not
+   * whole or has a part of another attempt's.
+   */
+  private static String repeatedLine(Path output) {
+    List<String> lines = Files.exists(output) ? lines(output) : List.of();
+    boolean whole = lines.size() == WORDY_LINES && lines.stream().distinct().count() == 1;
+    return whole ? lines.get(0) : "";
   }
 
   /** What is in a folder: the text of each file, nothing of a folder; nothing if there is none. */

@@ -189,6 +189,7 @@ public record Shape(
     return switch (random.nextInt(12)) {
       case 0 -> "flaky";
       case 1, 2 -> "stubborn";
+      case 3, 4 -> "wordy";
       default -> "plain";
     };
   }

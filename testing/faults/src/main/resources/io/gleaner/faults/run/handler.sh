@@ -65,7 +65,15 @@ if [ "$flavour" = finder ]; then
   # What an attempt finds that fails is found again.
   printf '0.100 plain\n0.100 flaky\n' >"$GLEANER_MORE"
 fi
+# Prints half of an output that is too large to travel inside a result (see RunFiles.java).
+print_half() {
+  if [ "$flavour" = wordy ]; then
+    yes "$token" | head -n 50000
+  fi
+}
+print_half
 sleep "$seconds"
+print_half
 { kill -9 "$child"; wait "$child"; } 2>/dev/null
 echo "$token" 2>/dev/null >>"$GLEANER_OUTPUT"
 tell END "$code"

@@ -80,7 +80,8 @@ class LargeOutputIT extends ShellLines {
     try {
       Awaitility.await()
           .atMost(2, TimeUnit.MINUTES)
-          .until(() -> lines("worker").stream().anyMatch(it -> it.contains("waits for a collector")));
+          .until(
+              () -> lines("worker").stream().anyMatch(it -> it.contains("waits for a collector")));
       succeeds(setup + "gleaner results %s -k --follow 2>err | cksum >sum".formatted(job));
 
       assertThat(exit(workers)).as("%s", lines("worker")).isZero();

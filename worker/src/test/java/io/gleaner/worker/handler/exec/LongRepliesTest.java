@@ -37,7 +37,10 @@ class LongRepliesTest {
     String text = "a\n\"\\/\b\f\r\té😀é😀 ";
 
     AttemptOutcome large =
-        reply("{\"result\" : \"" + json.repeat(50_000) + "\",\"more\":[\"x\"],\"index\":0,\"ok\":true}");
+        reply(
+            "{\"result\" : \""
+                + json.repeat(50_000)
+                + "\",\"more\":[\"x\"],\"index\":0,\"ok\":true}");
 
     assertThat(stored(large)).isEqualTo(Bytes.utf8(text.repeat(50_000)));
     assertThat(large.found()).containsExactly(Bytes.utf8("x"));
