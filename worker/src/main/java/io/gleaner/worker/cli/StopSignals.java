@@ -1,6 +1,7 @@
 package io.gleaner.worker.cli;
 
 import io.gleaner.failure.ExitCode;
+import io.gleaner.ledger.Ledger;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.worker.handler.Handler;
@@ -14,8 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Stops a worker on SIGTERM, or when the process that launched it exits. After SIGTERM, a shutdown
- * hook waits for {@code ended} and halts the process with the worker's own exit code.
+ * Stops a worker on SIGTERM, when the process that launched it exits, or when its run is gone.
+ * After SIGTERM, a shutdown hook waits for {@code ended} and halts the process with the worker's
+ * own exit code.
  */
 record StopSignals(
     Worker worker,
@@ -46,6 +48,42 @@ record StopSignals(
     }
   }
 
+  /** Starts a thread that stops the worker once its run is gone. */
+  void watch(RunWatch watch, Ledger ledger) {
+    DaemonThreads.start("watch-run", () -> awaitRun(watch, ledger));
+  }
+
+  private void awaitRun(RunWatch watch, Ledger ledger) {
+    String reason;
+    try {
+      reason = watch.awaitEnd(ledger);
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("this private thread must never be interrupted", e);
+    }
+    if (ended.isDone()) {
+      return;
+    }
+    System.err.println("gleaner worker: " + reason + " Stopping.");
+    // A worker that can still reach the ledger returns its items, and exits in the usual way.
+    worker.stop(0);
+    try {
+      ended.get(handling.grace().plus(RELEASE_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException | ExecutionException | TimeoutException e) {
+      String sentence =
+          "This worker cannot tell whether the Job is complete. Its unfinished items run again when the Job is resumed.";
+      System.err.println("gleaner worker: " + sentence);
+      terminationLog.write(reason + " " + sentence);
+      halt(ExitCode.ERROR);
+    }
+  }
+
+  /** Kills the running commands and ends the process. */
+  private void halt(ExitCode code) {
+    worker.stopStartingHandlers();
+    handler.close();
+    Runtime.getRuntime().halt(code.code());
+  }
+
   private void terminated() {
     if (!ended.isDone()) {
       worker.stop(handling.drain().toMillis());
@@ -66,9 +104,7 @@ record StopSignals(
     worker.stop(0);
     ExitCode code = await(TIMEOUT_AFTER_LAUNCHER_EXIT);
     if (!ended.isDone()) {
-      worker.stopStartingHandlers();
-      handler.close();
-      Runtime.getRuntime().halt(code.code());
+      halt(code);
     }
   }
 

@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +77,14 @@ final class WorkerCommand implements Callable<Integer> {
       description =
           "Time that running items get to finish after the worker is asked to stop. Default: 20s.")
   private Duration drain = HandlerSettings.DRAIN;
+
+  @Option(
+      names = "--orphan-timeout",
+      paramLabel = "D",
+      converter = Converters.OfDuration.class,
+      description =
+          "Stop the running commands and exit once the ledger has been unreachable, or the Job has had no run, for this duration. Default: no limit with --broker and --ledger; a worker that joined a run's embedded servers exits when that run is over.")
+  private @Nullable Duration orphanTimeout;
 
   @Option(names = "--uid", hidden = true, description = "Work only on the Job with this uid.")
   private String uid = "";
@@ -154,6 +163,9 @@ final class WorkerCommand implements Callable<Integer> {
         "Give a command after --, or --handler-classpath.");
     share.check();
     GleanerException.refuseIf(firstSlot < 1, "--first-slot must be at least 1.");
+    GleanerException.refuseIf(
+        orphanTimeout != null && orphanTimeout.toSeconds() < 1,
+        "--orphan-timeout must be at least 1s; leave it out for no limit.");
     String worker =
         id != null ? id : ThisHost.name() + "-" + UUID.randomUUID().toString().substring(0, 8);
     HandlerSettings given = handlerOptions.settings(drain);
@@ -170,6 +182,8 @@ final class WorkerCommand implements Callable<Integer> {
     HandlerChoice choice = HandlerChoice.of(handling, command);
     long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();
     Endpoints endpoints = endpoints(name);
+    StateFolder joined = servers.endpoints(env).isEmpty() ? StateFolder.of(name, env) : null;
+    Optional<RunWatch> watch = RunWatch.of(orphanTimeout, endpoints, joined, launched);
     WorkerRun run =
         new WorkerRun(
             name,
@@ -189,7 +203,7 @@ final class WorkerCommand implements Callable<Integer> {
     return run.run(
             wait,
             System.err,
-            (running, handler, ledger) -> work(running, handling, handler, ledger))
+            (running, handler, ledger) -> work(running, handling, handler, ledger, watch))
         .code();
   }
 
@@ -206,10 +220,16 @@ final class WorkerCommand implements Callable<Integer> {
   }
 
   private ExitCode work(
-      Worker running, HandlerSettings handling, Handler handler, RedisLedger ledger)
+      Worker running,
+      HandlerSettings handling,
+      Handler handler,
+      RedisLedger ledger,
+      Optional<RunWatch> watch)
       throws InterruptedException {
     CompletableFuture<ExitCode> ended = new CompletableFuture<>();
-    new StopSignals(running, handler, handling, terminationLog, ended).listen(launched);
+    StopSignals signals = new StopSignals(running, handler, handling, terminationLog, ended);
+    signals.listen(launched);
+    watch.ifPresent(run -> signals.watch(run, ledger));
     ExitCode code = ExitCode.ERROR;
     try (MetricsServer metricsServer = metrics.serve(running::metrics)) {
       share.check(ledger);

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.client;
 
+import io.gleaner.config.EmbeddedRun;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.ServerWait;
@@ -144,7 +145,7 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
             endpoints -> {
               Runnable requireUp =
                   () -> {
-                    if (!EmbeddedServers.remain(folder, endpoints)) {
+                    if (!EmbeddedRun.remains(folder, endpoints)) {
                       throw new ServersEndedException(job);
                     }
                   };

@@ -119,16 +119,6 @@ public final class EmbeddedServers implements AutoCloseable {
         .filter(found -> RedisAnswer.of(found.ledger()) == RedisAnswer.READY);
   }
 
-  /**
-   * Returns whether the process that started these servers is still running. They end with that
-   * process and never come back. No server is contacted, so one that is merely slow does not count
-   * as gone.
-   */
-  public static boolean remain(StateFolder folder, Endpoints servers) {
-    return StateLock.isTaken(folder)
-        && Endpoints.embedded(folder).filter(servers::equals).isPresent();
-  }
-
   /** Removes a state folder that is no longer needed, unless a coordinator is using it. */
   public static void forget(StateFolder folder) {
     if (folder.exists()) {

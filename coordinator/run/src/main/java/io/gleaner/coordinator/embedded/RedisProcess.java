@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.embedded;
 
+import io.gleaner.config.EmbeddedRun;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -94,7 +95,7 @@ record RedisProcess(Process guard, long pid) {
    */
   private static Optional<ProcessHandle> leftOver(StateFolder folder) {
     String configuration = folder.file(RedisConfiguration.FILE).toString();
-    return StateLock.process(folder, RedisConfiguration.PID)
+    return EmbeddedRun.process(folder, RedisConfiguration.PID)
         .filter(process -> process.info().commandLine().orElse("").endsWith(configuration));
   }
 

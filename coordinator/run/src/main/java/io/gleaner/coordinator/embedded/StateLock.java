@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.embedded;
 
+import io.gleaner.config.EmbeddedRun;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.embedded.EmbeddedServers.FolderInUseException;
 import io.gleaner.failure.GleanerException;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -17,9 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 record StateLock(StateFolder folder, Path realPath, FileChannel channel) implements AutoCloseable {
   private static final String LOCK = "lock";
-  // The pid has its own file, because closing any handle of the lock file would release the lock
-  // (fcntl).
-  private static final String OWNER = "coordinator.pid";
 
   /**
    * The folders that this process has locked. Opening and closing a lock file a second time would
@@ -46,7 +43,7 @@ record StateLock(StateFolder folder, Path realPath, FileChannel channel) impleme
         throw alreadyRunning(folder);
       }
       HELD.add(realPath);
-      folder.write(OWNER, ProcessHandle.current().pid() + "\n");
+      folder.write(EmbeddedRun.OWNER_FILE, ProcessHandle.current().pid() + "\n");
       return new StateLock(folder, realPath, channel);
     } catch (IOException e) {
       throw GleanerException.configuration(
@@ -56,24 +53,10 @@ record StateLock(StateFolder folder, Path realPath, FileChannel channel) impleme
     }
   }
 
-  /**
-   * Returns whether a running coordinator holds a folder's lock, judging by the pid that it
-   * recorded there.
-   */
-  static boolean isTaken(StateFolder folder) {
-    return process(folder, OWNER).filter(ProcessHandle::isAlive).isPresent();
-  }
-
-  /** Returns the process whose pid is stored in a file of the folder, if that process exists. */
-  static Optional<ProcessHandle> process(StateFolder folder, String file) {
-    Optional<String> pid = folder.note(file).filter(text -> text.matches("[0-9]{1,18}"));
-    return pid.map(Long::parseLong).flatMap(ProcessHandle::of);
-  }
-
   @Override
   public void close() {
     try (channel) {
-      folder.delete(OWNER);
+      folder.delete(EmbeddedRun.OWNER_FILE);
     } catch (IOException e) {
       // The channel is closed despite the error, and that releases the lock.
     } finally {
@@ -82,7 +65,7 @@ record StateLock(StateFolder folder, Path realPath, FileChannel channel) impleme
   }
 
   private static GleanerException alreadyRunning(StateFolder folder) {
-    String owner = folder.note(OWNER).map(" (pid %s)"::formatted).orElse("");
+    String owner = folder.note(EmbeddedRun.OWNER_FILE).map(" (pid %s)"::formatted).orElse("");
     return new FolderInUseException(
         "Job %s is already running here%s: wait for it to finish, or choose another --job name."
             .formatted(folder.job(), owner));

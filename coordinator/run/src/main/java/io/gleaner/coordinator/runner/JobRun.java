@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * the workers.
  */
 public final class JobRun implements AutoCloseable {
+  private static final Duration JOINED_WORKERS_TIMEOUT = Duration.ofSeconds(3);
+
   private final QueueAccess queue;
   private final OpenJob job;
   private final boolean ownsServers;
@@ -123,7 +125,11 @@ public final class JobRun implements AutoCloseable {
       pool = workers;
       scaling.restore(workers);
       try {
-        return work.apply(running, workers);
+        T end = work.apply(running, workers);
+        if (ownsServers) {
+          awaitJoinedWorkers();
+        }
+        return end;
       } catch (StoppedException e) {
         if (ownsServers) {
           // The ledger is gone, so the workers could not commit what they are still running.
@@ -131,6 +137,21 @@ public final class JobRun implements AutoCloseable {
         }
         throw e;
       }
+    }
+  }
+
+  /**
+   * Gives workers that joined the run by themselves a moment to learn that the Job has ended. They
+   * cannot once the servers have stopped, and would exit with an error.
+   */
+  private void awaitJoinedWorkers() {
+    long deadline = System.nanoTime() + JOINED_WORKERS_TIMEOUT.toNanos();
+    JobSummary seen = session.summary();
+    while (seen.ended()
+        && seen.workers().stream().anyMatch(seen::isLive)
+        && System.nanoTime() - deadline < 0
+        && stop.pause(Duration.ofMillis(20))) {
+      seen = session.summary();
     }
   }
 

@@ -1,0 +1,104 @@
+package io.gleaner.worker.cli;
+
+import io.gleaner.config.EmbeddedRun;
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.StateFolder;
+import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out when the run that a worker belongs to is gone, so that the worker does not wait for it
+ * forever.
+ *
+ * @param timeout how long the run may be out of sight
+ * @param needsLeader whether the run is also out of sight while the ledger answers but no process
+ *     leads the Job
+ * @param knownGone says, without asking the ledger, that the run's servers have ended for good
+ */
+record RunWatch(Duration timeout, boolean needsLeader, BooleanSupplier knownGone) {
+  /** The default timeout of a worker that reaches a run's embedded server through a tunnel. */
+  static final Duration TUNNEL_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+
+  /** The ledger answers a leader's request with this token by naming the real leader. */
+  private static final long NOBODYS_TOKEN = -1;
+
+  private enum Sight {
+    LEADER,
+    NO_LEADER,
+    NO_ANSWER
+  }
+
+  /**
+   * Returns the watch that a worker needs, or empty if it is to wait for its servers forever.
+   *
+   * @param timeout the value of --orphan-timeout, or null if it was not given
+   * @param joined the state folder in which the worker found the servers, or null if they were
+   *     given to it
+   * @param launched whether the worker already stops with the process that launched it
+   */
+  static Optional<RunWatch> of(
+      @Nullable Duration timeout,
+      Endpoints servers,
+      @Nullable StateFolder joined,
+      boolean launched) {
+    BooleanSupplier knownGone = () -> joined != null && !EmbeddedRun.remains(joined, servers);
+    if (timeout != null) {
+      return Optional.of(new RunWatch(timeout, true, knownGone));
+    }
+    if (joined != null) {
+      return Optional.of(new RunWatch(FOREVER, false, knownGone));
+    }
+    // Only an embedded server holds both the queue and the ledger on a loopback address.
+    String host = String.valueOf(servers.ledger().getHost());
+    boolean tunnel = servers.brokerIsRedis() && host.matches("localhost|127\\.[0-9.]+|\\[::1]");
+    return tunnel && !launched
+        ? Optional.of(new RunWatch(TUNNEL_TIMEOUT, false, knownGone))
+        : Optional.empty();
+  }
+
+  /** Blocks until the run is gone, and returns a sentence that says how that is known. */
+  String awaitEnd(Ledger ledger) throws InterruptedException {
+    long intervalMillis = Math.min(PROBE_INTERVAL.toMillis(), timeout.toMillis() / 4 + 1);
+    long seenAt = System.nanoTime();
+    while (true) {
+      Thread.sleep(intervalMillis);
+      Sight sight = look(ledger, timeout.minusNanos(System.nanoTime() - seenAt));
+      if (sight == Sight.LEADER || (sight == Sight.NO_LEADER && !needsLeader)) {
+        seenAt = System.nanoTime();
+      } else if (sight == Sight.NO_ANSWER && knownGone.getAsBoolean()) {
+        return "The run that this worker joined is over, and its embedded servers have stopped.";
+      } else if (System.nanoTime() - seenAt >= timeout.toNanos()) {
+        String what =
+            sight == Sight.NO_ANSWER ? "The ledger has not answered" : "The Job has had no run";
+        return "%s for %s s.".formatted(what, timeout.toSeconds());
+      }
+    }
+  }
+
+  private static Sight look(Ledger ledger, Duration left) throws InterruptedException {
+    try {
+      // A slow answer is as good as any, so it is awaited for all the time that is left.
+      LedgerReply reply =
+          ledger
+              .send(new LedgerRequest.CheckDeadline(NOBODYS_TOKEN))
+              .toCompletableFuture()
+              .get(Math.max(left.toNanos(), PROBE_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
+      return reply instanceof LedgerReply.NotLeader other && other.waitMillis() > 0
+          ? Sight.LEADER
+          : Sight.NO_LEADER;
+    } catch (ExecutionException | TimeoutException e) {
+      return Sight.NO_ANSWER;
+    }
+  }
+}

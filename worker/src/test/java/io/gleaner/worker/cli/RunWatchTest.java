@@ -1,0 +1,87 @@
+package io.gleaner.worker.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.MemoryLedgerServer;
+import io.gleaner.ledger.Specs;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(30)
+class RunWatchTest {
+  private static final Duration SHORT = Duration.ofMillis(40);
+  private static final long LEAD_MILLIS = 10_000;
+
+  private final MemoryLedgerServer server = new MemoryLedgerServer();
+  private final Ledger ledger = server.connect();
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+
+  @BeforeEach
+  void lead() {
+    ledger.send(new LedgerRequest.Open("uid", Specs.of("p"))).toCompletableFuture().join();
+    ledger.send(new LedgerRequest.Lead("run", LEAD_MILLIS)).toCompletableFuture().join();
+  }
+
+  @AfterEach
+  void end() {
+    threads.shutdownNow();
+  }
+
+  @Test
+  void aRunIsGoneOnceItsLeadHasExpired() throws Exception {
+    Future<String> end = watching(new RunWatch(SHORT, true, () -> false));
+
+    server.advance(LEAD_MILLIS);
+
+    assertThat(end.get()).startsWith("The Job has had no run for");
+  }
+
+  @Test
+  void aWatchThatNeedsNoLeaderEndsOnlyWhenTheLedgerIsSilent() throws Exception {
+    server.advance(LEAD_MILLIS);
+    Future<String> end = watching(new RunWatch(SHORT, false, () -> false));
+
+    server.cut("the tunnel is closed");
+
+    assertThat(end.get()).startsWith("The ledger has not answered for");
+  }
+
+  @Test
+  void theStateFolderIsBelievedOnlyWhileTheLedgerIsSilent() throws Exception {
+    Future<String> end = watching(new RunWatch(SHORT, false, () -> true));
+
+    server.cut("the server has stopped");
+
+    assertThat(end.get()).startsWith("The run that this worker joined is over");
+  }
+
+  @Test
+  void byDefaultOnlyATunnelToAnEmbeddedServerIsWatched() {
+    Endpoints tunnel = Endpoints.of("redis://127.0.0.1:7", "redis://127.0.0.1:7");
+    Endpoints configured = Endpoints.of("amqp://localhost", "redis://localhost");
+    Endpoints inCluster = Endpoints.of("redis://servers", "redis://servers");
+
+    assertThat(RunWatch.of(null, tunnel, null, false).map(RunWatch::timeout))
+        .contains(RunWatch.TUNNEL_TIMEOUT);
+    assertThat(RunWatch.of(null, tunnel, null, true)).isEmpty();
+    assertThat(RunWatch.of(null, configured, null, false)).isEmpty();
+    assertThat(RunWatch.of(null, inCluster, null, false)).isEmpty();
+  }
+
+  /** Starts a watch, and checks that it outlasts its timeout while all is well. */
+  private Future<String> watching(RunWatch watch) {
+    Future<String> end = threads.submit(() -> watch.awaitEnd(ledger));
+    Awaitility.await().during(SHORT.multipliedBy(5)).until(() -> !end.isDone());
+    return end;
+  }
+}
