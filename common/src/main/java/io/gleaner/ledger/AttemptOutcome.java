@@ -22,6 +22,7 @@ import java.util.List;
  * @param file the output file that the attempt wrote; after a failure, only the name that the file
  *     would have had
  * @param large the output if it is too large for {@code output}, which is then empty
+ * @param usage the memory and CPU time that the attempt used
  */
 public record AttemptOutcome(
     Kind kind,
@@ -33,7 +34,8 @@ public record AttemptOutcome(
     long durationMillis,
     List<Bytes> found,
     OutputFile file,
-    LargeOutput large) {
+    LargeOutput large,
+    ResourceUsage usage) {
   /** Creates an outcome that contains its output. */
   public AttemptOutcome(
       Kind kind,
@@ -55,7 +57,8 @@ public record AttemptOutcome(
         durationMillis,
         found,
         file,
-        LargeOutput.NONE);
+        LargeOutput.NONE,
+        ResourceUsage.UNKNOWN);
   }
 
   /** Says whether an attempt succeeded and, if not, what happens to its item next. */
@@ -95,7 +98,17 @@ public record AttemptOutcome(
   /** Returns a copy of this outcome with a different kind. */
   public AttemptOutcome as(Kind other) {
     return new AttemptOutcome(
-        other, exitCode, output, error, errorTail, startedAt, durationMillis, found, file, large);
+        other,
+        exitCode,
+        output,
+        error,
+        errorTail,
+        startedAt,
+        durationMillis,
+        found,
+        file,
+        large,
+        usage);
   }
 
   /**
@@ -114,25 +127,72 @@ public record AttemptOutcome(
         durationMillis,
         List.of(),
         nameOnly,
-        large);
+        large,
+        usage);
   }
 
   /** Returns a copy of this outcome with the given found items. */
   public AttemptOutcome finding(List<Bytes> items) {
     return new AttemptOutcome(
-        kind, exitCode, output, error, errorTail, startedAt, durationMillis, items, file, large);
+        kind,
+        exitCode,
+        output,
+        error,
+        errorTail,
+        startedAt,
+        durationMillis,
+        items,
+        file,
+        large,
+        usage);
   }
 
   /** Returns a copy of this outcome with the given output file. */
   public AttemptOutcome with(OutputFile written) {
     return new AttemptOutcome(
-        kind, exitCode, output, error, errorTail, startedAt, durationMillis, found, written, large);
+        kind,
+        exitCode,
+        output,
+        error,
+        errorTail,
+        startedAt,
+        durationMillis,
+        found,
+        written,
+        large,
+        usage);
   }
 
   /** Returns a copy of this outcome with the given output, which is either small or large. */
   public AttemptOutcome withOutput(Bytes small, LargeOutput stored) {
     return new AttemptOutcome(
-        kind, exitCode, small, error, errorTail, startedAt, durationMillis, found, file, stored);
+        kind,
+        exitCode,
+        small,
+        error,
+        errorTail,
+        startedAt,
+        durationMillis,
+        found,
+        file,
+        stored,
+        usage);
+  }
+
+  /** Returns a copy of this outcome with the given usage. */
+  public AttemptOutcome using(ResourceUsage used) {
+    return new AttemptOutcome(
+        kind,
+        exitCode,
+        output,
+        error,
+        errorTail,
+        startedAt,
+        durationMillis,
+        found,
+        file,
+        large,
+        used);
   }
 
   /** Returns the size of the output in bytes, wherever it is. */

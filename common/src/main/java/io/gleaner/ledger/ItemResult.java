@@ -19,6 +19,7 @@ import java.util.List;
  * @param file the output file that the item wrote; after collection it has its final name
  * @param earlier the most recent failed attempts that ran before or concurrently with the final one
  * @param large the output if it is too large for {@code output}, which is then empty
+ * @param usage the memory and CPU time that the final attempt used
  */
 public record ItemResult(
     long number,
@@ -34,7 +35,8 @@ public record ItemResult(
     String error,
     OutputFile file,
     List<FailedAttempt> earlier,
-    LargeOutput large) {
+    LargeOutput large,
+    ResourceUsage usage) {
   /** Creates a result that contains its output. */
   public ItemResult(
       long number,
@@ -64,7 +66,8 @@ public record ItemResult(
         error,
         file,
         earlier,
-        LargeOutput.NONE);
+        LargeOutput.NONE,
+        ResourceUsage.UNKNOWN);
   }
 
   /** Returns the size of the output in bytes, wherever it is. */
@@ -102,6 +105,7 @@ public record ItemResult(
         error,
         other,
         earlier,
-        stored);
+        stored,
+        usage);
   }
 }

@@ -221,7 +221,8 @@ final class Exchanging {
         outcome.error(),
         outcome.file(),
         earlier,
-        outcome.large());
+        outcome.large(),
+        outcome.usage());
   }
 
   /** Doubling up to the cap, half of it fixed and half by the jitter that the caller has drawn. */

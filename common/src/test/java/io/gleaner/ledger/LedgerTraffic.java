@@ -249,7 +249,8 @@ public final class LedgerTraffic {
                     random.nextInt(),
                     List.of(),
                     OutputFile.NONE)
-                .with(new OutputFile(bytes(), bytes()));
+                .with(new OutputFile(bytes(), bytes()))
+                .using(usage());
         done.add(new Commit(new Grant(index, held.grant().token()), 1, bytes(), outcome, 0));
       } else if (random.nextBoolean()) {
         kept.add(index);
@@ -275,7 +276,8 @@ public final class LedgerTraffic {
                 random.nextInt(),
                 List.of(),
                 OutputFile.NONE)
-            .with(new OutputFile(bytes(), bytes()));
+            .with(new OutputFile(bytes(), bytes()))
+            .using(usage());
     return new Commit(
         held.grant(),
         held.attempt(),
@@ -283,6 +285,11 @@ public final class LedgerTraffic {
         done && random.nextInt(4) == 0 ? outcome.finding(List.of(bytes(), bytes())) : outcome,
         random.nextInt(RetryPolicy.JITTER_SCALE + 1),
         kind == AttemptOutcome.Kind.IGNORED ? seconds(random.nextInt(3)) : 0);
+  }
+
+  private ResourceUsage usage() {
+    return new ResourceUsage(
+        random.nextBoolean() ? -1 : random.nextLong(1L << 40), random.nextInt(3) - 1);
   }
 
   private String reason() {

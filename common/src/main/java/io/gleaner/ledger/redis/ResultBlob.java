@@ -7,6 +7,7 @@ import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.ItemResult;
+import io.gleaner.ledger.ResourceUsage;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ import java.util.stream.Stream;
  * flag, exit code, start time, duration, output, error, and the output file's name and content. The
  * index and the start time are stored as differences from the previous result. The done flag is the
  * lowest bit of its byte. Further bits say that the output, or the file's content, is large, and
- * that its field holds its size and the name of its stream.
+ * that its field holds its size and the name of its stream. Another says that the peak memory and
+ * the CPU time follow the file, each plus 1.
  *
  * @param packed true if the value has several results. Numbers are then varints, because Redis
  *     takes time in proportion to the size. A single result has fixed-width numbers, so that the
@@ -39,6 +41,10 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
   private static final int DONE = 1;
   private static final int LARGE_OUTPUT = 2;
   private static final int LARGE_FILE = 4;
+  private static final int USAGE = 8;
+
+  /** The most bytes that the two numbers of a usage can take. */
+  private static final int USAGE_BYTES = 20;
 
   static byte[] of(String worker, List<Commit> commits) {
     long weight = 0;
@@ -52,7 +58,9 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
     }
     Bytes id = Bytes.utf8(worker);
     ByteBuffer buffer =
-        ByteBuffer.allocate(Math.toIntExact(OVERHEAD + id.size() + weight + references));
+        ByteBuffer.allocate(
+            Math.toIntExact(
+                OVERHEAD + id.size() + weight + references + (long) USAGE_BYTES * commits.size()));
     buffer.putInt(commits.size()).putInt((int) weight);
     ResultBlob out = new ResultBlob(buffer, commits.size() > 1).put(id);
     long index = 0;
@@ -64,12 +72,17 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
       boolean largeOutput = outcome.large().isThere();
       boolean largeFile = outcome.file().large().isThere();
       int flags = outcome.kind() == AttemptOutcome.Kind.DONE ? DONE : 0;
+      ResourceUsage usage = outcome.usage();
+      flags |= usage.isKnown() ? USAGE : 0;
       buffer.put((byte) (flags | (largeOutput ? LARGE_OUTPUT : 0) | (largeFile ? LARGE_FILE : 0)));
       out.put(outcome.exitCode(), Integer.BYTES);
       out.put(outcome.startedAt() - start, Long.BYTES).put(outcome.durationMillis(), Long.BYTES);
       out.put(largeOutput ? reference(outcome.large()) : outcome.output());
       out.put(Bytes.utf8(outcome.error())).put(outcome.file().name());
       out.put(largeFile ? reference(outcome.file().large()) : outcome.file().content());
+      if (usage.isKnown()) {
+        out.put(usage.peakMemoryBytes() + 1, Long.BYTES).put(usage.cpuMillis() + 1, Long.BYTES);
+      }
       index = commit.grant().index();
       start = outcome.startedAt();
     }
@@ -128,6 +141,10 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
       String error = in.bytes().text();
       Bytes name = in.bytes();
       Bytes content = in.bytes();
+      ResourceUsage usage =
+          (flags & USAGE) == 0
+              ? ResourceUsage.UNKNOWN
+              : new ResourceUsage(in.number(Long.BYTES) - 1, in.number(Long.BYTES) - 1);
       boolean largeOutput = (flags & LARGE_OUTPUT) != 0;
       results.add(
           new ItemResult(
@@ -146,7 +163,8 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
                   ? new OutputFile(name, Bytes.EMPTY, referenced(content))
                   : new OutputFile(name, content),
               in.packed ? List.of() : LedgerBlobs.failures(buffer),
-              largeOutput ? referenced(output) : LargeOutput.NONE));
+              largeOutput ? referenced(output) : LargeOutput.NONE,
+              usage));
     }
     return results;
   }

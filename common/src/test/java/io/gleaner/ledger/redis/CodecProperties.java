@@ -16,6 +16,7 @@ import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.ledger.ResourceUsage;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.retry.FailurePolicy;
@@ -98,6 +99,12 @@ class CodecProperties {
     if (random.nextInt(4) == 0) {
       outcome = outcome.with(new OutputFile(bytes(random), Bytes.EMPTY, large(random)));
     }
+    if (random.nextBoolean()) {
+      outcome =
+          outcome.using(
+              new ResourceUsage(
+                  random.nextBoolean() ? -1 : random.nextLong() >>> 2, random.nextLong() >>> 2));
+    }
     Grant grant = new Grant(random.nextLong() >>> 1, random.nextLong());
     return new Commit(grant, random.nextInt(), bytes(random), outcome, random.nextInt());
   }
@@ -118,7 +125,8 @@ class CodecProperties {
         outcome.error(),
         outcome.file(),
         List.of(),
-        outcome.large());
+        outcome.large(),
+        outcome.usage());
   }
 
   private static LargeOutput large(Random random) {

@@ -8,6 +8,8 @@ import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The outcome of one item. It is immutable. */
 public final class Result {
@@ -155,6 +157,27 @@ public final class Result {
    */
   public Duration duration() {
     return Duration.ofMillis(result.durationMillis());
+  }
+
+  /**
+   * Returns the most resident memory that the command had at once in its last attempt.
+   *
+   * @return the bytes, or nothing for a handler and for a command that ended too soon to be
+   *     measured
+   */
+  public OptionalLong peakMemoryBytes() {
+    long bytes = result.usage().peakMemoryBytes();
+    return bytes < 0 ? OptionalLong.empty() : OptionalLong.of(bytes);
+  }
+
+  /**
+   * Returns the CPU time that the command used in its last attempt.
+   *
+   * @return the user and system time, or nothing for a handler
+   */
+  public Optional<Duration> cpuTime() {
+    long millis = result.usage().cpuMillis();
+    return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
   }
 
   @Override

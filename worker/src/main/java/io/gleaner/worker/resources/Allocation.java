@@ -69,7 +69,7 @@ public final class Allocation implements AutoCloseable {
     if (command == null || exitCode != KILLED || signalled || !monitor.kernelHasJustKilled(command)) {
       return null;
     }
-    long peak = command.usage().peakMemoryBytes();
+    long peak = Math.max(0, command.usage().peakMemoryBytes());
     boolean withinLimit = !limitsMemory() || peak <= memoryBytes;
     return withinLimit && monitor.largestBeside(command) > peak
         ?             new MemoryFailure(

@@ -65,6 +65,9 @@ final class MemoryMonitor implements AutoCloseable {
   }
 
   void forget(WatchedCommand command) {
+    if (command.exceededLimit()) {
+      killed.put(command, System.nanoTime());
+    }
     running.remove(command);
   }
 

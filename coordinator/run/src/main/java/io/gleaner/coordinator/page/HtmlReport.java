@@ -68,7 +68,7 @@ public final class HtmlReport {
     JobOverview picture = sight.picture();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     figures(picture, json);
-    json.putPOJO("durations", picture.durations());
+    json.putPOJO("durations", picture.durations()).putPOJO("usage", picture.usage());
     failures(picture.failed(), known, json.putObject("failures"));
     lanes(picture.lanes(), json);
     json.putPOJO("course", picture.course()).putPOJO("workers", picture.workers());

@@ -16,6 +16,7 @@ public final class JobHistory implements Consumer<ItemResult> {
   private final Durations durations = new Durations();
   private final EndTimes ends = new EndTimes();
   private final Timeline timeline = new Timeline();
+  private final UsageHistory usage = new UsageHistory();
 
   @Override
   public synchronized void accept(ItemResult outcome) {
@@ -25,6 +26,11 @@ public final class JobHistory implements Consumer<ItemResult> {
     }
     ends.add(outcome.startedAt() + outcome.durationMillis(), outcome.done());
     timeline.add(outcome);
+    usage.accept(outcome);
+  }
+
+  synchronized UsageHistory.Usage usage() {
+    return usage.usage();
   }
 
   synchronized Spread spread() {

@@ -32,7 +32,8 @@ public record JobOverview(
     FailedItems failed,
     Spread durations,
     Course course,
-    List<Lane> lanes) {
+    List<Lane> lanes,
+    UsageHistory.Usage usage) {
   /** Below this many items per second, the measured rate is too noisy to use. */
   private static final double ENOUGH_PER_SECOND = 0.5;
 
@@ -75,7 +76,8 @@ public record JobOverview(
         failed,
         durations,
         course,
-        history.lanes(workers, job.now()));
+        history.lanes(workers, job.now()),
+        history.usage());
   }
 
   /**

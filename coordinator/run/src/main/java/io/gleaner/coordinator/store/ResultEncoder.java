@@ -23,6 +23,8 @@ final class ResultEncoder {
   private static final byte[] STARTED_AT = utf8(",\"startedAtMillis\":");
   private static final byte[] DURATION = utf8(",\"durationMillis\":");
   private static final byte[] OUTPUT = utf8(",\"output\":");
+  private static final byte[] PEAK_MEMORY = utf8(",\"peakMemoryBytes\":");
+  private static final byte[] CPU = utf8(",\"cpuMillis\":");
   private static final byte[] END = utf8("}\n");
 
   /** The number of bytes that the base64 wrapper adds to a JSON string. */
@@ -80,6 +82,12 @@ final class ResultEncoder {
     }
     if (!outcome.earlier().isEmpty()) {
       put(utf8(",\"earlier\":" + ResultLine.Trees.JSON.valueToTree(outcome.earlier())));
+    }
+    if (outcome.usage().peakMemoryBytes() >= 0) {
+      put(PEAK_MEMORY).number(outcome.usage().peakMemoryBytes());
+    }
+    if (outcome.usage().cpuMillis() >= 0) {
+      put(CPU).number(outcome.usage().cpuMillis());
     }
     put(END);
     out.append(line, size);

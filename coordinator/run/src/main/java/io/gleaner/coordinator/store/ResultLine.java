@@ -12,6 +12,7 @@ import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ItemResult;
+import io.gleaner.ledger.ResourceUsage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -112,17 +113,34 @@ record ResultLine(String uid, long index, long number, String status) {
       OutputFile file = OutputFile.NONE;
       String error = "";
       List<FailedAttempt> earlier = List.of();
+      long peak = -1;
+      long cpu = -1;
       while (json.nextValue() != JsonToken.END_OBJECT) {
         switch (json.currentName()) {
           case "file" -> file = OutputFile.at(bytes(json));
           case "error" -> error = json.getText();
           case "earlier" -> earlier = List.of(Trees.JSON.readValue(json, FailedAttempt[].class));
+          case "peakMemoryBytes" -> peak = json.getLongValue();
+          case "cpuMillis" -> cpu = json.getLongValue();
           default -> json.skipChildren();
         }
       }
       return new ItemResult(
-          number, index, item, attempt, worker, done, code, start, millis, output, error, file,
-          earlier, large);
+          number,
+          index,
+          item,
+          attempt,
+          worker,
+          done,
+          code,
+          start,
+          millis,
+          output,
+          error,
+          file,
+          earlier,
+          large,
+          new ResourceUsage(peak, cpu));
     }
   }
 

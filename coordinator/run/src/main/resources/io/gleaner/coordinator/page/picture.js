@@ -63,6 +63,7 @@ function show(picture) {
   showNow(picture);
   showFailed(picture);
   showWorkers(picture);
+  showUsage(picture);
   $('picture').hidden = false;
   $('picture').className = picture.over ? 'over' : '';
   $('crew').hidden = picture.over;
@@ -152,6 +153,24 @@ function showWorkers({workers}) {
   if (!rows.length) {
     $('workers').append(element('tr', {}, element('td', {className: 'none', colSpan: 4, textContent: 'There are no workers.'})));
   }
+}
+
+const memory = bytes => bytes < 2 ** 30 ? digits(bytes / 2 ** 20) + ' MiB' : (bytes / 2 ** 30).toFixed(1) + ' GiB';
+
+/** Shows the items that used the most memory. A figure that was not measured is -1. */
+function showUsage({usage}) {
+  $('usage').hidden = usage.measured === 0;
+  $('usage-total').textContent = [
+    usage.cpuMillis > 0 && `${items(usage.measured)} used ${duration(usage.cpuMillis)} of CPU time.`,
+    usage.recovered > 0 && `${items(usage.recovered)} ran out of memory and succeeded with more.`,
+    usage.failed > 0 && `${items(usage.failed)} failed for lack of memory.`,
+    usage.largest.length < usage.measured && `These ${usage.largest.length} used the most memory.`,
+  ].filter(Boolean).join(' ');
+  $('largest').replaceChildren(...usage.largest.map(item => element('tr', {},
+    element('td', {textContent: `#${item.index + 1} ${item.name}`, title: item.name}),
+    element('td', {textContent: item.peakMemoryBytes < 0 ? 'not measured' : memory(item.peakMemoryBytes)}),
+    element('td', {textContent: item.cpuMillis < 0 ? 'not measured' : duration(item.cpuMillis)}),
+    element('td', {textContent: duration(item.durationMillis)}))));
 }
 
 /** What depends on the width of the page and on its colours. */

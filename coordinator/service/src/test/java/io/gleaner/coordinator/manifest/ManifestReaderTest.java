@@ -110,6 +110,30 @@ class ManifestReaderTest {
     assertThat(spec(stream).ledger().chunk()).isEqualTo(512);
   }
 
+  @Test
+  void resourcesAndVariablesReachTheWorkers() {
+    String fields =
+        "itemCpus: 4, itemMemory: 1.5Gi, itemGpus: 0.5, gpuDevices: [0, GPU-a], env: {SEED: '{}'}";
+    String text =
+        Files.resource("thumbs.yaml")
+            .replace("concurrency: 2", fields.replaceAll(", (?=[a-z])", "\n    "));
+
+    assertThat(spec(text).handler().workerOptions())
+        .contains(
+            "--item-cpus=4",
+            "--item-memory=1610612736",
+            "--item-gpus=0.5",
+            "--gpu-devices=0,GPU-a",
+            "--env=SEED={}")
+        .doesNotContain("--as-many-as-fit");
+    assertThat(spec(text.replace("  parallelism: 4\n", "")).handler().workerOptions())
+        .contains("--as-many-as-fit");
+    assertThat(Files.read(text.replace("0.5", "2.5")).problems())
+        .singleElement()
+        .asString()
+        .contains("spec.handler.itemGpus: must be a whole number");
+  }
+
   private static WorkQueueSpec thumbs(String handler) {
     return spec("concurrency: 2", handler);
   }

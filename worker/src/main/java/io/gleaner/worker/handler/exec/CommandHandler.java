@@ -89,13 +89,15 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     try (allocation) {
       // The wait for resources is not part of the attempt's duration.
       Stopwatch running = Stopwatch.start();
-      return files == null
-          ? run(attempt, assignment, allocation, null, running)
-          : files.run(
-              assignment,
-              running,
-              attempt::stopRequested,
-              output -> run(attempt, assignment, allocation, output, running));
+      AttemptOutcome outcome =
+          files == null
+              ? run(attempt, assignment, allocation, null, running)
+              : files.run(
+                  assignment,
+                  running,
+                  attempt::stopRequested,
+                  output -> run(attempt, assignment, allocation, output, running));
+      return outcome.using(allocation.usage());
     }
   }
 

@@ -4,6 +4,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.ledger.ResourceUsage;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
@@ -187,8 +188,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
         return settings.outputs().tooLarge(1, errors.tail(), watch);
       }
       if (line != null || status == null) {
-        return delivered(
-            answered(answer, errors.tail(), watch), longResult, run, assignment, watch);
+        AttemptOutcome outcome =
+            delivered(answered(answer, errors.tail(), watch), longResult, run, assignment, watch);
+        return child.allocation.limitsMemory() ? outcome.using(peakOf(child)) : outcome;
       }
     }
     if (child.program.process.killedBeforeExec(status)) {
@@ -198,7 +200,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
         child.allocation.memoryFailure(status.exitCode(), child.timedOut || run.stopRequested());
     if (memory != null) {
       errors.warn(memory.error());
-      return watch.failed(memory.kind(), memory.exitCode(), memory.error(), errors.tail());
+      return watch
+          .failed(memory.kind(), memory.exitCode(), memory.error(), errors.tail())
+          .using(peakOf(child));
     }
     boolean exitedNormally = status.signal() == 0 && !child.timedOut && !run.stopRequested();
     // The program counts as broken only if it has never replied. Otherwise this is an ordinary
@@ -276,6 +280,11 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       allocation.close();
       throw e;
     }
+  }
+
+  /** Returns the program's peak memory so far. Its CPU time does not belong to a single item. */
+  private static ResourceUsage peakOf(StreamChild child) {
+    return new ResourceUsage(child.allocation.usage().peakMemoryBytes(), -1);
   }
 
   private String name() {

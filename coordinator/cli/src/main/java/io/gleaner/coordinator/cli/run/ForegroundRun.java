@@ -16,6 +16,7 @@ import io.gleaner.coordinator.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.report.FailureTally;
 import io.gleaner.coordinator.report.JobMetrics;
+import io.gleaner.coordinator.report.MemoryAdvice;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.report.RunSummary;
 import io.gleaner.coordinator.runner.JobRun;
@@ -62,7 +63,7 @@ final class ForegroundRun {
     this.progress = options.progress.of(context);
   }
 
-  ExitCode run(Function<WorkItem, Bytes> lines, WorkerBackend backend) {
+  ExitCode run(Function<WorkItem, Bytes> lines, long itemMemory, WorkerBackend backend) {
     long began = System.nanoTime();
     session.lead(files);
     JobSummary before = session.summary();
@@ -90,6 +91,9 @@ final class ForegroundRun {
         }
         try (ItemSource input = open()) {
           JobRunner.End end = work(input, collected, backend, progress::tell);
+          if (end.job().ended()) {
+            MemoryAdvice.of(collected.log(), itemMemory).ifPresent(this::say);
+          }
           code = unlessUnread(verdict(before, end.job(), failures, began), end.shown());
         }
       }

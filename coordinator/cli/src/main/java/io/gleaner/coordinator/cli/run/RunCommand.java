@@ -200,7 +200,10 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
               .unfinishedTwin(folder, arguments())
               .ifPresent(twin -> context.say(UNFINISHED_RUN_NOTICE.formatted(twin)));
         }
-        ExitCode code = run.tellEnd(run.run(work.lines(), backend), () -> resume(servers.job()));
+        ExitCode code =
+            run.tellEnd(
+                run.run(work.lines(), description.handler().resources().memoryBytes(), backend),
+                () -> resume(servers.job()));
         deleteFolderOnExit =
             code == ExitCode.COMPLETE && servers.job().isGenerated() && !options.items.update;
         return code;
