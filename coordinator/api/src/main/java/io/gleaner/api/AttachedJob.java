@@ -1,6 +1,8 @@
 package io.gleaner.api;
 
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.client.ItemCancellation;
+import io.gleaner.coordinator.client.JobControl;
 import io.gleaner.coordinator.client.JobLocator;
 import io.gleaner.coordinator.client.JobRetry;
 import io.gleaner.coordinator.client.JobScaling;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -162,23 +165,35 @@ final class AttachedJob implements Job {
 
   @Override
   public void suspend() {
-    setSuspended(true);
+    control(JobControl::suspend);
+  }
+
+  @Override
+  public void suspendAfterRunningItems() {
+    control(JobControl::drain);
   }
 
   @Override
   public void resume() {
-    setSuspended(false);
+    control(JobControl::resume);
   }
 
-  private void setSuspended(boolean suspended) {
+  @Override
+  public void cancel() {
+    control(JobControl::cancel);
+  }
+
+  @Override
+  public void cancelItems(long... indexes) {
+    List<Long> checked = StartedJob.checked(indexes);
+    ItemCancellation unused = ask((servers, session) -> ItemCancellation.of(session, checked));
+  }
+
+  private void control(Consumer<JobControl> action) {
     boolean unused =
         ask(
             (servers, session) -> {
-              if (servers.haveApplied()) {
-                servers.suspendApplied(suspended);
-              } else if (!suspended || !session.summary().ended()) {
-                session.suspend(suspended);
-              }
+              action.accept(new JobControl(servers, session));
               return true;
             });
   }

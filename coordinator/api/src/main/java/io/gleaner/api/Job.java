@@ -72,6 +72,37 @@ public interface Job extends AutoCloseable {
    */
   void suspend();
 
+  /**
+   * Starts no more items, and suspends the Job once the running ones have ended. It returns at
+   * once; {@link #summary} shows {@link JobSummary.State#SUSPENDED} afterwards. Does nothing if the
+   * Job has ended, and the Job completes if the running items were its last.
+   */
+  default void suspendAfterRunningItems() {
+    throw new UnsupportedOperationException("suspendAfterRunningItems");
+  }
+
+  /**
+   * Fails the Job with the reason {@code Cancelled}, and stops its running items. It returns at
+   * once; {@link #await()} waits until they have stopped. Finished results are kept, and {@link
+   * #retry} reopens the Job. Does nothing if the Job has ended.
+   */
+  default void cancel() {
+    throw new UnsupportedOperationException("cancel");
+  }
+
+  /**
+   * Cancels single items while the others continue. A running item is stopped, and a waiting one
+   * does not start. Each gets a failed {@link Result} with the error {@code cancelled}, and can be
+   * {@linkplain #retry retried}. Items that have already ended keep their results.
+   *
+   * @param indexes the items' positions, counted from 0 like {@link Result#index}
+   * @throws IllegalArgumentException if an index is negative
+   * @throws JobException if the Job has no item with one of the indexes; nothing is cancelled then
+   */
+  default void cancelItems(long... indexes) {
+    throw new UnsupportedOperationException("cancelItems");
+  }
+
   /** Lets a suspended Job continue. Does nothing if the Job is not suspended. */
   void resume();
 

@@ -3,6 +3,7 @@ package io.gleaner.api;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.client.Caller;
+import io.gleaner.coordinator.client.ItemCancellation;
 import io.gleaner.coordinator.client.JobLocator;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.LastSeen;
@@ -26,6 +27,7 @@ import io.gleaner.ledger.Phase;
 import io.gleaner.queue.amqp.QueueType;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -282,6 +285,30 @@ final class StartedJob implements Job, ResultIterator.Source {
             session().suspend(true);
           }
         });
+  }
+
+  @Override
+  public void suspendAfterRunningItems() {
+    JobException.translating(() -> session().drain());
+  }
+
+  @Override
+  public void cancel() {
+    JobException.translating(() -> session().cancel());
+  }
+
+  @Override
+  public void cancelItems(long... indexes) {
+    ItemCancellation unused =
+        JobException.translating(() -> ItemCancellation.of(session(), checked(indexes)));
+  }
+
+  /** Returns item indexes as a list, or throws if one is negative. */
+  static List<Long> checked(long... indexes) {
+    if (LongStream.of(indexes).anyMatch(index -> index < 0)) {
+      throw new IllegalArgumentException("The index of an item must not be negative.");
+    }
+    return LongStream.of(indexes).boxed().toList();
   }
 
   @Override

@@ -81,6 +81,33 @@ public class JobIT {
   }
 
   @Test
+  void aCancelledItemFailsAloneAndACancelledJobCanBeReopened()
+      throws IOException, InterruptedException {
+    JobBuilder builder =
+        script("touch $0/began-$1; until [ -e $0/go ]; do sleep 0.1; done")
+            .items(List.of("a", "b", "c"))
+            .parallelism(1)
+            .maxAttempts(1);
+    try (Job job = builder.start();
+        Job view = named().attach()) {
+      await()
+          .until(() -> Files.exists(home.resolve("began-a")) && job.summary().total().isPresent());
+      assertThatThrownBy(() -> job.cancelItems(0, 3))
+          .isInstanceOf(JobException.class)
+          .hasMessageContaining("no item 4");
+      view.cancelItems(0);
+      assertThat(job.results().findFirst().map(Result::error)).hasValue("cancelled");
+      await().until(() -> Files.exists(home.resolve("began-b")));
+      job.suspendAfterRunningItems();
+      job.cancel();
+      assertThat(job.await().reason()).isEqualTo("Cancelled");
+      Files.createFile(home.resolve("go"));
+      job.retry();
+      assertThat(job.await().succeeded()).isEqualTo(3);
+    }
+  }
+
+  @Test
   void aTemporaryJobGivesItsResultsAndLeavesNothingBehind() throws InterruptedException {
     Set<Thread> threads = Thread.getAllStackTraces().keySet();
     Set<ProcessHandle> processes =

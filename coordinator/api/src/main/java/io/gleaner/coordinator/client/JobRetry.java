@@ -1,18 +1,22 @@
 package io.gleaner.coordinator.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.fill.Republisher;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.Phase;
 import io.gleaner.queue.amqp.QueueType;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -23,11 +27,13 @@ import java.util.Set;
 public record JobRetry(JobServers servers, QueueType type) {
   private static final int PAGE = 1_000;
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration LEADER_POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration WARN_AFTER = Duration.ofSeconds(10);
 
   /**
    * Retries the items with these indexes, or all failed items if there are none, and returns a
-   * sentence that says what happened. It waits while another run leads the Job.
+   * sentence that says what happened.
    */
   public String retry(List<Long> indexes) {
     if (!indexes.isEmpty()) {
@@ -42,13 +48,45 @@ public record JobRetry(JobServers servers, QueueType type) {
       if (seen.view().phase() == Phase.COMPLETE && seen.failed() == 0) {
         return "job %s is complete, and no item has failed.".formatted(servers.job());
       }
+      long withdrawn =
+          session.read(LedgerReading::indexesToCancel).stream()
+              .filter(index -> indexes.isEmpty() || indexes.contains(index))
+              .count();
+      String also =
+          withdrawn == 0
+              ? ""
+              : " %s will run after all.".formatted(Texts.count(withdrawn, "cancelled item"));
+      if (!seen.ended() && session.isLedByAnother(seen)) {
+        Optional<String> handedOver = askLeader(session, indexes);
+        if (handedOver.isPresent()) {
+          return handedOver.get() + also;
+        }
+      }
       session.lead();
       String outcome = new Republisher(session, queue, session.calls().retry()).retry(indexes);
       if (servers.own()) {
         LastSeen.write(servers.folder(), session);
       }
-      return outcome + servers.toGoOn();
+      return outcome + also + servers.toGoOn();
     }
+  }
+
+  /**
+   * Leaves it to the run that leads the Job to publish the items. Returns nothing if the leader has
+   * not done so in time, for example because it only collects results. The caller must then become
+   * the leader and publish them.
+   */
+  private static Optional<String> askLeader(JobSession session, List<Long> indexes) {
+    if (!(session.retry(indexes) instanceof LedgerReply.Retrying retrying) || retrying.reopened()) {
+      return Optional.empty();
+    }
+    StopSignal timeout = new StopSignal(LEADER_TIMEOUT);
+    while (!session.read(LedgerReading::indexesToRepublish).isEmpty()) {
+      if (!timeout.pause(LEADER_POLL_INTERVAL)) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(Texts.count(retrying.indexes().size(), "item") + " put back.");
   }
 
   /**
@@ -86,11 +124,13 @@ public record JobRetry(JobServers servers, QueueType type) {
 
   /**
    * Throws a configuration error unless all these items have failed. Items that an interrupted
-   * retry has not yet put back count as failed.
+   * retry has not yet put back count as failed, and so do cancelled items that are not dead letters
+   * yet.
    */
   private void requireFailed(List<Long> indexes) {
     try (JobSession session = servers.attach("retry")) {
       Set<Long> failed = new HashSet<>(session.read(LedgerReading::indexesToRepublish));
+      failed.addAll(session.read(LedgerReading::indexesToCancel));
       for (long index : indexes.stream().sorted().toList()) {
         if (!failed.contains(index)) {
           session.read(it -> it.deadLetters(index, PAGE)).forEach(dead -> failed.add(dead.index()));

@@ -125,6 +125,13 @@ public record JobServers(
     }
   }
 
+  /** Suspends an applied Job once its running items have ended. */
+  public void drainApplied() {
+    try (ControlPlane control = control()) {
+      control.editor().drain(ControlPlane.key(job));
+    }
+  }
+
   private LedgerCalls ledger(String role, StopToken stopToken) {
     // Stop retrying once the servers have ended permanently.
     StopToken whileUp =

@@ -1,10 +1,9 @@
 package io.gleaner.coordinator.cli;
 
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
-import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.jobs.Suspension;
 import io.gleaner.coordinator.cli.jobs.WatchedJob;
 import io.gleaner.coordinator.cli.objects.CreateCommand;
 import io.gleaner.coordinator.cli.objects.ListedObjects;
@@ -12,8 +11,6 @@ import io.gleaner.coordinator.cli.objects.ObjectSelection;
 import io.gleaner.coordinator.cli.objects.SelectorOption;
 import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.client.JobServers;
-import io.gleaner.coordinator.client.Verdict;
-import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerRecord;
@@ -24,7 +21,6 @@ import io.gleaner.coordinator.page.HtmlReport;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import java.io.IOException;
@@ -34,7 +30,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -184,20 +179,11 @@ final class GleanerCommand {
   }
 
   @Command(
-      name = "suspend",
-      description =
-          "Stop a Job's workers until it is resumed, or stop a CronJob from starting new Jobs.",
-      footer = {"  gleaner suspend thumbs", "  gleaner suspend job/pi"})
-  void suspend(@Mixin Suspension suspension) {
-    suspension.set(true);
-  }
-
-  @Command(
       name = "resume",
       description = "Resume a suspended Job or CronJob.",
       footer = {"  gleaner resume thumbs", "  gleaner resume job/pi"})
   void resume(@Mixin Suspension suspension) {
-    suspension.set(false);
+    suspension.resume();
   }
 
   @Command(
@@ -212,83 +198,5 @@ final class GleanerCommand {
       })
   void create(@Mixin CreateCommand command) {
     command.run();
-  }
-
-  /** The arguments of {@code suspend} and {@code resume}: applied objects, or the Job of a run. */
-  static final class Suspension extends CommonOptions {
-    @Mixin private final ClusterOptions cluster = new ClusterOptions();
-
-    @Parameters(
-        paramLabel = "NAME|TYPE/NAME",
-        arity = "1..*",
-        description = "The name of a Job started by run or fill, or applied objects as TYPE/NAME.")
-    private final List<String> words = new ArrayList<>();
-
-    void set(boolean suspended) {
-      String word = suspended ? "suspended" : "resumed";
-      String first = words.get(0);
-      // A word that names an object type is taken for that type, as in the other commands.
-      if (words.size() == 1 && !first.contains("/") && Kind.named(first).isEmpty()) {
-        locator()
-            .use(
-                new JobName(first),
-                servers -> {
-                  if (servers.haveApplied()) {
-                    servers.suspendApplied(suspended);
-                  } else {
-                    job(servers, suspended, word);
-                  }
-                  String effect =
-                      suspended
-                          ? ": its workers stop, and what they hold is given back."
-                          : "." + servers.toGoOn();
-                  context.say("job %s is %s%s".formatted(first, word, effect));
-                });
-        return;
-      }
-      try (ControlPlane open = controlPlane()) {
-        for (ObjectKey key : open.keys(words)) {
-          open.editor().suspend(key, suspended);
-          context.println(key + " " + word);
-        }
-      }
-    }
-
-    /**
-     * Suspends or resumes a Job in its ledger, where all its workers see it. A cluster's Job is
-     * suspended first and resumed last, because the cluster would otherwise replace the pods that
-     * exit on seeing the suspension.
-     */
-    private void job(JobServers servers, boolean suspended, String word) {
-      try (JobSession session = servers.attach(word)) {
-        if (suspended) {
-          requireActive(session.summary(), "suspend");
-        }
-        Optional<AppliedCluster> applied = cluster.applied(servers, session.uid());
-        try {
-          if (!suspended) {
-            session.suspend(false);
-          }
-          applied.ifPresent(there -> there.suspend(suspended));
-        } finally {
-          if (suspended) {
-            session.suspend(true);
-          }
-          applied.ifPresent(AppliedCluster::close);
-        }
-        if (!suspended) {
-          // This is checked last, because the Job may have ended while it was suspended, and the
-          // cluster must be resumed anyway.
-          requireActive(session.summary(), "resume");
-        }
-      }
-    }
-
-    private static void requireActive(JobSummary job, String verb) {
-      if (job.ended()) {
-        throw GleanerException.permanent(
-            "%s There is nothing to %s.".formatted(Verdict.sentence(job), verb));
-      }
-    }
   }
 }

@@ -6,11 +6,13 @@ import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.context.Preloading;
+import io.gleaner.coordinator.cli.jobs.CancelCommand;
 import io.gleaner.coordinator.cli.jobs.DeadLettersCommand;
 import io.gleaner.coordinator.cli.jobs.ResultsCommand;
 import io.gleaner.coordinator.cli.jobs.RetryCommand;
 import io.gleaner.coordinator.cli.jobs.ScaleCommand;
 import io.gleaner.coordinator.cli.jobs.StatusCommand;
+import io.gleaner.coordinator.cli.jobs.SuspendCommand;
 import io.gleaner.coordinator.cli.jobs.TopCommand;
 import io.gleaner.coordinator.cli.objects.ApplyCommand;
 import io.gleaner.coordinator.cli.objects.CoordinatorCommand;
@@ -50,7 +52,7 @@ public final class GleanerMain {
   private static final List<String> COMMANDS =
       List.of(
           ("run fill seal worker wait status top dead-letters retry results report delete apply get"
-                  + " describe tree logs suspend resume scale create coordinator doctor")
+                  + " describe tree logs suspend resume cancel scale create coordinator doctor")
               .split(" "));
 
   private GleanerMain() {}
@@ -144,6 +146,8 @@ public final class GleanerMain {
       case "dead-letters" -> new DeadLettersCommand();
       case "retry" -> new RetryCommand();
       case "scale" -> new ScaleCommand();
+      case "suspend" -> new SuspendCommand();
+      case "cancel" -> new CancelCommand();
       case "results" -> new ResultsCommand();
       case "delete" -> new DeleteCommand();
       case "apply" -> new ApplyCommand();

@@ -85,6 +85,7 @@ public final class Progress implements Screen {
         ProgressLine.json(job, total, OptionalDouble.empty())
             + job.pausedMillis()
             + job.view().suspended()
+            + (!json && job.view().draining())
             + (json ? 0 : job.retries());
     show(
         state,

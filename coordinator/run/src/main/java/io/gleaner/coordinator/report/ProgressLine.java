@@ -47,6 +47,8 @@ final class ProgressLine {
     }
     if (job.view().suspended()) {
       parts.add(new Part(2, ", ", "suspended"));
+    } else if (job.view().draining()) {
+      parts.add(new Part(2, ", ", "finishing, then suspended"));
     } else if (job.pausedMillis() > 0) {
       parts.add(new Part(2, ", ", "paused for " + Texts.about(job.pausedMillis())));
     } else if (rate > 0) {

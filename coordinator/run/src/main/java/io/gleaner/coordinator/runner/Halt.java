@@ -76,9 +76,9 @@ public record Halt(boolean waits, long failures, boolean percent) {
         : failed >= failures;
   }
 
-  /** Applies the rule to the Job as it was just seen. */
+  /** Applies the rule to the Job as it was just seen. Cancelled items do not count as failures. */
   public void enforce(JobSession session, JobSummary job, OptionalLong total) {
-    if (job.ended() || !isReached(job.failed(), total)) {
+    if (job.ended() || !isReached(job.failed() - job.cancelled(), total)) {
       return;
     }
     boolean held = job.spec().stepMicros() == NO_STARTS_MICROS;

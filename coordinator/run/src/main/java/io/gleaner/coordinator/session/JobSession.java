@@ -4,6 +4,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import io.gleaner.ledger.LedgerReply;
@@ -177,11 +178,47 @@ public record JobSession(
   }
 
   /**
+   * Durably stops the Job from starting items, and suspends it once the running ones have ended.
+   */
+  public void drain() {
+    durably(() -> present(calls.send(new LedgerRequest.Drain(0))));
+  }
+
+  /**
+   * Durably fails the Job with the reason {@value JobView#CANCELLED}, unless it has ended. It also
+   * lifts a suspension, because a run does not end while its Job is suspended.
+   */
+  public void cancel() {
+    durably(
+        () -> {
+          present(calls.send(new LedgerRequest.Fail(0, JobView.CANCELLED)));
+          return present(calls.send(new LedgerRequest.Suspend(0, false)));
+        });
+  }
+
+  /** Durably marks items as cancelled: see {@link LedgerRequest.Cancel}. */
+  public LedgerReply.Cancelling cancel(List<Long> indexes) {
+    LedgerReply reply = durably(() -> present(calls.send(new LedgerRequest.Cancel(indexes))));
+    if (reply instanceof LedgerReply.Cancelling cancelling) {
+      return cancelling;
+    }
+    throw unexpected(reply);
+  }
+
+  /**
    * Durably asks the Job's leader to put all failed items back into the queue, which it does within
    * a second or two.
    */
   public void retry() {
-    durably(() -> present(calls.send(new LedgerRequest.Retry(0, List.of()))));
+    LedgerReply unused = retry(List.of());
+  }
+
+  /**
+   * Like {@link #retry()}, for the items with these indexes, or all if there are none. Returns the
+   * ledger's reply.
+   */
+  public LedgerReply retry(List<Long> indexes) {
+    return durably(() -> present(calls.send(new LedgerRequest.Retry(0, indexes))));
   }
 
   /** Durably deletes the Job. It is not an error if the Job no longer exists. */

@@ -34,6 +34,9 @@ public record StoredObject(
     ObjectNode status,
     @Nullable Owner owner,
     @Nullable Deletion deletion) {
+  /** The annotation that makes a WorkQueueJob's running items finish before it is suspended. */
+  public static final String FINISH_ANNOTATION = "gleaner.io/finish-running-items";
+
   /** Returns a new object that has not been stored yet. */
   public static StoredObject created(
       ObjectKey key, String uid, Instant now, ObjectNode manifest, @Nullable Owner owner) {
@@ -54,6 +57,11 @@ public record StoredObject(
     ObjectNode changed = manifest.deepCopy();
     edit.accept(changed.withObject(pointer));
     return withManifest(changed);
+  }
+
+  /** Returns true if the object has the {@link #FINISH_ANNOTATION}. */
+  public boolean finishesRunningItems() {
+    return manifest.at("/metadata/annotations").path(FINISH_ANNOTATION).asBoolean();
   }
 
   /** Returns a copy with the given status. */

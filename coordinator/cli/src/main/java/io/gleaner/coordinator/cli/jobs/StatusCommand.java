@@ -90,6 +90,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     json.put("waitingResults", job.waitingResults());
     json.put("waitingResultBytes", job.waitingResultBytes());
     json.put("quiescent", job.view().quiescent()).put("suspended", job.view().suspended());
+    json.put("finishing", job.view().draining()).put("cancelled", job.cancelled());
     return json.put("leader", job.leader());
   }
 
@@ -149,6 +150,9 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     String phase = job.path("phase").asText();
     boolean stands = Set.of("Suspended", "Interrupted").contains(status);
     String reason = stands ? status.toLowerCase(Locale.ROOT) : job.path("reason").asText();
+    if (job.path("finishing").asBoolean()) {
+      reason = "finishing its running items, then suspended";
+    }
     rows.add(List.of("phase", phase + (reason.isEmpty() ? "" : " (" + reason + ")")));
     String filled = job.path("filled") + " so far, not sealed";
     rows.add(List.of("items", job.path("total").isNull() ? filled : job.path("total").asText()));

@@ -22,7 +22,42 @@ import java.util.function.UnaryOperator;
 public record ObjectEditor(ObjectStore store) {
   /** Suspends or resumes an object. Throws if it is a Job that has already finished. */
   public void suspend(ObjectKey key, boolean suspend) {
-    editSpec(key, suspend ? "suspend" : "resume", spec -> spec.put("suspend", suspend));
+    editUnfinished(key, suspend ? "suspend" : "resume", object -> suspended(object, suspend));
+  }
+
+  /**
+   * Suspends an object, and lets what is running finish first. A CronJob always does that. Throws
+   * for a plain Job, which has no items, and for a Job that has finished.
+   */
+  public void drain(ObjectKey key) {
+    GleanerException.refuseIf(
+        key.kind() == Kind.JOB,
+        "%s has no items that could finish first. Suspend it without --finish.".formatted(key));
+    editUnfinished(
+        key,
+        "suspend",
+        object ->
+            key.kind() == Kind.CRON_JOB
+                ? suspended(object, true)
+                : object
+                    .edited("/spec", spec -> spec.put("suspend", true))
+                    .edited(
+                        "/metadata/annotations",
+                        all -> all.put(StoredObject.FINISH_ANNOTATION, "true")));
+  }
+
+  /** Resumes an object if it exists, is suspended and has not finished. */
+  public void resumeIfUnfinished(ObjectKey key) {
+    if (store.get(key).filter(it -> it.spec().path("suspend").asBoolean()).isPresent()) {
+      change(key, object -> object.end().isPresent() ? object : suspended(object, false));
+    }
+  }
+
+  private static StoredObject suspended(StoredObject object, boolean suspend) {
+    StoredObject edited = object.edited("/spec", spec -> spec.put("suspend", suspend));
+    return edited.finishesRunningItems()
+        ? edited.edited("/metadata/annotations", all -> all.remove(StoredObject.FINISH_ANNOTATION))
+        : edited;
   }
 
   /**
@@ -88,6 +123,10 @@ public record ObjectEditor(ObjectStore store) {
    * change.
    */
   private void editSpec(ObjectKey key, String verb, Consumer<ObjectNode> edit) {
+    editUnfinished(key, verb, object -> object.edited("/spec", edit));
+  }
+
+  private void editUnfinished(ObjectKey key, String verb, UnaryOperator<StoredObject> edit) {
     GleanerException.refuseIf(
         key.kind().holdsData(), "%s runs nothing, so there is nothing to %s.".formatted(key, verb));
     change(
@@ -98,7 +137,7 @@ public record ObjectEditor(ObjectStore store) {
                 "%s has ended (%s): there is nothing to %s."
                     .formatted(key, object.end().get().text(), verb));
           }
-          return object.edited("/spec", edit);
+          return edit.apply(object);
         });
   }
 

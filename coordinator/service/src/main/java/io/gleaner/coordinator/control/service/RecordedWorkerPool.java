@@ -160,7 +160,12 @@ final class RecordedWorkerPool implements WorkerPool {
       @Nullable String problem) {
     Instant now = clock.instant();
     WorkQueueJob job = job(object);
-    JobSpec spec = job.spec().job();
+    // While running items finish, the workers are treated as those of a Job that is not suspended.
+    boolean draining =
+        job.spec().job().suspend()
+            && object.finishesRunningItems()
+            && (seen == null ? workers.atWork() > 0 : !seen.view().suspended());
+    JobSpec spec = draining ? job.spec().job().withSuspend(false) : job.spec().job();
     JobStatus before = JobStatusJson.read(object.status());
     Set<String> known = workers.uncounted(before);
     WorkerPrograms programs = context.programs(job);
@@ -179,9 +184,16 @@ final class RecordedWorkerPool implements WorkerPool {
     if (active) {
       answer(job, object.status());
     }
-    boolean suspensionInSync = seen != null && seen.view().suspended() == spec.suspend();
+    boolean suspensionInSync =
+        seen != null
+            && seen.view().suspended() == spec.suspend()
+            && seen.view().draining() == draining;
     if (active && !suspensionInSync) {
-      ledger.ask(token -> new LedgerRequest.Suspend(token, spec.suspend()));
+      ledger.ask(
+          token ->
+              draining
+                  ? new LedgerRequest.Drain(token)
+                  : new LedgerRequest.Suspend(token, spec.suspend()));
     }
     JobDecision decision =
         WorkQueueReconciler.of(

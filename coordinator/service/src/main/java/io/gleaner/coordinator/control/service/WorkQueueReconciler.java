@@ -110,6 +110,7 @@ final class WorkQueueReconciler {
       case "MaxFailedItemsExceeded" ->
           it.failed() + " items failed for good, more than maxFailedItems";
       case "FailurePolicy" -> "An item's exit code failed the Job, by onExit";
+      case "Cancelled" -> "The Job was cancelled";
       case "ItemsLost" -> "Items were in neither the queue nor with a worker";
       default -> "The ledger has failed the Job: " + it.view().reason();
     };
