@@ -7,6 +7,7 @@ import io.gleaner.coordinator.cli.options.ProgressOptions;
 import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.Verdict;
+import io.gleaner.coordinator.collect.CollectorHint;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.ObjectKey;
@@ -26,7 +27,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -138,9 +141,15 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       servers.requireRun(session.summary());
       Progress progress = told.of(context);
       LostItemsCheck lost = new LostItemsCheck(queue.admin(), progress::tell);
+      CollectorHint hint = new CollectorHint(session, progress::tell);
+      BiConsumer<JobSummary, OptionalLong> onPoll =
+          (job, total) -> {
+            progress.update(job, total);
+            hint.accept(job);
+          };
       JobSummary end;
       try (WorkerPool workers = cluster.workers(servers, session, lost)) {
-        end = new JobRunner(session, stop, progress::update, line -> {}).awaitEnd(workers);
+        end = new JobRunner(session, stop, onPoll, line -> {}).awaitEnd(workers);
       } finally {
         progress.end();
       }
