@@ -1,0 +1,55 @@
+package io.gleaner.log;
+
+import io.gleaner.config.StateFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * The folder that holds the logs of a Job's attempts.
+ *
+ * <p>Each writer appends to one <em>journal</em> of its own, which holds the head of every stream
+ * and the ending of every attempt. Only a stream that outgrows its head gets a folder below {@code
+ * tails}, with the two most recent <em>segments</em> of the rest.
+ */
+public record LogFolder(Path path) {
+  /** The start of the name of every log folder in a state folder. */
+  public static final String PREFIX = "attempts-";
+
+  /** Returns the log folder of the Job with this uid. It may not exist. */
+  public static LogFolder of(StateFolder state, String uid) {
+    return new LogFolder(state.file(PREFIX + uid.replaceAll("[^A-Za-z0-9-]", "_")));
+  }
+
+  Path journal(String name) {
+    return path.resolve(name + ".journal");
+  }
+
+  /** Returns the journals, ordered by name. */
+  List<Path> journals() throws IOException {
+    return list(path).stream().filter(file -> file.toString().endsWith(".journal")).toList();
+  }
+
+  Path tail(LoggedAttempt attempt, LogStream stream) {
+    String name = attempt.index() + "-" + attempt.token() + "-" + stream;
+    return path.resolve("tails").resolve(name.toLowerCase(Locale.ROOT));
+  }
+
+  /** Returns a number as a file name that sorts in numerical order. */
+  static String sortable(long number) {
+    return String.format(Locale.ROOT, "%019d", number);
+  }
+
+  /** Returns the entries of a folder ordered by name, or none if it does not exist. */
+  static List<Path> list(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.sorted().toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    }
+  }
+}

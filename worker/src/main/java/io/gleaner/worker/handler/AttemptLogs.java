@@ -1,0 +1,26 @@
+package io.gleaner.worker.handler;
+
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.log.LogStream;
+
+/**
+ * Receives what attempts print, and when they begin and end. All calls for one attempt come from
+ * the thread that runs it. They never block, and never fail.
+ */
+public interface AttemptLogs {
+  /** Discards everything. */
+  AttemptLogs NONE = new AttemptLogs() {};
+
+  /** Reports that an attempt starts. */
+  default void began(Assignment assignment, Stopwatch watch) {}
+
+  /** Copies the first {@code count} bytes of the array. Does nothing once the attempt has ended. */
+  default void write(Assignment assignment, LogStream stream, byte[] bytes, int count) {}
+
+  /**
+   * Reports an attempt's end.
+   *
+   * @param stopped whether the worker asked the attempt to stop
+   */
+  default void ended(Assignment assignment, AttemptOutcome outcome, boolean stopped) {}
+}
