@@ -30,19 +30,44 @@ public final class LogCodec {
     List<byte[]> batches = new ArrayList<>();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (LogRecord record : records) {
-      if (out.size() == 0) {
-        out.write(VERSION);
-      }
-      write(out, record);
-      if (out.size() >= BATCH_BYTES) {
-        batches.add(out.toByteArray());
-        out.reset();
+      for (LogRecord part : split(record)) {
+        if (out.size() == 0) {
+          out.write(VERSION);
+        }
+        write(out, part);
+        if (out.size() >= BATCH_BYTES) {
+          batches.add(out.toByteArray());
+          out.reset();
+        }
       }
     }
     if (out.size() > 0) {
       batches.add(out.toByteArray());
     }
     return batches;
+  }
+
+  /** Splits a record into records that have at most {@link #BATCH_BYTES} of output each. */
+  private static List<LogRecord> split(LogRecord record) {
+    List<LogRecord> parts = new ArrayList<>();
+    List<Piece> pieces = new ArrayList<>();
+    int room = BATCH_BYTES;
+    for (Piece piece : record.pieces()) {
+      int from = 0;
+      do {
+        if (room <= 0) {
+          parts.add(new LogRecord(record.attempt(), pieces, null));
+          pieces = new ArrayList<>();
+          room = BATCH_BYTES;
+        }
+        int to = Math.min(piece.bytes().size(), from + room);
+        pieces.add(piece.slice(from, to));
+        room -= to - from;
+        from = to;
+      } while (from < piece.bytes().size());
+    }
+    parts.add(new LogRecord(record.attempt(), pieces, record.ending()));
+    return parts;
   }
 
   /** Decodes a batch. A damaged batch, or one of an unknown version, has no records. */

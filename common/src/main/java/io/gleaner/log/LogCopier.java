@@ -21,7 +21,7 @@ public final class LogCopier {
   private @Nullable LogWriter writer;
   private long position;
 
-  /** Creates a copier for a folder that exists. */
+  /** Creates a copier without writing anything. */
   public LogCopier(LogFolder folder) {
     this.folder = folder;
     this.cursor = folder.path().resolve("feed-position");

@@ -1,6 +1,6 @@
 package io.gleaner.log;
 
-import io.gleaner.config.StateFolder;
+import io.gleaner.disk.AttemptFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,27 +16,31 @@ import java.util.stream.Stream;
  * and the ending of every attempt. Only a stream that outgrows its head gets a folder below {@code
  * tails}, with the two most recent <em>segments</em> of the rest.
  */
-public record LogFolder(Path path) {
-  /** The start of the name of every log folder in a state folder. */
-  public static final String PREFIX = "attempts-";
+public record LogFolder(AttemptFolder attempts) {
+  private static final String KIND = "logs";
 
-  /** Returns the log folder of the Job with this uid. It may not exist. */
-  public static LogFolder of(StateFolder state, String uid) {
-    return new LogFolder(state.file(PREFIX + uid.replaceAll("[^A-Za-z0-9-]", "_")));
+  /** Returns the folder's path. It exists only once something has been logged. */
+  public Path path() {
+    return attempts.path().resolve(KIND);
+  }
+
+  /** Creates the folder if necessary. Fails if the Job's state folder is gone. */
+  void create() throws IOException {
+    Path unused = attempts.create(KIND);
   }
 
   Path journal(String name) {
-    return path.resolve(name + ".journal");
+    return path().resolve(name + ".journal");
   }
 
   /** Returns the journals, ordered by name. */
   List<Path> journals() throws IOException {
-    return list(path).stream().filter(file -> file.toString().endsWith(".journal")).toList();
+    return list(path()).stream().filter(file -> file.toString().endsWith(".journal")).toList();
   }
 
   Path tail(LoggedAttempt attempt, LogStream stream) {
     String name = attempt.index() + "-" + attempt.token() + "-" + stream;
-    return path.resolve("tails").resolve(name.toLowerCase(Locale.ROOT));
+    return path().resolve("tails").resolve(name.toLowerCase(Locale.ROOT));
   }
 
   /** Returns a number as a file name that sorts in numerical order. */

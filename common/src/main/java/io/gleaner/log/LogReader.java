@@ -50,16 +50,8 @@ public final class LogReader {
   /** Passes what is new to the listeners. Throws a permanent error if a file cannot be read. */
   public void poll(LogFeed feed) {
     for (Path journal : list(folder::journals)) {
-      // A batch of the feed may have become several frames, which have the same position.
-      long known = feedPosition;
-      Consumer<Batch> unlessKnown =
-          batch -> {
-            if (batch.position() == 0 || batch.position() > known) {
-              accept(batch);
-            }
-          };
       journalOffsets.put(
-          journal, read(journal, journalOffsets.getOrDefault(journal, 0L), unlessKnown));
+          journal, read(journal, journalOffsets.getOrDefault(journal, 0L), this::accept));
     }
     open.values().forEach(OpenAttempt::readTails);
     for (int i = 0; i < MAX_FEED_READS; i++) {
@@ -72,6 +64,9 @@ public final class LogReader {
   }
 
   private void accept(Batch batch) {
+    if (batch.position() != 0 && batch.position() <= feedPosition) {
+      return;
+    }
     feedPosition = Math.max(feedPosition, batch.position());
     for (LogRecord record : LogCodec.decode(batch.content().array())) {
       OpenAttempt attempt = open.get(record.attempt());
@@ -138,15 +133,11 @@ public final class LogReader {
         return;
       }
       skipTo(piece.stream(), piece.offset());
-      byte[] bytes = piece.bytes().array();
+      int size = piece.bytes().size();
       long known = next.getOrDefault(piece.stream(), 0L) - piece.offset();
-      if (known < bytes.length) {
-        next.put(piece.stream(), piece.offset() + bytes.length);
-        listener.output(
-            piece.stream(),
-            known == 0
-                ? piece.bytes()
-                : Bytes.wrap(Arrays.copyOfRange(bytes, (int) known, bytes.length)));
+      if (known < size) {
+        next.put(piece.stream(), piece.offset() + size);
+        listener.output(piece.stream(), piece.slice((int) known, size).bytes());
       }
     }
 

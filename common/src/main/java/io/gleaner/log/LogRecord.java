@@ -1,6 +1,7 @@
 package io.gleaner.log;
 
 import io.gleaner.item.Bytes;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,14 @@ public record LogRecord(LoggedAttempt attempt, List<Piece> pieces, @Nullable End
    *
    * @param offset how many bytes the attempt had written to the stream before these
    */
-  public record Piece(LogStream stream, long offset, Bytes bytes) {}
+  public record Piece(LogStream stream, long offset, Bytes bytes) {
+    /** Returns the part of this piece between two indexes of its bytes. */
+    Piece slice(int from, int to) {
+      return from == 0 && to == bytes.size()
+          ? this
+          : new Piece(stream, offset + from, Bytes.wrap(Arrays.copyOfRange(bytes.array(), from, to)));
+    }
+  }
 
   /** How an attempt ended, as its worker saw it. */
   public enum Status {

@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes records to a {@link LogFolder}, and applies the size limit of each stream. Nothing is
- * synced, and records that cannot be written are dropped. The folder is never created here, so the
- * logs of a deleted Job do not come back.
+ * synced, and records that cannot be written are dropped.
  */
 public final class LogWriter implements LogSink {
   private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
@@ -54,6 +53,7 @@ public final class LogWriter implements LogSink {
 
   /** Stores records that have this position in the feed, or 0 if they come from a worker. */
   void append(long position, List<LogRecord> records) throws IOException {
+    folder.create();
     List<LogRecord> heads = new ArrayList<>();
     for (LogRecord record : records) {
       List<Piece> pieces = new ArrayList<>();
@@ -79,12 +79,12 @@ public final class LogWriter implements LogSink {
     Path tail = folder.tail(attempt, piece.stream());
     create(tail.getParent());
     boolean first = create(tail);
-    byte[] bytes = piece.bytes().array();
+    int size = piece.bytes().size();
     int from = 0;
-    while (from < bytes.length) {
+    while (from < size) {
       long offset = piece.offset() + from;
-      int to = (int) Math.min(bytes.length, from + TAIL_BYTES - offset % TAIL_BYTES);
-      Piece part = new Piece(piece.stream(), offset, Bytes.wrap(Arrays.copyOfRange(bytes, from, to)));
+      int to = (int) Math.min(size, from + TAIL_BYTES - offset % TAIL_BYTES);
+      Piece part = piece.slice(from, to);
       Path segment = tail.resolve(LogFolder.sortable(offset / TAIL_BYTES));
       LogFile.append(segment, 0, List.of(new LogRecord(attempt, List.of(part), null)));
       from = to;

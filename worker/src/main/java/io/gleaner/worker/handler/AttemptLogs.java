@@ -5,7 +5,7 @@ import io.gleaner.log.LogStream;
 
 /**
  * Receives what attempts print, and when they begin and end. All calls for one attempt come from
- * the thread that runs it. They never block, and never fail.
+ * the thread that runs it. They never block, and no call fails.
  */
 public interface AttemptLogs {
   /** Discards everything. */
@@ -23,4 +23,10 @@ public interface AttemptLogs {
    * @param stopped whether the worker asked the attempt to stop
    */
   default void ended(Assignment assignment, AttemptOutcome outcome, boolean stopped) {}
+
+  /**
+   * Stores the logs of the attempts that have ended, so that whoever sees an outcome also finds its
+   * log. It waits only briefly for that. The worker calls it before each request to the ledger.
+   */
+  default void flush() {}
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Buffers the logs of a worker's attempts in bounded memory until they are {@linkplain #take
  * taken}. An attempt that prints nothing and succeeds quickly leaves no record. Thread-safe.
  */
-final class LogRecorder implements AttemptLogs {
+final class LogRecorder {
   /** Output is dropped while this much is waiting to be taken. */
   static final long MAX_PENDING_BYTES = 16 << 20;
 
@@ -39,6 +39,7 @@ final class LogRecorder implements AttemptLogs {
   private final Map<Integer, Slot> slots = new ConcurrentHashMap<>();
   private final AtomicLong pendingBytes = new AtomicLong();
   private final IntPredicate reserveForOutput = bytes -> reserve(bytes, MAX_PENDING_BYTES);
+  private volatile boolean hasEndings;
 
   /**
    * Creates an empty recorder.
@@ -50,25 +51,28 @@ final class LogRecorder implements AttemptLogs {
     this.whenFilling = whenFilling;
   }
 
-  @Override
-  public void began(Assignment assignment, Stopwatch watch) {
+  void began(Assignment assignment, Stopwatch watch) {
     slot(assignment).begin(assignment, watch);
   }
 
-  @Override
-  public void write(Assignment assignment, LogStream stream, byte[] bytes, int count) {
+  void write(Assignment assignment, LogStream stream, byte[] bytes, int count) {
     if (count > 0) {
       slot(assignment).write(assignment, stream, bytes, count);
     }
   }
 
-  @Override
-  public void ended(Assignment assignment, AttemptOutcome outcome, boolean stopped) {
+  void ended(Assignment assignment, AttemptOutcome outcome, boolean stopped) {
     slot(assignment).end(outcome, stopped);
+  }
+
+  /** Returns true if the record of an attempt that has ended is waiting. */
+  boolean hasEndings() {
+    return hasEndings;
   }
 
   /** Removes and returns the waiting records. {@code now} is a value of {@link System#nanoTime}. */
   List<LogRecord> take(long now) {
+    hasEndings = false;
     pendingBytes.set(0);
     List<LogRecord> records = new ArrayList<>();
     slots.values().forEach(slot -> slot.moveTo(records, now));
@@ -140,6 +144,7 @@ final class LogRecorder implements AttemptLogs {
                 last.written(LogStream.STDOUT),
                 last.written(LogStream.STDERR));
         ended.add(new LogRecord(attempt, last.take(), ending));
+        hasEndings = true;
       }
     }
 

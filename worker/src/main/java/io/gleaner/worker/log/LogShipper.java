@@ -1,19 +1,26 @@
 package io.gleaner.worker.log;
 
+import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.log.LogRecord;
 import io.gleaner.log.LogSink;
+import io.gleaner.log.LogStream;
 import io.gleaner.process.DaemonThreads;
+import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptLogs;
+import io.gleaner.worker.handler.Stopwatch;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Moves the logs of a worker's attempts to a sink, on its own thread. A slow sink costs log output,
- * but never delays an attempt.
+ * Records the logs of a worker's attempts, and moves them to a sink on its own thread. A slow sink
+ * costs log output, but never blocks an attempt.
  */
-public final class LogShipper implements AutoCloseable {
+public final class LogShipper implements AttemptLogs, AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(100);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(250);
 
   /** How long a worker that ends waits for its last records to be stored. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -21,7 +28,17 @@ public final class LogShipper implements AutoCloseable {
   private final LogSink sink;
   private final LogRecorder recorder;
   private final Thread thread = DaemonThreads.named("logs").newThread(this::run);
+
+  /** Opens when the next round, which has not taken its records yet, has stored them. */
+  private volatile CountDownLatch nextRound = new CountDownLatch(1);
+
+  /** True while records are neither in the recorder nor in the sink. */
+  private volatile boolean shipping;
+
   private volatile boolean closed;
+
+  /** The round for which the last flush gave up waiting. No flush waits until it is over. */
+  private CountDownLatch overdue = new CountDownLatch(0);
 
   private LogShipper(String worker, LogSink sink) {
     this.sink = sink;
@@ -35,9 +52,35 @@ public final class LogShipper implements AutoCloseable {
     return shipper;
   }
 
-  /** Returns the receiver of the attempts' output. */
-  public AttemptLogs logs() {
-    return recorder;
+  @Override
+  public void began(Assignment assignment, Stopwatch watch) {
+    recorder.began(assignment, watch);
+  }
+
+  @Override
+  public void write(Assignment assignment, LogStream stream, byte[] bytes, int count) {
+    recorder.write(assignment, stream, bytes, count);
+  }
+
+  @Override
+  public void ended(Assignment assignment, AttemptOutcome outcome, boolean stopped) {
+    recorder.ended(assignment, outcome, stopped);
+  }
+
+  @Override
+  public void flush() {
+    if (!(recorder.hasEndings() || shipping) || overdue.getCount() > 0) {
+      return;
+    }
+    CountDownLatch round = nextRound;
+    LockSupport.unpark(thread);
+    try {
+      if (!round.await(FLUSH_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+        overdue = round;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void run() {
@@ -51,10 +94,15 @@ public final class LogShipper implements AutoCloseable {
   }
 
   private void ship() {
+    CountDownLatch round = nextRound;
+    nextRound = new CountDownLatch(1);
+    shipping = true;
     List<LogRecord> records = recorder.take(System.nanoTime());
     if (!records.isEmpty()) {
       sink.append(records);
     }
+    shipping = false;
+    round.countDown();
   }
 
   /** Stores the remaining records, but waits only briefly for that. */
