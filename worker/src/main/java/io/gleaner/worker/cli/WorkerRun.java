@@ -1,5 +1,11 @@
 package io.gleaner.worker.cli;
 
+import io.gleaner.worker.handler.Stopwatch;
+import io.gleaner.worker.log.LogShipper;
+import io.gleaner.log.LogWriter;
+import io.gleaner.log.LogSink;
+import io.gleaner.log.LogFolder;
+import io.gleaner.log.FeedSink;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.ServerWait;
@@ -105,7 +111,9 @@ public record WorkerRun(
             wait.connect(
                 () ->
                     RedisLedgers.connect(
-                        endpoints.ledger(), job.value(), "gleaner-worker-" + id))) {
+                        endpoints.ledger(), job.value(), "gleaner-worker-" + id));
+        LogShipper logs = LogShipper.start(id, logSink(ledger))) {
+      opened.logTo(logs);
       connected.complete(ledger.streams());
       Worker worker =
           new Worker(
@@ -135,6 +143,12 @@ public record WorkerRun(
     return error instanceof GleanerException
         ? String.valueOf(error.getMessage())
         : "internal error: " + error + " (run with --verbose for the stack trace)";
+  }
+
+  private LogSink logSink(RedisLedger ledger) {
+    return attempts == null
+        ? new FeedSink(ledger.streams())
+        : LogWriter.ofWorker(new LogFolder(attempts), Stopwatch.start().startedAt());
   }
 
   private WorkerSettings settings(int slots) {

@@ -17,12 +17,8 @@ public interface AttemptLogs {
   /** Copies the first {@code count} bytes of the array. Does nothing once the attempt has ended. */
   default void write(Assignment assignment, LogStream stream, byte[] bytes, int count) {}
 
-  /**
-   * Reports an attempt's end.
-   *
-   * @param stopped whether the worker asked the attempt to stop
-   */
-  default void ended(Assignment assignment, AttemptOutcome outcome, boolean stopped) {}
+  /** Reports an attempt's end. */
+  default void ended(Assignment assignment, AttemptOutcome outcome, RunningAttempt attempt) {}
 
   /**
    * Stores the logs of the attempts that have ended, so that whoever sees an outcome also finds its

@@ -40,6 +40,14 @@ public interface Handler extends AutoCloseable {
     return null;
   }
 
+  /** Makes all later attempts report to these logs. Call it before the first attempt starts. */
+  default void logTo(AttemptLogs logs) {}
+
+  /** Returns the logs to which the attempts report. */
+  default AttemptLogs logs() {
+    return AttemptLogs.NONE;
+  }
+
   /** Kills the running attempts, waits for them to end, and stops the handler's threads. */
   @Override
   void close();

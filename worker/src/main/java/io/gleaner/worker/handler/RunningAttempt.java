@@ -1,7 +1,7 @@
 package io.gleaner.worker.handler;
 
 /**
- * A handle for stopping an attempt. Both methods may be called at any time and any number of times.
+ * A handle for stopping an attempt. Its methods may be called at any time and any number of times.
  */
 public interface RunningAttempt {
   /**
@@ -15,4 +15,9 @@ public interface RunningAttempt {
    * interrupted, and the worker halts if it does not return within the grace period.
    */
   void kill();
+
+  /** Returns true if the worker has asked the attempt to stop. A timeout does not count. */
+  default boolean stopRequested() {
+    return false;
+  }
 }

@@ -48,6 +48,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   private final Queue<Runnable> withoutThread = new ArrayDeque<>();
 
   private int busyThreads;
+  private volatile AttemptLogs logs = AttemptLogs.NONE;
 
   /**
    * Creates the handler without starting any thread.
@@ -70,6 +71,16 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
 
   /** Runs an attempt on the current thread and returns its outcome. */
   protected abstract AttemptOutcome run(R attempt, Assignment assignment, Stopwatch watch);
+
+  @Override
+  public final void logTo(AttemptLogs to) {
+    logs = to;
+  }
+
+  @Override
+  public final AttemptLogs logs() {
+    return logs;
+  }
 
   @Override
   public final RunningAttempt start(Assignment assignment, Consumer<AttemptOutcome> whenEnded) {
@@ -156,7 +167,10 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   }
 
   private void execute(R run, Assignment assignment, Consumer<AttemptOutcome> whenEnded) {
-    AttemptOutcome outcome = outcome(run, assignment, Stopwatch.start());
+    Stopwatch watch = Stopwatch.start();
+    logs.began(assignment, watch);
+    AttemptOutcome outcome = outcome(run, assignment, watch);
+    logs.ended(assignment, outcome, run);
     running.remove(run);
     HandlerThread current = (HandlerThread) Thread.currentThread();
     current.inCallback = true;

@@ -1,5 +1,6 @@
 package io.gleaner.worker.log;
 
+import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.log.LogRecord;
 import io.gleaner.log.LogSink;
@@ -63,7 +64,8 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
   }
 
   @Override
-  public void ended(Assignment assignment, AttemptOutcome outcome, boolean stopped) {
+  public void ended(Assignment assignment, AttemptOutcome outcome, RunningAttempt attempt) {
+    boolean stopped = outcome.kind() != AttemptOutcome.Kind.DONE && attempt.stopRequested();
     recorder.ended(assignment, outcome, stopped);
   }
 

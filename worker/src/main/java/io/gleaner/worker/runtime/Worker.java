@@ -1,5 +1,6 @@
 package io.gleaner.worker.runtime;
 
+import io.gleaner.worker.handler.AttemptLogs;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Ledger;
@@ -45,6 +46,7 @@ public final class Worker {
   private final LedgerSender sender;
   private final Function<LedgerSpec, ItemConsumer> queue;
   private final Slots slots;
+  private final AttemptLogs logs;
   private final Consumer<Duration> guard;
   private final long warningDelayMillis;
 
@@ -89,6 +91,7 @@ public final class Worker {
     this.slots =
         new Slots(
             job, firstSlot, settings.slots(), settings.longestChunkMillis(), handler, mailbox);
+    this.logs = handler.logs();
     this.guard = guard;
     this.warningDelayMillis = POLLS_BEFORE_WARNING * settings.pollMillis();
   }
@@ -202,6 +205,7 @@ public final class Worker {
   private void carryOut(WorkerEffect effect) {
     LOG.trace("{}", effect);
     if (effect instanceof WorkerEffect.Send send) {
+      logs.flush();
       sender.send(send.request());
     } else if (effect instanceof WorkerEffect.Barrier barrier) {
       sender.barrier(barrier.number());

@@ -238,6 +238,21 @@ public record JobServers(
     return QueueAccess.to(endpoints, job, type, role, caller::say);
   }
 
+  /**
+   * Returns the files into which the Job is collected. Those of an applied Job are in its
+   * coordinator's folder.
+   */
+  public JobFiles collectedFiles(String uid) {
+    try (ControlPlane control = control()) {
+      return control
+          .objects()
+          .get(ControlPlane.key(job))
+          .map(ControlPlane::files)
+          .filter(found -> found.uid().equals(uid))
+          .orElseGet(() -> files(uid));
+    }
+  }
+
   /** Returns the Job's files on this machine. */
   public JobFiles files(String uid) {
     StoredJob found = stored.get();

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.runner;
 
+import io.gleaner.coordinator.logs.LogCollector;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
@@ -121,7 +122,8 @@ public final class JobRun implements AutoCloseable {
     JobRunner running =
         new JobRunner(session, stop, listener::progress, listener::workerNotice).scaledBy(scaling);
     runner = running;
-    try (WorkerPool workers = backend.start(job, running)) {
+    try (LogCollector logs = LogCollector.start(session, job.files());
+        WorkerPool workers = backend.start(job, running)) {
       pool = workers;
       scaling.restore(workers);
       try {

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.session;
 
+import io.gleaner.log.LogFolder;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
@@ -79,6 +80,11 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   /** Returns the folder that holds the streams of the Job's attempts. It may not exist. */
   public AttemptFolder attempts() {
     return new AttemptFolder(file("attempts"));
+  }
+
+  /** Returns the folder that holds the logs of the Job's attempts. It may not exist. */
+  public LogFolder logs() {
+    return new LogFolder(attempts());
   }
 
   /** Returns the file that holds the log of collected results. */

@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.session;
 
+import io.gleaner.log.StreamFeed;
+import io.gleaner.log.LogFeed;
 import io.gleaner.config.JobName;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
@@ -238,6 +240,11 @@ public record JobSession(
   public String errorTail(long index) {
     List<NumberedDeadLetter> next = read(ledger -> ledger.deadLetters(index, 1));
     return next.isEmpty() || next.get(0).index() != index ? "" : next.get(0).letter().errorTail();
+  }
+
+  /** Returns the recent logs of workers that do not write to the Job's state folder. */
+  public LogFeed logFeed() {
+    return new StreamFeed(calls::streams);
   }
 
   /** Reads from the ledger, retrying after transient errors. */

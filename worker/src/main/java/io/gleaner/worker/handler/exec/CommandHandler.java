@@ -1,5 +1,6 @@
 package io.gleaner.worker.handler.exec;
 
+import io.gleaner.log.LogStream;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
@@ -174,6 +175,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
    */
   private final class Run {
     private final PipedProgram program;
+    private final Assignment assignment;
     private final ItemStderr errors;
     private final byte[] input;
     private final OutputBuffer output;
@@ -184,7 +186,8 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     Run(PipedProgram program, Assignment assignment, OutputBuffer output) {
       this.output = output;
       this.program = program;
-      this.errors = new ItemStderr(stderr, assignment.workItem());
+      this.assignment = assignment;
+      this.errors = new ItemStderr(stderr, assignment, logs());
       this.input = (command.itemOnStdin() ? assignment.item() : Bytes.EMPTY).array();
     }
 
@@ -276,6 +279,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     }
 
     private void take(byte[] bytes, int count) {
+      logs().write(assignment, LogStream.STDOUT, bytes, count);
       output.write(bytes, 0, count);
     }
   }

@@ -1,5 +1,8 @@
 package io.gleaner.worker.handler.exec;
 
+import io.gleaner.worker.handler.AttemptLogs;
+import io.gleaner.worker.handler.Assignment;
+import io.gleaner.log.LogStream;
 import io.gleaner.item.WorkItem;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -10,36 +13,65 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Splits an item's standard error into lines for a {@link Sink}, and keeps the last few kilobytes
- * for the failure report. Not thread-safe.
+ * Passes an item's standard error to its log, splits it into lines for a {@link Sink}, and keeps
+ * the last few kilobytes for the failure report. A progress bar, which redraws one line after each
+ * carriage return, becomes a line every few seconds. Not thread-safe.
  */
 public final class ItemStderr {
   static final int MAX_LINE_BYTES = 8 * 1024;
   static final int TAIL = 4 * 1024;
 
+  static final long PROGRESS_INTERVAL_NANOS = 2_000_000_000L;
+
   private final Sink sink;
+  private final Assignment assignment;
+  private final AttemptLogs logs;
   private final WorkItem item;
   private byte[] line = new byte[256];
   private int length;
   private byte[] tail = new byte[0];
 
-  ItemStderr(Sink sink, WorkItem item) {
+  /** When the current line got its first carriage return, or was last shown as a progress bar. */
+  private long redrawnAt;
+
+  private boolean hasReturn;
+
+  /** True once the current line counts as a progress bar, of which only the last state is kept. */
+  private boolean progressBar;
+
+  ItemStderr(Sink sink, Assignment assignment, AttemptLogs logs) {
     this.sink = sink;
-    this.item = item;
+    this.assignment = assignment;
+    this.logs = logs;
+    this.item = assignment.workItem();
   }
 
   /** Processes the first {@code count} bytes of the array. */
   void accept(byte[] bytes, int count) {
-    if (count == 0) {
-      return;
+    if (count > 0) {
+      accept(bytes, count, System.nanoTime());
     }
+  }
+
+  /** Processes bytes that arrived at {@code now}, a value of {@link System#nanoTime}. */
+  void accept(byte[] bytes, int count, long now) {
+    logs.write(assignment, LogStream.STDERR, bytes, count);
     keepTail(bytes, count);
     for (int i = 0; i < count; i++) {
       if (bytes[i] == '\n') {
-        emitLine(length);
+        endLine();
       } else {
+        if (bytes[i] == '\r' && !hasReturn) {
+          hasReturn = true;
+          redrawnAt = now;
+        }
         append(bytes[i]);
       }
+    }
+    if (hasReturn && now - redrawnAt >= PROGRESS_INTERVAL_NANOS) {
+      redrawnAt = now;
+      dropOverwrittenText();
+      sink.line(item, new String(line, 0, length, StandardCharsets.UTF_8));
     }
   }
 
@@ -54,7 +86,7 @@ public final class ItemStderr {
   /** Sends the last line to the sink if it had no line terminator. */
   void end() {
     if (length > 0) {
-      emitLine(length);
+      endLine();
     }
   }
 
@@ -68,7 +100,33 @@ public final class ItemStderr {
     return from == 0 ? text : text.replaceFirst("^\uFFFD{1,3}", "");
   }
 
+  private void endLine() {
+    if (progressBar) {
+      dropOverwrittenText();
+    }
+    emitLine(length);
+    hasReturn = false;
+    progressBar = false;
+  }
+
+  /** Keeps only the text after the last carriage return that is followed by any. */
+  private void dropOverwrittenText() {
+    progressBar = true;
+    int from = length;
+    while (from > 0 && line[from - 1] == '\r') {
+      from--;
+    }
+    while (from > 0 && line[from - 1] != '\r') {
+      from--;
+    }
+    System.arraycopy(line, from, line, 0, length - from);
+    length -= from;
+  }
+
   private void append(byte next) {
+    if (length == MAX_LINE_BYTES && hasReturn) {
+      dropOverwrittenText();
+    }
     if (length == MAX_LINE_BYTES) {
       emitLine(endOfWholeCharacters());
     }

@@ -22,7 +22,8 @@ final class ProcessAttempt implements RunningAttempt {
     signal(Child.KILL);
   }
 
-  synchronized boolean stopRequested() {
+  @Override
+  public synchronized boolean stopRequested() {
     return requested != 0;
   }
 

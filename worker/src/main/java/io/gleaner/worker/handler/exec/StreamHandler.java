@@ -138,7 +138,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     if (child == null) {
       return watch.failed("stopped before it was started");
     }
-    ItemStderr errors = new ItemStderr(stderr, assignment.workItem());
+    ItemStderr errors = new ItemStderr(stderr, assignment, logs());
     ItemTimeout alarm = new ItemTimeout(settings.timeout(), settings.grace());
     byte[] line = null;
     Answer answer = Answer.broken("is missing");

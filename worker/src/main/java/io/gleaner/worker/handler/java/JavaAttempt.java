@@ -47,6 +47,11 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
     handler.reportAfter(this, "had to stop");
   }
 
+  @Override
+  public synchronized boolean stopRequested() {
+    return cancelled && !timedOut;
+  }
+
   /** Marks the attempt as timed out and interrupts it, unless it has already ended. */
   void timeOut(String sentence) {
     synchronized (this) {

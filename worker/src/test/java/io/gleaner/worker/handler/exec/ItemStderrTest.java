@@ -1,5 +1,7 @@
 package io.gleaner.worker.handler.exec;
 
+import io.gleaner.worker.handler.AttemptLogs;
+import io.gleaner.worker.handler.Assignment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
@@ -13,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ItemStderrTest {
   private final List<String> lines = new ArrayList<>();
   private final ItemStderr stderr =
-      new ItemStderr((item, line) -> lines.add(line), new WorkItem(7, Bytes.EMPTY));
+      new ItemStderr((item, line) -> lines.add(line), new Assignment("job", 7, 1, 1, 1, Bytes.EMPTY, List::of), AttemptLogs.NONE);
 
   @Test
   void aLineMayComeInPiecesAndTheLastNeedsNoEnd() {
@@ -59,6 +61,23 @@ class ItemStderrTest {
     assertThat(stderr.tail()).hasSize(ItemStderr.TAIL).startsWith(" xxx").endsWith("xend");
     accept("ä".repeat(ItemStderr.TAIL) + "!");
     assertThat(stderr.tail()).startsWith("ä").endsWith("ä!").doesNotContain("\ufffd");
+  }
+
+  @Test
+  void aProgressBarBecomesALineNowAndThen() {
+    long interval = ItemStderr.PROGRESS_INTERVAL_NANOS;
+    accept("\r10%", 0);
+    accept("\r20%", interval / 2);
+    assertThat(lines).isEmpty();
+
+    accept("\r30%", interval);
+    accept("\r40%\r100%\nnext\n", interval + 1);
+    assertThat(lines).containsExactly("30%", "100%", "next");
+  }
+
+  private void accept(String text, long now) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    stderr.accept(bytes, bytes.length, now);
   }
 
   private void accept(String text) {

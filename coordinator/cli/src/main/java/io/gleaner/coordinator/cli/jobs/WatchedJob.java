@@ -29,15 +29,8 @@ public final class WatchedJob implements AutoCloseable {
   public WatchedJob(JobServers servers, String role) {
     session = servers.attach(role);
     watch = new JobWatch(session, OptionalLong::empty, this::history);
-    try (ControlPlane control = servers.control()) {
-      // The results of an applied Job are in the coordinator's folder.
-      JobFiles files =
-          control
-              .objects()
-              .get(ControlPlane.key(servers.job()))
-              .map(ControlPlane::files)
-              .filter(found -> found.uid().equals(session.uid()))
-              .orElseGet(() -> servers.files(session.uid()));
+    try {
+      JobFiles files = servers.collectedFiles(session.uid());
       kept = files.followResults(files.results());
     } catch (RuntimeException e) {
       session.close();

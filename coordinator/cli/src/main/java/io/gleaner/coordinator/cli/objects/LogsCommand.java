@@ -1,5 +1,9 @@
 package io.gleaner.coordinator.cli.objects;
 
+import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.coordinator.logs.LogQuery;
+import io.gleaner.coordinator.client.JobLocator;
+import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.control.Kind;
@@ -31,8 +35,13 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "logs",
-    description = "Print the output of one worker, or of all workers of a Job.",
+    description = {
+      "Print what a Job's items have written to standard output and standard error.",
+      "Each attempt keeps the first 1 MiB and the last 256 KiB of both. With the name of a worker, or with TYPE/NAME, print the output of the workers instead."
+    },
     footer = {
+      "  gleaner logs thumbs --failed",
+      "  gleaner logs thumbs --item 7 -f",
       "  gleaner logs job/pi",
       "  gleaner logs -f pi-x7k2p",
       "  gleaner logs wqj/thumbs --item 7"
@@ -43,25 +52,34 @@ public final class LogsCommand extends CommonOptions implements Runnable {
   @Parameters(
       index = "0",
       arity = "0..1",
-      paramLabel = "WORKER|TYPE/NAME",
-      description = "A worker's name, or a job.")
+      paramLabel = "JOB|WORKER|TYPE/NAME",
+      description = "The name of a Job or of a worker, or an applied object.")
   private @Nullable String word;
 
   @Option(
       names = {"-f", "--follow"},
-      description = "Keep printing new output until the workers exit.")
+      description = "Keep printing new output until the item, the Job or the workers have ended.")
   private boolean follow;
 
   @Option(
       names = "--item",
       paramLabel = "N",
-      description = "Show only the output of item N: the lines that begin with [item N …].")
+      description = "Show only item N, counted from 1. In the output of workers, these are the lines that begin with [item N …].")
   private @Nullable Long item;
+
+  @Option(
+      names = "--attempt",
+      paramLabel = "K",
+      description = "Show only attempts with this number, counted from 1.")
+  private @Nullable Integer attempt;
+
+  @Option(names = "--failed", description = "Show only attempts that failed or were interrupted.")
+  private boolean failed;
 
   @Option(
       names = "--tail",
       paramLabel = "N",
-      description = "Show only the last N lines of each worker. Default: -1, which is all.")
+      description = "Show only the last N lines of a Job, or of each worker. Default: -1, which is all.")
   private long tail = -1;
 
   @Option(
@@ -90,13 +108,67 @@ public final class LogsCommand extends CommonOptions implements Runnable {
   @Override
   public void run() {
     require(
-        (word == null) == selector.isGiven(), "Give either a worker, TYPE/NAME or -l SELECTOR.");
+        (word == null) == selector.isGiven(), "Give either a Job, a worker, TYPE/NAME or -l SELECTOR.");
     ObjectKey target =
         word == null
             ? null
             : word.contains("/")
                 ? ObjectNames.keys(List.of(word)).get(0)
-                : new ObjectKey(Kind.WORKER, word);
+                : resolve(word);
+    boolean ofAttempts = attempt != null || failed;
+    if (target != null
+        && target.kind() == Kind.WORK_QUEUE_JOB
+        && (ofAttempts || !String.valueOf(word).contains("/"))) {
+      showAttempts(new JobName(target.name()));
+      return;
+    }
+    require(
+        !ofAttempts,
+        "--attempt and --failed need the name of a Job that has items, not of a worker or another object.");
+    showWorkers(target);
+  }
+
+  /**
+   * Returns what a plain name refers to: a worker, or else a Job with items, or else an applied
+   * batch Job. A Job with items is returned as a WorkQueueJob, even if it was not applied.
+   */
+  private ObjectKey resolve(String name) {
+    ObjectKey withItems = new ObjectKey(Kind.WORK_QUEUE_JOB, name);
+    ObjectKey worker = new ObjectKey(Kind.WORKER, name);
+    if (!JobName.isValid(name)) {
+      return worker;
+    }
+    if (!hasControlPlane()) {
+      return withItems;
+    }
+    try (ControlPlane open = controlPlane()) {
+      if (open.workers().workers().stream().anyMatch(it -> it.name().equals(name))) {
+        return worker;
+      }
+      if (open.objects().get(withItems).isPresent() || isRun(new JobName(name))) {
+        return withItems;
+      }
+      ObjectKey batch = new ObjectKey(Kind.JOB, name);
+      return open.objects().get(batch).isPresent() ? batch : worker;
+    }
+  }
+
+  /** Returns true if {@code run} or {@code fill} has created a Job of this name. */
+  private boolean isRun(JobName job) {
+    return endpoints()
+        .map(servers -> RedisLedgers.peek(servers.ledger(), job.value(), "gleaner-logs").isPresent())
+        .orElseGet(() -> JobLocator.hasEmbeddedData(folder(job)));
+  }
+
+  private void showAttempts(JobName job) {
+    require(item == null || item >= 1, "--item must be at least 1.");
+    require(attempt == null || attempt >= 1, "--attempt must be at least 1.");
+    require(!prefixed, "--prefix is for the output of workers. Leave it out, or give wqj/NAME.");
+    new JobLogs(context, job, new LogQuery(item, attempt, failed), follow, tail).print(locator());
+  }
+
+  /** Shows the workers of an object, or those that match the selector if there is no object. */
+  private void showWorkers(@Nullable ObjectKey target) {
     try (ControlPlane open = controlPlane()) {
       Predicate<WorkerRecord> wanted = target == null ? selected(open) : wanted(open, target);
       for (boolean first = true; ; first = false) {
