@@ -44,6 +44,7 @@ class ExamplesE2E {
       gleaner delete job/pi: gleaner apply -f pi.yaml -f hello.yaml
       gleaner delete -f: gleaner apply -f pi.yaml
       gleaner get jobs: gleaner apply -f pi.yaml -f hello.yaml
+      gleaner logs train: seq 7 | gleaner run --job train -- echo
       gleaner logs wqj/thumbs: free; gleaner apply -f thumbs.yaml
       gleaner suspend thumbs: unapplied; gleaner fill --job thumbs -a names.txt
       gleaner suspend job/pi: gleaner delete job/pi; gleaner wait job/pi --for=delete; sed 's/print bpi(2000)/sleep 1200/' pi.yaml | gleaner apply -f -

@@ -40,8 +40,8 @@ import picocli.CommandLine.Parameters;
       "Each attempt keeps the first 1 MiB and the last 256 KiB of both. With the name of a worker, or with TYPE/NAME, print the output of the workers instead."
     },
     footer = {
-      "  gleaner logs thumbs --failed",
-      "  gleaner logs thumbs --item 7 -f",
+      "  gleaner logs train --failed",
+      "  gleaner logs train --item 7 -f",
       "  gleaner logs job/pi",
       "  gleaner logs -f pi-x7k2p",
       "  gleaner logs wqj/thumbs --item 7"

@@ -1,0 +1,166 @@
+package io.gleaner.coordinator.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.gleaner.coordinator.cli.context.CliContext;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(180)
+class LogsIT {
+  /** Item b fails at its first attempt. */
+  static final String FLAKY =
+      "echo out {} $GLEANER_ATTEMPT; echo err {} >&2; test {}$GLEANER_ATTEMPT != b1";
+
+  @TempDir Path home;
+  final String job = "logs-" + UUID.randomUUID().toString().substring(0, 8);
+
+  @AfterEach
+  void deleteJob() throws IOException {
+    release();
+    start("delete --force " + job).exit.join();
+  }
+
+  @Test
+  void everyAttemptHasALogUntilTheJobIsDeleted() throws IOException {
+    succeed("run -p 1 --job " + job, FLAKY, ":::", "a", "b");
+
+    assertThat(succeed("logs " + job).out().lines())
+        .contains(
+            "[item 1 \"a\"] out a 1",
+            "[item 1 \"a\"] err a",
+            "[item 2 \"b\"] out b 1",
+            "[item 2 \"b\" attempt 2] out b 2");
+    assertThat(succeed("logs --failed " + job).out())
+        .contains("out b 1", "err b", "exited with 1")
+        .doesNotContain("out a", "out b 2");
+    Command item = succeed("logs --item 2 " + job);
+    assertThat(item.out()).containsSubsequence("out b 1\n", "out b 2\n").doesNotContain("[item");
+    assertThat(item.err()).containsSubsequence("attempt 1 failed", "attempt 2 succeeded");
+    assertThat(succeed("logs --item 2 --attempt 2 " + job).out().lines())
+        .containsExactlyInAnyOrder("out b 2", "err b");
+    assertThat(succeed("logs --tail 1 " + job).out()).hasLineCount(1);
+
+    Command beyond = start("logs --item 3 " + job);
+    assertThat(beyond.exit.join()).isEqualTo(2);
+    assertThat(beyond.err()).contains("There is no item 3");
+
+    succeed("delete " + job);
+    assertThat(journals()).isEmpty();
+  }
+
+  @Test
+  void followingShowsARunningItemAndEndsWithIt() throws IOException {
+    Command run = start("run --job " + job, "echo early; " + gate() + "; echo late", ":::", "a");
+    await().atMost(Duration.ofSeconds(90)).until(() -> !journals().isEmpty());
+    assertThat(succeed("logs --item 1 " + job).err()).contains("attempt 1 is still running");
+
+    Command logs = start("logs -f --item 1 " + job);
+    logs.awaitOutput("early\n");
+    release();
+
+    assertThat(logs.exit.join()).as(logs.err()).isZero();
+    assertThat(logs.out()).isEqualTo("early\nlate\n");
+    assertThat(run.exit.join()).isZero();
+  }
+
+  @Test
+  void theStandardErrorOfAStreamHandlerBelongsToTheItemInHand() {
+    String program =
+        "n=0; while read -r line; do n=$((n + 1)); echo \"note $n\" >&2; echo '{}'; done";
+    succeed("run -p 1 --stream --job " + job, program, ":::", "a", "b");
+
+    assertThat(succeed("logs " + job).out().lines())
+        .containsExactly("[item 1 \"a\"] note 1", "[item 2 \"b\"] note 2");
+  }
+
+  /** Returns the variables that name the servers; none for the embedded ones. */
+  Map<String, String> servers() {
+    return Map.of();
+  }
+
+  /** Returns a shell command that waits for {@link #release}. */
+  String gate() {
+    return "until test -e '%s'; do sleep 0.05; done".formatted(home.resolve("released"));
+  }
+
+  void release() throws IOException {
+    Files.writeString(home.resolve("released"), "");
+  }
+
+  List<Path> journals() {
+    try (Stream<Path> files = Files.walk(home)) {
+      return files.filter(file -> file.toString().endsWith(".journal")).toList();
+    } catch (IOException | UncheckedIOException e) {
+      // A file of the running Job has disappeared during the walk.
+      return journals();
+    }
+  }
+
+  Command succeed(String options, String... more) {
+    Command command = start(options, more);
+    assertThat(command.exit.join()).as(command.err()).isZero();
+    return command;
+  }
+
+  /** Starts gleaner. The first of the further words, if there are any, is a shell command. */
+  Command start(String options, String... more) {
+    List<String> words = new ArrayList<>(List.of(options.split(" ", -1)));
+    if (options.startsWith("run ")) {
+      words.add("--shell");
+    }
+    words.addAll(List.of(more));
+    Map<String, String> env = new HashMap<>(servers());
+    env.put("XDG_STATE_HOME", home.toString());
+    env.put("PATH", String.valueOf(System.getenv("PATH")));
+    Command command = new Command();
+    CliContext context =
+        new CliContext(
+            env,
+            InputStream.nullInputStream(),
+            command.out,
+            new PrintStream(command.err, true, UTF_8));
+    command.exit.completeAsync(
+        () -> GleanerMain.run(words.toArray(String[]::new), context),
+        task -> new Thread(task).start());
+    return command;
+  }
+
+  static final class Command {
+    final CompletableFuture<Integer> exit = new CompletableFuture<>();
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+    String out() {
+      return out.toString(UTF_8);
+    }
+
+    String err() {
+      return err.toString(UTF_8);
+    }
+
+    void awaitOutput(String text) {
+      await().atMost(Duration.ofSeconds(90)).until(() -> out().contains(text) || exit.isDone());
+      assertThat(out()).as(err()).contains(text);
+    }
+  }
+}
