@@ -70,7 +70,7 @@ class LogsIT {
 
   @Test
   void followingShowsARunningItemAndEndsWithIt() throws IOException {
-    Command run = start("run --job " + job, "echo early; " + gate() + "; echo late", ":::", "a");
+    Command run = start("run --job " + job, "echo early; " + gate() + "; echo late {}", ":::", "a");
     await().atMost(Duration.ofSeconds(90)).until(() -> !journals().isEmpty());
     assertThat(succeed("logs --item 1 " + job).err()).contains("attempt 1 is still running");
 
@@ -79,15 +79,22 @@ class LogsIT {
     release();
 
     assertThat(logs.exit.join()).as(logs.err()).isZero();
-    assertThat(logs.out()).isEqualTo("early\nlate\n");
+    assertThat(logs.out()).isEqualTo("early\nlate a\n");
     assertThat(run.exit.join()).isZero();
   }
 
   @Test
   void theStandardErrorOfAStreamHandlerBelongsToTheItemInHand() {
     String program =
-        "n=0; while read -r line; do n=$((n + 1)); echo \"note $n\" >&2; echo '{}'; done";
-    succeed("run -p 1 --stream --job " + job, program, ":::", "a", "b");
+        """
+        n=0
+        while read -r line; do
+          echo "note $((n + 1))" >&2
+          printf '{"index":%s,"ok":true}\\n' $n
+          n=$((n + 1))
+        done
+        """;
+    succeed("run -p 1 --handler stream --job " + job, program, ":::", "a", "b");
 
     assertThat(succeed("logs " + job).out().lines())
         .containsExactly("[item 1 \"a\"] note 1", "[item 2 \"b\"] note 2");
