@@ -8,8 +8,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends a worker's log records to the Job's {@link LogFeed}, without waiting for each reply. Records
- * are dropped while the ledger is unreachable or does not keep up.
+ * Sends a worker's log records to the Job's {@link LogFeed}, without waiting for each reply.
+ * Records are dropped while the ledger is unreachable or does not keep up.
  */
 public final class FeedSink implements LogSink {
   /** The feed drops its oldest batches beyond this size. */

@@ -4,13 +4,11 @@ import static io.gleaner.log.LogStream.HEAD_BYTES;
 
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.item.Bytes;
 import io.gleaner.log.LogFeed.Batch;
 import io.gleaner.log.LogRecord.Ending;
 import io.gleaner.log.LogRecord.Piece;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -23,7 +23,8 @@ public record LogRecord(LoggedAttempt attempt, List<Piece> pieces, @Nullable End
     Piece slice(int from, int to) {
       return from == 0 && to == bytes.size()
           ? this
-          : new Piece(stream, offset + from, Bytes.wrap(Arrays.copyOfRange(bytes.array(), from, to)));
+          : new Piece(
+              stream, offset + from, Bytes.wrap(Arrays.copyOfRange(bytes.array(), from, to)));
     }
   }
 

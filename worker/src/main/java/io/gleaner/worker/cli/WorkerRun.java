@@ -1,11 +1,5 @@
 package io.gleaner.worker.cli;
 
-import io.gleaner.worker.handler.Stopwatch;
-import io.gleaner.worker.log.LogShipper;
-import io.gleaner.log.LogWriter;
-import io.gleaner.log.LogSink;
-import io.gleaner.log.LogFolder;
-import io.gleaner.log.FeedSink;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.ServerWait;
@@ -18,6 +12,10 @@ import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.log.FeedSink;
+import io.gleaner.log.LogFolder;
+import io.gleaner.log.LogSink;
+import io.gleaner.log.LogWriter;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.process.LogLevels;
 import io.gleaner.process.ThisHost;
@@ -27,10 +25,12 @@ import io.gleaner.queue.amqp.AmqpItemConsumer;
 import io.gleaner.queue.redis.RedisItemConsumer;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.output.ResultMemory;
 import io.gleaner.worker.handler.posix.HandlerGuard;
 import io.gleaner.worker.handler.posix.SystemLimits;
+import io.gleaner.worker.log.LogShipper;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.WorkerSettings;
 import java.io.PrintStream;
@@ -110,8 +110,7 @@ public record WorkerRun(
         RedisLedger ledger =
             wait.connect(
                 () ->
-                    RedisLedgers.connect(
-                        endpoints.ledger(), job.value(), "gleaner-worker-" + id));
+                    RedisLedgers.connect(endpoints.ledger(), job.value(), "gleaner-worker-" + id));
         LogShipper logs = LogShipper.start(id, logSink(ledger))) {
       opened.logTo(logs);
       connected.complete(ledger.streams());

@@ -9,7 +9,6 @@ import io.gleaner.log.LogRecord.Status;
 import io.gleaner.log.LogStream;
 import io.gleaner.log.LoggedAttempt;
 import io.gleaner.worker.handler.Assignment;
-import io.gleaner.worker.handler.AttemptLogs;
 import io.gleaner.worker.handler.Stopwatch;
 import java.util.ArrayList;
 import java.util.List;

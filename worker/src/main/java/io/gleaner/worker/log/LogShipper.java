@@ -1,6 +1,5 @@
 package io.gleaner.worker.log;
 
-import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.log.LogRecord;
 import io.gleaner.log.LogSink;
@@ -8,6 +7,7 @@ import io.gleaner.log.LogStream;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptLogs;
+import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.worker.handler.Stopwatch;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.gleaner.worker.runtime;
 
-import io.gleaner.worker.handler.AttemptLogs;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.Lanes;
+import io.gleaner.worker.handler.AttemptLogs;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.output.ResultMemory;
 import io.gleaner.worker.state.WorkerEffect;

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Shows the logs that a {@link LogQuery} selects, and follows them. Not thread-safe.
  *
  * <p>Whether an attempt has failed, and which of an item's attempts came first, is known only after
- * their output has been read. So one pass over the logs finds the attempts, and further passes print
- * them. That keeps all output out of memory.
+ * their output has been read. So one pass over the logs finds the attempts, and further passes
+ * print them. That keeps all output out of memory.
  */
 public final class LogView {
   private final LogFolder folder;

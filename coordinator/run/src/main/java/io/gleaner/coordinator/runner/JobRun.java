@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.runner;
 
-import io.gleaner.coordinator.logs.LogCollector;
+import io.gleaner.coordinator.collect.LogCollector;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;

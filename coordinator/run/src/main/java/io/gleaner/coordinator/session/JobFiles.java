@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.session;
 
-import io.gleaner.log.LogFolder;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
@@ -15,6 +14,7 @@ import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.log.LogFolder;
 import io.gleaner.process.RawArguments;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.session;
 
-import io.gleaner.log.StreamFeed;
-import io.gleaner.log.LogFeed;
 import io.gleaner.config.JobName;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
@@ -12,6 +10,8 @@ import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.log.LogFeed;
+import io.gleaner.log.StreamFeed;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;

@@ -1,9 +1,9 @@
 package io.gleaner.worker.handler.exec;
 
-import io.gleaner.worker.handler.AttemptLogs;
-import io.gleaner.worker.handler.Assignment;
-import io.gleaner.log.LogStream;
 import io.gleaner.item.WorkItem;
+import io.gleaner.log.LogStream;
+import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.AttemptLogs;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;

@@ -1,11 +1,10 @@
 package io.gleaner.worker.handler.exec;
 
-import io.gleaner.worker.handler.AttemptLogs;
-import io.gleaner.worker.handler.Assignment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
-import io.gleaner.item.WorkItem;
+import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.AttemptLogs;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +14,10 @@ import org.junit.jupiter.api.Test;
 class ItemStderrTest {
   private final List<String> lines = new ArrayList<>();
   private final ItemStderr stderr =
-      new ItemStderr((item, line) -> lines.add(line), new Assignment("job", 7, 1, 1, 1, Bytes.EMPTY, List::of), AttemptLogs.NONE);
+      new ItemStderr(
+          (item, line) -> lines.add(line),
+          new Assignment("job", 7, 1, 1, 1, Bytes.EMPTY, List::of),
+          AttemptLogs.NONE);
 
   @Test
   void aLineMayComeInPiecesAndTheLastNeedsNoEnd() {

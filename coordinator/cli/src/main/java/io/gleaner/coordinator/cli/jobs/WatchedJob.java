@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli.jobs;
 
-import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.picture.JobHistory;

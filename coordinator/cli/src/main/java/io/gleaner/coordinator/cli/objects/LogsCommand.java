@@ -1,18 +1,18 @@
 package io.gleaner.coordinator.cli.objects;
 
-import io.gleaner.ledger.redis.RedisLedgers;
-import io.gleaner.coordinator.logs.LogQuery;
-import io.gleaner.coordinator.client.JobLocator;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobLocator;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject.Owner;
 import io.gleaner.coordinator.control.WorkerRecord;
 import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.durable.LineReader;
+import io.gleaner.coordinator.logs.LogQuery;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.redis.RedisLedgers;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +64,8 @@ public final class LogsCommand extends CommonOptions implements Runnable {
   @Option(
       names = "--item",
       paramLabel = "N",
-      description = "Show only item N, counted from 1. In the output of workers, these are the lines that begin with [item N …].")
+      description =
+          "Show only item N, counted from 1. In the output of workers, these are the lines that begin with [item N …].")
   private @Nullable Long item;
 
   @Option(
@@ -79,7 +80,8 @@ public final class LogsCommand extends CommonOptions implements Runnable {
   @Option(
       names = "--tail",
       paramLabel = "N",
-      description = "Show only the last N lines of a Job, or of each worker. Default: -1, which is all.")
+      description =
+          "Show only the last N lines of a Job, or of each worker. Default: -1, which is all.")
   private long tail = -1;
 
   @Option(
@@ -108,13 +110,12 @@ public final class LogsCommand extends CommonOptions implements Runnable {
   @Override
   public void run() {
     require(
-        (word == null) == selector.isGiven(), "Give either a Job, a worker, TYPE/NAME or -l SELECTOR.");
+        (word == null) == selector.isGiven(),
+        "Give either a Job, a worker, TYPE/NAME or -l SELECTOR.");
     ObjectKey target =
         word == null
             ? null
-            : word.contains("/")
-                ? ObjectNames.keys(List.of(word)).get(0)
-                : resolve(word);
+            : word.contains("/") ? ObjectNames.keys(List.of(word)).get(0) : resolve(word);
     boolean ofAttempts = attempt != null || failed;
     if (target != null
         && target.kind() == Kind.WORK_QUEUE_JOB
@@ -156,7 +157,8 @@ public final class LogsCommand extends CommonOptions implements Runnable {
   /** Returns true if {@code run} or {@code fill} has created a Job of this name. */
   private boolean isRun(JobName job) {
     return endpoints()
-        .map(servers -> RedisLedgers.peek(servers.ledger(), job.value(), "gleaner-logs").isPresent())
+        .map(
+            servers -> RedisLedgers.peek(servers.ledger(), job.value(), "gleaner-logs").isPresent())
         .orElseGet(() -> JobLocator.hasEmbeddedData(folder(job)));
   }
 

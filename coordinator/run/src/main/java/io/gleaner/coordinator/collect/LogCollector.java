@@ -1,4 +1,4 @@
-package io.gleaner.coordinator.logs;
+package io.gleaner.coordinator.collect;
 
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
