@@ -38,9 +38,13 @@ public record LogFolder(AttemptFolder attempts) {
     return list(path()).stream().filter(file -> file.toString().endsWith(".journal")).toList();
   }
 
+  Path tails() {
+    return path().resolve("tails");
+  }
+
   Path tail(LoggedAttempt attempt, LogStream stream) {
     String name = attempt.index() + "-" + attempt.token() + "-" + stream;
-    return path().resolve("tails").resolve(name.toLowerCase(Locale.ROOT));
+    return tails().resolve(name.toLowerCase(Locale.ROOT));
   }
 
   /** Returns a number as a file name that sorts in numerical order. */

@@ -76,7 +76,7 @@ public final class LogWriter implements LogSink {
   /** Writes a piece to its segments, and returns true if it is the first of its tail. */
   private boolean appendToTail(LoggedAttempt attempt, Piece piece) throws IOException {
     Path tail = folder.tail(attempt, piece.stream());
-    create(tail.getParent());
+    create(folder.tails());
     boolean first = create(tail);
     int size = piece.bytes().size();
     int from = 0;

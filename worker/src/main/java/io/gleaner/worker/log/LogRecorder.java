@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +36,6 @@ final class LogRecorder {
   private final Runnable whenFilling;
   private final Map<Integer, Slot> slots = new ConcurrentHashMap<>();
   private final AtomicLong pendingBytes = new AtomicLong();
-  private final IntPredicate reserveForOutput = bytes -> reserve(bytes, MAX_PENDING_BYTES);
   private volatile boolean hasEndings;
 
   /**
@@ -83,6 +81,10 @@ final class LogRecorder {
     return slot != null ? slot : slots.computeIfAbsent(assignment.slot(), number -> new Slot());
   }
 
+  private boolean reserveForOutput(int bytes) {
+    return reserve(bytes, MAX_PENDING_BYTES);
+  }
+
   private boolean reserve(int bytes, long limit) {
     if (pendingBytes.get() >= limit) {
       return false;
@@ -111,7 +113,7 @@ final class LogRecorder {
       if (running != null
           && running.index() == assignment.index()
           && running.token() == assignment.token()) {
-        output().write(stream, bytes, count, reserveForOutput);
+        output().write(stream, bytes, count, LogRecorder.this::reserveForOutput);
       }
     }
 
@@ -130,7 +132,7 @@ final class LogRecorder {
       if (last.written(LogStream.STDERR) == 0 && !outcome.errorTail().isEmpty()) {
         // A Java handler has no standard error, but its exception has a stack trace.
         byte[] trace = Bytes.utf8(outcome.errorTail()).array();
-        last.write(LogStream.STDERR, trace, trace.length, reserveForOutput);
+        last.write(LogStream.STDERR, trace, trace.length, LogRecorder.this::reserveForOutput);
       }
       // Endings have a higher limit than output, because they say how much output is missing.
       int size = RECORD_OVERHEAD + attempt.item().size() + outcome.error().length();

@@ -155,9 +155,10 @@ public final class LogView {
 
     void poll(LogFeed feed) {
       reader.poll(feed);
-      for (LoggedAttempt attempt : List.copyOf(printing.keySet())) {
-        if (lost.contains(attempt)) {
-          printing.remove(attempt).leave(false);
+      for (AttemptText text : List.copyOf(printing.values())) {
+        if (lost.contains(text.attempt)) {
+          printing.remove(text.attempt);
+          text.leave(false);
         }
       }
     }
