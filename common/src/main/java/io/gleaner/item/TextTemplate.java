@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A text with placeholders that is only displayed and never run, such as the tag before each line
- * of an item's output.
+ * A text with placeholders that is never run, such as the tag before each line of an item's output
+ * or the value of a variable.
  */
 public final class TextTemplate {
   private final CommandWords command;
@@ -22,9 +22,17 @@ public final class TextTemplate {
    * @param replace the placeholder for the item, or null for the default {@code {}}
    */
   public TextTemplate(Bytes text, boolean columns, @Nullable String replace) {
+    this(text, columns, replace, Set.of());
+  }
+
+  /**
+   * Creates a template for items of which some are known to have these keys. Expanding it throws a
+   * configuration error for an item that lacks one that the text uses.
+   */
+  public TextTemplate(Bytes text, boolean columns, @Nullable String replace, Set<String> keys) {
     CommandStyle style = new CommandStyle(false, false, replace, null, ItemUse.ONCE);
     this.text = (columns ? text : CommandWords.withoutFirstColumn(text, style)).latin1();
-    this.command = CommandWords.of(List.of(), true, columns, style, Set.of());
+    this.command = CommandWords.of(List.of(), true, columns, style, keys);
   }
 
   /**

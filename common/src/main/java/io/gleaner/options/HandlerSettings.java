@@ -8,6 +8,7 @@ import io.gleaner.item.CommandWords;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ItemResources;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -204,14 +205,22 @@ public record HandlerSettings(
   }
 
   /**
-   * Checks the command and the output file name against the Job's first item, and returns any
-   * warnings.
+   * Checks the command, its variables and the output file name against the Job's first item, and
+   * returns any warnings.
    *
    * @throws io.gleaner.failure.GleanerException a configuration error, if they refer to a column
    *     that does not exist
    */
   public List<String> checkFirst(List<Bytes> command, Bytes item) {
-    List<String> warnings = words(command).check(item);
+    List<String> warnings = new ArrayList<>(words(command).check(item));
+    if (columns && !isStream()) {
+      setup
+          .values()
+          .forEach(
+              value ->
+                  warnings.addAll(
+                      CommandWords.of(List.of(value), true, true).withKeys(keys).check(item)));
+    }
     if (output != null) {
       output.check(item, keys);
     }
@@ -266,7 +275,10 @@ public record HandlerSettings(
     return with(concurrency, output, known, setup);
   }
 
-  /** Returns the column names that braces in a command, its folder and its files could mean. */
+  /**
+   * Returns the column names that braces in a command, its folder, its files and its variables
+   * could mean.
+   */
   public Set<String> columnNames(List<Bytes> command) {
     Stream<@Nullable String> paths =
         Stream.of(
@@ -274,7 +286,9 @@ public record HandlerSettings(
             output == null ? null : output.file(),
             output == null ? null : output.whenNewer());
     return CommandWords.namesIn(
-        Stream.concat(command.stream(), paths.filter(Objects::nonNull).map(Bytes::utf8)).toList());
+        Stream.of(command.stream(), paths.filter(Objects::nonNull).map(Bytes::utf8), setup.values())
+            .flatMap(some -> some)
+            .toList());
   }
 
   /**

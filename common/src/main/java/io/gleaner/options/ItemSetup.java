@@ -1,5 +1,6 @@
 package io.gleaner.options;
 
+import io.gleaner.item.Bytes;
 import io.gleaner.resources.GpuDevices;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.MemorySize;
@@ -90,6 +91,11 @@ public record ItemSetup(
       problems.accept(
           Setting.ENV, "cannot set %s, which Gleaner sets for each item.".formatted(name));
     }
+  }
+
+  /** Returns the values of the variables, with their placeholders. */
+  Stream<Bytes> values() {
+    return variables.stream().map(variable -> Bytes.utf8(variable.split("=", 2)[1]));
   }
 
   Stream<String> workerOptions() {

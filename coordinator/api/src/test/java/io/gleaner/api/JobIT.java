@@ -81,6 +81,30 @@ public class JobIT {
   }
 
   @Test
+  void workerProcessesDoNotHandOutTheSameGpu() {
+    // No item ends before both devices are in use. mkdir fails if the item's device already is.
+    String script =
+        "cd $0; mkdir held$CUDA_VISIBLE_DEVICES || exit; touch used$CUDA_VISIBLE_DEVICES;"
+            + " until [ -e used4 -a -e used7 ]; do sleep 0.05; done;"
+            + " echo $TAG $GLEANER_WORKER; rmdir held$CUDA_VISIBLE_DEVICES";
+    try (Job job =
+        script(script)
+            .items(List.of(1, 2, 3, 4, 5, 6))
+            .itemGpus(1)
+            .gpuDevices("4", "7")
+            .env("TAG", "n{}")
+            .concurrency(1)
+            .maxAttempts(1)
+            .start()) {
+      List<Result> results = job.resultsInOrder().toList();
+
+      assertThat(results).hasSize(6).allMatch(it -> it.output().startsWith("n" + it.item() + " "));
+      assertThat(results.stream().map(it -> it.output().split(" ", 2)[1]).distinct()).hasSize(2);
+      assertThat(results).allMatch(it -> it.cpuTime().isPresent());
+    }
+  }
+
+  @Test
   void aCancelledItemFailsAloneAndACancelledJobCanBeReopened()
       throws IOException, InterruptedException {
     JobBuilder builder =

@@ -97,8 +97,7 @@ public record WorkerRun(
       // Only a standalone worker waits for the broker: a launcher has just connected to it.
       AmqpConnections.await(endpoints, wait);
     }
-    IntUnaryOperator limit =
-        wanted -> handling.classpath() == null ? SystemLimits.fit(wanted, err::println) : wanted;
+    IntUnaryOperator limit = wanted -> slotsThatFit(wanted, err);
     int slots = limit.applyAsInt(handling.concurrency());
     CompletableFuture<ByteStreams> connected = new CompletableFuture<>();
     AttemptStreams streams = new AttemptStreams(attempts, connected::join);
@@ -135,6 +134,15 @@ public record WorkerRun(
         throw localProblem ? GleanerException.permanent(String.valueOf(e.getMessage()), e) : e;
       }
     }
+  }
+
+  private int slotsThatFit(int wanted, PrintStream err) {
+    int slots =
+        handling
+            .withConcurrency(wanted)
+            .fittedToThisMachine(System.getenv(), err::println)
+            .concurrency();
+    return handling.classpath() == null ? SystemLimits.fit(slots, err::println) : slots;
   }
 
   /** Returns the message to show the user for the error that ended a worker. */

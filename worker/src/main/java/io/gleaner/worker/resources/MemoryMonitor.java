@@ -30,7 +30,7 @@ final class MemoryMonitor implements AutoCloseable {
   private final ControlGroups groups;
   private final Set<WatchedCommand> running = ConcurrentHashMap.newKeySet();
 
-  /** The commands that SIGKILL ended in the last few seconds, and when. */
+  /** The commands that may have been killed for memory in the last few seconds, and when. */
   private final Map<WatchedCommand, Long> killed = new ConcurrentHashMap<>();
 
   private volatile @Nullable Thread thread;
@@ -58,9 +58,11 @@ final class MemoryMonitor implements AutoCloseable {
 
   private synchronized void start() {
     if (thread == null) {
-      Thread sampler = DaemonThreads.named("memory-monitor").newThread(this::run);
-      thread = sampler;
-      sampler.start();
+      try {
+        thread = DaemonThreads.start("memory-monitor", this::run);
+      } catch (OutOfMemoryError noThread) {
+        // The limit on processes has been reached. The next command tries again.
+      }
     }
   }
 

@@ -32,7 +32,7 @@ final class UnsupportedOptions {
           new Group("--nice", "Start Gleaner with nice: commands inherit its priority."),
           new Group(
               "--load --noswap --memfree --memsuspend --limit",
-              "Limit the load with -j or --rate."),
+              "Limit the load with -j, --item-cpus, --item-memory or --rate."),
           new Group(
               "--compress-program --decompress-program",
               "Leave it out: output is kept in the Job's state folder, under XDG_STATE_HOME."),

@@ -93,6 +93,20 @@ class ResourcesIT {
         .contains("1 × out of memory: it used more than 20M", "Raise --item-memory");
   }
 
+  @Test
+  void variablesUseColumnsLikeTheCommand() throws IOException {
+    String rows =
+        "--jsonl --columns -a "
+            + Files.writeString(home.resolve("rows"), "{\"n\":1,\"seed\":5}\n{\"n\":2}\n");
+
+    assertThat(run(rows + " --env SEED={sed}", "echo {n}", List.of())).isEqualTo(2);
+    assertThat(err.toString(UTF_8)).contains("There is no column {sed}");
+
+    assertThat(run(rows + " --env SEED={seed}", "echo {n} $SEED", List.of())).isEqualTo(3);
+    assertThat(out.toString(UTF_8)).isEqualTo("1 5\n");
+    assertThat(err.toString(UTF_8)).contains("the item has no key for {seed}");
+  }
+
   /**
    * Runs 40 items without -p, and returns the most that were on each device at once. No item ends
    * before {@code expectedAtOnce} have started.
@@ -132,8 +146,11 @@ class ResourcesIT {
 
   private int run(String options, String command, List<String> items) {
     List<String> words = new ArrayList<>(List.of(("run --shell " + options).split(" ", -1)));
-    words.addAll(List.of(command, ":::"));
-    words.addAll(items);
+    words.add(command);
+    if (!items.isEmpty()) {
+      words.add(":::");
+      words.addAll(items);
+    }
     Map<String, String> env = new HashMap<>(servers());
     env.put("XDG_STATE_HOME", home.toString());
     env.put("PATH", String.valueOf(System.getenv("PATH")));

@@ -64,7 +64,11 @@ final class IdlePrograms implements AutoCloseable {
 
   private synchronized void startChecker() {
     if (checker == null) {
-      checker = DaemonThreads.start("idle-programs", this::check);
+      try {
+        checker = DaemonThreads.start("idle-programs", this::check);
+      } catch (OutOfMemoryError noThread) {
+        // The limit on processes has been reached. The next attempt tries again.
+      }
     }
   }
 

@@ -76,7 +76,8 @@ public final class ItemVariables {
       // The program outlives its first item, so only its slot can be filled in.
       return item -> Bytes.utf8(text.replace("{%}", Integer.toString(item.slot())));
     }
-    return new TextTemplate(Bytes.utf8(text), settings.columns(), settings.style().replace())
+    return new TextTemplate(
+            Bytes.utf8(text), settings.columns(), settings.style().replace(), settings.keys())
         ::expand;
   }
 
