@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,8 @@ public final class BulkFile implements Closeable {
   private final FileChannel channel;
   private final @Nullable BooleanSupplier stopped;
   private long uncheckedBytes = BYTES_BETWEEN_CHECKS;
+  private int tries;
+  private long waitedNanos;
 
   /**
    * Opens a file, and creates it if necessary.
@@ -70,8 +73,18 @@ public final class BulkFile implements Closeable {
       ByteBuffer part =
           ByteBuffer.wrap(bytes, from + done, Math.min(MAX_WRITE_BYTES, count - done));
       long at = position + done;
+      long began = System.nanoTime();
+      tries = 0;
       done += insist(() -> write(part, at));
+      waitedNanos += tries > 1 ? System.nanoTime() - began : 0;
     }
+  }
+
+  /** Returns how long writes have waited for space since the previous call. */
+  public Duration takeTimeWaited() {
+    Duration waited = Duration.ofNanos(waitedNanos);
+    waitedNanos = 0;
+    return waited;
   }
 
   private <T> T insist(DiskSpace.Write<T> write) throws IOException {
@@ -81,6 +94,7 @@ public final class BulkFile implements Closeable {
   }
 
   private int write(ByteBuffer part, long position) throws IOException {
+    tries++;
     if (uncheckedBytes >= BYTES_BETWEEN_CHECKS) {
       requireReserve();
       uncheckedBytes = 0;

@@ -8,8 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +115,18 @@ class AppliedWorkQueueJobE2E {
       assertThat(here.gleaner("dead-letters", job)).isEmpty();
       here.gleaner("delete", "wqj/" + job);
       here.awaitSaid(list -> !list.contains(job), "get", "wqj");
+    }
+  }
+
+  @Test
+  void aLargeResultIsKeptAndPrinted() {
+    try (Coordination here = new Coordination(folder, Map.of())) {
+      here.start();
+      apply(here, "large", "test $1 != 7 || seq 400000", "");
+      here.gleaner("wait", "wqj/large", "--for=condition=complete", "--timeout=4m");
+
+      assertThat(here.gleaner("results", "large").lines().mapToLong(Long::parseLong).toArray())
+          .isEqualTo(LongStream.rangeClosed(1, 400_000).toArray());
     }
   }
 

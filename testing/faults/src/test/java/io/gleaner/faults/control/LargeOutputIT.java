@@ -103,9 +103,13 @@ class LargeOutputIT extends ShellLines {
         Coordination here = new Coordination(folder, Map.of())) {
       write("size", "40000000");
       Files.write(disk.folder().resolve("others"), new byte[40 << 20]);
-      Process run = shell("gleaner run --max-attempts 1 -- sh print ::: a 2>err | cksum >sum");
+      Process run =
+          shell(
+              "gleaner run --max-attempts 1 --item-timeout 6s -- sh print ::: a 2>err | cksum >sum");
 
       here.awaitLine("err", "disk full: there is no room for " + state);
+      // The pause outlasts the item's time limit.
+      await(run, 6_500);
       disk.free();
 
       assertThat(exit(run)).isZero();

@@ -264,6 +264,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
           program.pipes.close(PipedProgram.STDIN);
         }
         program.read(this::take, errors);
+        alarm.postpone(output.takeTimeWaited());
         if (program.ended()) {
           return;
         }

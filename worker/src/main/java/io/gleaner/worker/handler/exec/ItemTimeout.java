@@ -35,6 +35,11 @@ final class ItemTimeout {
     return (int) Math.min((left + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI, Integer.MAX_VALUE);
   }
 
+  /** Gives the process more time, because Gleaner itself has held it up. */
+  void postpone(Duration time) {
+    dueAfterNanos += time.toNanos();
+  }
+
   /** Returns the signal that is due now, or 0 if none is. Each signal is returned only once. */
   int dueSignal() {
     if (next == 0 || System.nanoTime() - startedAt < dueAfterNanos) {

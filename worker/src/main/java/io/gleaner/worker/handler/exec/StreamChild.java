@@ -185,6 +185,7 @@ final class StreamChild {
           longLine = outputs.scratch(assignment, maxLineLength, attempt::stopRequested);
         }
         lines.moveTo(longLine);
+        alarm.postpone(longLine.takeTimeWaited());
       }
       if (!pipeClosed && hasClosedPipe()) {
         pipeClosed = true;

@@ -8,9 +8,6 @@ import io.gleaner.ledger.ResourceUsage;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
-import io.gleaner.worker.handler.exec.StreamLines.Answer;
-import io.gleaner.worker.handler.output.OutputBuffer;
-import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.handler.posix.Pipes;
 import io.gleaner.worker.handler.posix.ProcessGuard;
@@ -18,7 +15,6 @@ import io.gleaner.worker.handler.posix.SpawnException;
 import io.gleaner.worker.handler.posix.Spawner;
 import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.resources.Allocation.MemoryFailure;
-import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -140,37 +136,18 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     }
     ItemStderr errors = new ItemStderr(stderr, assignment, logs());
     ItemTimeout alarm = new ItemTimeout(settings.timeout(), settings.grace());
-    byte[] line = null;
-    Answer answer = Answer.broken("is missing");
+    StreamReply reply = new StreamReply(settings.outputs(), assignment, run);
     ExitStatus status = null;
-    OutputBuffer result = null;
-    IOException notStored = null;
-    boolean tooLong = false;
     try {
       run.attach(child.program.process);
-      line = child.ask(assignment, run, errors, alarm);
-      tooLong = line == null && child.lineTooLong();
-      try (OutputBuffer longLine = child.takeLongLine()) {
-        if (longLine != null && line != null) {
-          longLine.write(line, 0, line.length);
-          tooLong = longLine.isTooLarge();
-          result = settings.outputs().buffer(assignment, run::stopRequested);
-          answer = StreamLines.answer(longLine, result, assignment);
-        } else if (longLine != null) {
-          longLine.requireWritten();
-        } else if (line != null) {
-          answer = StreamLines.answer(line, assignment);
-        }
-      }
-      if (line != null) {
-        child.wantsAhead = answer.ahead();
+      reply.await(child, errors, alarm);
+      if (reply.hasLine()) {
+        child.wantsAhead = reply.wantsAhead();
         everReplied = true;
       }
-    } catch (IOException e) {
-      notStored = e;
     } finally {
       run.detach();
-      if (answer.isBroken() || run.stopRequested()) {
+      if (reply.isBroken() || run.stopRequested()) {
         status = child.end();
       } else if (assignment.outOfMemory() > 0) {
         // Only this item was to get more memory.
@@ -180,19 +157,12 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       }
       errors.end();
     }
-    try (OutputBuffer longResult = result) {
-      if (notStored != null) {
-        return settings.outputs().notStored(notStored, errors.tail(), watch);
-      }
-      if (tooLong) {
-        return settings.outputs().tooLarge(1, errors.tail(), watch);
-      }
-      if (line != null || status == null) {
-        AttemptOutcome outcome =
-            delivered(answered(answer, errors.tail(), watch), longResult, run, assignment, watch);
-        return child.allocation.limitsMemory() ? outcome.using(peakOf(child)) : outcome;
-      }
+    AttemptOutcome outcome = reply.outcome(errors.tail(), watch);
+    if (outcome != null) {
+      return child.allocation.limitsMemory() ? outcome.using(peakOf(child)) : outcome;
     }
+    // Without a reply, the program was ended above.
+    Objects.requireNonNull(status);
     if (child.program.process.killedBeforeExec(status)) {
       return run(run, assignment, watch, start);
     }
@@ -289,29 +259,5 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
 
   private String name() {
     return words.get(0).text();
-  }
-
-  private static AttemptOutcome answered(Answer answer, String tail, Stopwatch watch) {
-    if (answer.exitCode() != 0) {
-      return watch.failed(Kind.FAILED, answer.exitCode(), answer.error(), tail);
-    }
-    return watch.outcome(Kind.DONE, 0, answer.result(), "", tail).finding(answer.more());
-  }
-
-  /** Delivers an answer's result, which is in {@code longResult} if the reply was long. */
-  private AttemptOutcome delivered(
-      AttemptOutcome outcome,
-      @Nullable OutputBuffer longResult,
-      ProcessAttempt run,
-      Assignment assignment,
-      Stopwatch watch) {
-    Outputs outputs = settings.outputs();
-    if (outcome.kind() != Kind.DONE
-        || (longResult == null && outputs.isTrivial(outcome.output()))) {
-      return outcome;
-    }
-    return longResult == null
-        ? outputs.deliver(outcome, assignment, watch, run::stopRequested)
-        : outputs.deliver(outcome, longResult, assignment, watch);
   }
 }

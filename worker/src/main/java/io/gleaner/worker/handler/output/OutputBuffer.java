@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +26,13 @@ public final class OutputBuffer extends OutputStream {
    */
   private static final int MAX_READ_BYTES = 64 << 10;
 
-  final long index;
-  final long token;
+  private final long index;
+  private final long token;
   final BooleanSupplier stopped;
   private final Outputs outputs;
   private final String part;
   private final long limit;
+  private final int memoryLimit;
   private byte[] memory = EMPTY;
   private long budgeted;
   private @Nullable BulkFile file;
@@ -40,12 +42,19 @@ public final class OutputBuffer extends OutputStream {
   private boolean kept;
 
   OutputBuffer(
-      Outputs outputs, long index, long token, String part, long limit, BooleanSupplier stopped) {
+      Outputs outputs,
+      long index,
+      long token,
+      String part,
+      long limit,
+      int memoryLimit,
+      BooleanSupplier stopped) {
     this.outputs = outputs;
     this.index = index;
     this.token = token;
     this.part = part;
     this.limit = limit;
+    this.memoryLimit = memoryLimit;
     this.stopped = stopped;
   }
 
@@ -77,10 +86,10 @@ public final class OutputBuffer extends OutputStream {
     if (wanted <= memory.length) {
       return true;
     }
-    if (wanted > outputs.inlineBytes) {
+    if (wanted > memoryLimit) {
       return false;
     }
-    int length = (int) Math.min(outputs.inlineBytes, Math.max(wanted, 2L * memory.length));
+    int length = (int) Math.min(memoryLimit, Math.max(wanted, 2L * memory.length));
     if (length > ResultMemory.FREE_BYTES) {
       if (!outputs.memory.tryBuffer(length - budgeted)) {
         return false;
@@ -103,6 +112,11 @@ public final class OutputBuffer extends OutputStream {
 
   String name() {
     return Outputs.streamName(index, token, part);
+  }
+
+  /** Returns how long writes have waited for disk space since the previous call. */
+  public Duration takeTimeWaited() {
+    return file == null ? Duration.ZERO : file.takeTimeWaited();
   }
 
   /** Returns the number of bytes that were kept. */

@@ -38,8 +38,8 @@ public final class Outputs {
   private static final Duration NOTICE_DELAY = Duration.ofSeconds(3);
   private static final long NOTICE_INTERVAL_NANOS = Duration.ofMinutes(5).toNanos();
 
-  final int inlineBytes;
   final ResultMemory memory;
+  private final int inlineBytes;
   private final long maxResult;
   private final AttemptStreams streams;
   private final Consumer<String> notices;
@@ -84,12 +84,16 @@ public final class Outputs {
 
   /** Returns an empty buffer for an attempt's result, which the caller must close. */
   public OutputBuffer buffer(Assignment attempt, BooleanSupplier stopped) {
-    return new OutputBuffer(this, attempt.index(), attempt.token(), "stdout", maxResult, stopped);
+    return new OutputBuffer(
+        this, attempt.index(), attempt.token(), "stdout", maxResult, inlineBytes, stopped);
   }
 
   /** Returns an empty buffer for up to {@code limit} bytes from which a result is made later. */
   public OutputBuffer scratch(Assignment attempt, long limit, BooleanSupplier stopped) {
-    return new OutputBuffer(this, attempt.index(), attempt.token(), "scratch", limit, stopped);
+    // An encoded result is longer than the result, and a small one should not need a disk.
+    int inMemory = 2 * inlineBytes;
+    return new OutputBuffer(
+        this, attempt.index(), attempt.token(), "scratch", limit, inMemory, stopped);
   }
 
   /**

@@ -75,11 +75,11 @@ class LongRepliesTest {
 
   @Test
   void aLimitEndsALineThatNeverEnds() throws Exception {
-    try (Streams streams = Streams.shell(settings(100_000), "tr '\\0' x </dev/zero")) {
+    try (Streams streams = Streams.shell(settings(200_000), "tr '\\0' x </dev/zero")) {
       AttemptOutcome outcome = streams.run(0);
 
       assertThat(outcome.kind()).isEqualTo(Kind.FAILED_FOR_GOOD);
-      assertThat(outcome.error()).contains("100,000 bytes", "--max-result");
+      assertThat(outcome.error()).contains("200,000 bytes", "--max-result");
     }
     assertThat(folder.resolve("output")).isEmptyDirectory();
   }

@@ -1,0 +1,99 @@
+package io.gleaner.worker.handler.exec;
+
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.Stopwatch;
+import io.gleaner.worker.handler.exec.StreamLines.Answer;
+import io.gleaner.worker.handler.output.OutputBuffer;
+import io.gleaner.worker.handler.output.Outputs;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a stream handler's program has replied to one item. The result of a long reply is kept
+ * outside the heap until {@link #outcome} delivers it. Not thread-safe.
+ */
+final class StreamReply {
+  private static final Answer MISSING = Answer.broken("is missing");
+
+  private final Outputs outputs;
+  private final Assignment assignment;
+  private final ProcessAttempt attempt;
+  private Answer answer = MISSING;
+  private boolean hasLine;
+  private boolean tooLong;
+  private @Nullable OutputBuffer longResult;
+  private @Nullable IOException failure;
+
+  StreamReply(Outputs outputs, Assignment assignment, ProcessAttempt attempt) {
+    this.outputs = outputs;
+    this.assignment = assignment;
+    this.attempt = attempt;
+  }
+
+  /** Asks the program for the item, and parses its reply if one comes. */
+  void await(StreamChild child, ItemStderr errors, ItemTimeout alarm) {
+    byte[] line = child.ask(assignment, attempt, errors, alarm);
+    hasLine = line != null;
+    tooLong = line == null && child.lineTooLong();
+    try (OutputBuffer beginning = child.takeLongLine()) {
+      if (beginning == null) {
+        answer = line == null ? MISSING : StreamLines.answer(line, assignment);
+      } else if (line == null) {
+        beginning.requireWritten();
+      } else {
+        beginning.write(line, 0, line.length);
+        tooLong = beginning.isTooLarge();
+        longResult = outputs.buffer(assignment, attempt::stopRequested);
+        answer = StreamLines.answer(beginning, longResult, assignment);
+      }
+    } catch (IOException e) {
+      failure = e;
+    }
+  }
+
+  /** Returns whether the program has written a whole line, valid or not. */
+  boolean hasLine() {
+    return hasLine;
+  }
+
+  /** Returns whether the reply is missing or invalid, so that the program must be replaced. */
+  boolean isBroken() {
+    return answer.isBroken();
+  }
+
+  /** Returns whether the program has asked for pipelining. */
+  boolean wantsAhead() {
+    return answer.ahead();
+  }
+
+  /**
+   * Returns the attempt's outcome, or null if the program has ended or timed out without a reply.
+   * Call it once: it may wait until a large result is stored, and then frees the result.
+   */
+  @Nullable AttemptOutcome outcome(String errorTail, Stopwatch watch) {
+    try (OutputBuffer result = longResult) {
+      if (failure != null) {
+        return outputs.notStored(failure, errorTail, watch);
+      }
+      if (tooLong) {
+        return outputs.tooLarge(1, errorTail, watch);
+      }
+      if (!hasLine) {
+        return null;
+      }
+      if (answer.exitCode() != 0) {
+        return watch.failed(Kind.FAILED, answer.exitCode(), answer.error(), errorTail);
+      }
+      AttemptOutcome done =
+          watch.outcome(Kind.DONE, 0, answer.result(), "", errorTail).finding(answer.more());
+      if (result != null) {
+        return outputs.deliver(done, result, assignment, watch);
+      }
+      return outputs.isTrivial(done.output())
+          ? done
+          : outputs.deliver(done, assignment, watch, attempt::stopRequested);
+    }
+  }
+}
