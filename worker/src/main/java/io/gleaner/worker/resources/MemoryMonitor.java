@@ -24,7 +24,7 @@ final class MemoryMonitor implements AutoCloseable {
   /** How long after the kernel has killed a process its command may end, and be called its victim. */
   private static final long RECENT_NANOS = 5 * SECOND;
 
-  /** The thread rests this many times as long as it has worked, but at most a second. */
+  /** The thread rests this many times as long as it has worked, but no longer than {@link #longestRest}. */
   private static final int REST_FACTOR = 15;
 
   private final ControlGroups groups;
@@ -36,6 +36,7 @@ final class MemoryMonitor implements AutoCloseable {
   private volatile @Nullable Thread thread;
   private volatile boolean idle;
   private volatile boolean closed;
+  private volatile long longestRest = SECOND;
   private long kernelKills;
   private @Nullable Long kernelKillSeenAt;
 
@@ -47,6 +48,9 @@ final class MemoryMonitor implements AutoCloseable {
   /** Starts to watch a command, whose limit is 0 if it has none. */
   WatchedCommand watch(Child process, long limit) {
     WatchedCommand command = new WatchedCommand(process, limit);
+    if (limit > 0) {
+      longestRest = SECOND / 5;
+    }
     running.add(command);
     if (thread == null) {
       start();
@@ -118,7 +122,7 @@ final class MemoryMonitor implements AutoCloseable {
         killed.values().removeIf(at -> now - at > RECENT_NANOS);
       }
       sample(now);
-      long rest = Math.min(SECOND, REST_FACTOR * (System.nanoTime() - now));
+      long rest = Math.min(longestRest, REST_FACTOR * (System.nanoTime() - now));
       LockSupport.parkNanos(Math.max(WatchedCommand.MIN_INTERVAL_NANOS, rest));
       idle = true;
       if (running.isEmpty()) {
