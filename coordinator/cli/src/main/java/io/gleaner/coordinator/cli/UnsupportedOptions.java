@@ -10,9 +10,8 @@ final class UnsupportedOptions {
   private static final List<Group> GROUPS =
       List.of(
           new Group(
-              "-u --ungroup --line-buffer --line-buffered --linebuffer --linebuffered --lb"
-                  + " --latest-line --latestline --ll",
-              "Leave it out: an item's output is printed when the item ends."),
+              "--latest-line --latestline --ll",
+              "On a terminal, run shows each running item's last line. --line-buffer prints all lines."),
           new Group(
               "-S --sshlogin --sshloginfile --slf --ssh --ssh-delay --sshdelay -M --controlmaster"
                   + " --onall --nonall --filter-hosts --transfer --transferfile --transfer-file --tf"
@@ -40,7 +39,7 @@ final class UnsupportedOptions {
           new Group("--term-seq --termseq", "--grace sets the time between SIGTERM and SIGKILL."),
           new Group(
               "--files --output-as-files --outputasfiles --result --res",
-              "Use --output for a file per item, or --results for a table."),
+              "Use --output for a file per item, or --results for a table or a folder per item."),
           new Group("--ctag --ctagstring --ctag-string", "Use --tag or --tagstring."),
           new Group("--shuf", "Shuffle the input with shuf."),
           new Group("--filter -E -e --eof", "Filter the input before Gleaner reads it."),

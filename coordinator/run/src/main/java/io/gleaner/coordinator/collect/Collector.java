@@ -65,6 +65,7 @@ public final class Collector {
   public Collector(JobSession session, Results results, Consumer<RuntimeException> failed) {
     this.session = session;
     this.results = results;
+    results.readLogsFrom(session.logFeed());
     this.failed = failed;
     this.files = new OutputFileMover(session);
     this.receiver = new StreamReceiver(session.calls(), results.attempts());
@@ -81,6 +82,7 @@ public final class Collector {
       collector.receiver.receiveBriefly();
       collector.catchUp();
     } else {
+      results.readLogsFrom(session.logFeed());
       results.refresh();
     }
     results.print(false);

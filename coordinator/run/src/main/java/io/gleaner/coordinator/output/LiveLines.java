@@ -76,7 +76,7 @@ public final class LiveLines {
       Predicate<String> relaysErrors) {}
 
   /** Creates a printer of the attempts that print something from now on. */
-  public LiveLines(LogFolder folder, Display display, InstantSource clock) {
+  LiveLines(LogFolder folder, Display display, InstantSource clock) {
     this.display = display;
     this.clock = clock;
     this.createdAt = clock.millis();
@@ -111,6 +111,7 @@ public final class LiveLines {
     display.out().flush();
     return attempts.stream()
         .filter(it -> it.id.number() == result.attempt() && it.id.worker().equals(result.worker()))
+        .filter(it -> !(it.failed && result.done()))
         .max(Comparator.comparingLong(it -> it.id.token()))
         .map(it -> Math.min(it.printed, result.outputSize()))
         .orElse(0L);
@@ -120,7 +121,9 @@ public final class LiveLines {
     Attempt attempt = new Attempt(id);
     if (attempt.followed) {
       running.add(attempt);
-      candidates.computeIfAbsent(id.index(), index -> new ArrayList<>(1)).add(attempt);
+      List<Attempt> ofItem = candidates.computeIfAbsent(id.index(), index -> new ArrayList<>(1));
+      ofItem.removeIf(other -> other.failed && other.id.token() < id.token());
+      ofItem.add(attempt);
     }
     return attempt;
   }
@@ -133,6 +136,7 @@ public final class LiveLines {
     private ByteArrayOutputStream waiting = new ByteArrayOutputStream(0);
     private long printed;
     private boolean followed;
+    private boolean failed;
 
     /** False for an attempt from before this run until it prints again, which a lost one never does. */
     private boolean current;
@@ -181,7 +185,8 @@ public final class LiveLines {
     @Override
     public void ended(Ending ending) {
       errors.finish();
-      if (ending.status() != Status.SUCCEEDED && isVisible() && waiting.size() > 0) {
+      failed = ending.status() != Status.SUCCEEDED;
+      if (failed && isVisible() && waiting.size() > 0) {
         // No result may follow that would complete this line.
         write(take(waiting.size()));
         write(Bytes.utf8("\n"), Bytes.EMPTY);

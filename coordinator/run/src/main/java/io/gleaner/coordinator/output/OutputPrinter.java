@@ -65,8 +65,11 @@ public final class OutputPrinter implements AutoCloseable {
     }
   }
 
-  /** Prints an output that is kept in a file, piece by piece and without anything in between. */
-  void printLarge(ItemResult result, Decoration decoration, Shown now) {
+  /**
+   * Prints an output that is kept in a file, from the offset {@code from} on, piece by piece and
+   * without anything in between.
+   */
+  void printLarge(ItemResult result, long from, Decoration decoration, Shown now) {
     flush();
     Decoration all = tag ? new Decoration(decoration.heading(), name(result.item())) : decoration;
     show(
@@ -74,6 +77,7 @@ public final class OutputPrinter implements AutoCloseable {
           Pieces pieces = new Pieces();
           OutputStream decorated = all.begin(pieces);
           try (InputStream in = ResultOutput.open(result)) {
+            in.skipNBytes(from);
             byte[] bytes = new byte[BUFFER_BYTES];
             for (int count; (count = read(in, bytes, result)) > 0; ) {
               decorated.write(bytes, 0, count);

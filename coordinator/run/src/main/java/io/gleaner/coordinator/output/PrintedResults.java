@@ -1,5 +1,9 @@
 package io.gleaner.coordinator.output;
 
+import io.gleaner.item.Bytes;
+import java.util.Arrays;
+import io.gleaner.log.LogFeed;
+import org.jspecify.annotations.Nullable;
 import io.gleaner.coordinator.output.OutputPlace.Shown;
 import io.gleaner.coordinator.store.ItemOffsets;
 import io.gleaner.coordinator.store.ResultLog;
@@ -22,6 +26,7 @@ final class PrintedResults implements AutoCloseable {
   private final ItemOffsets held = new ItemOffsets();
   private final ReentrantLock printing = new ReentrantLock();
   private Function<ItemResult, Decoration> decoration = outcome -> Decoration.NONE;
+  private @Nullable LiveLines live;
   private Shown shown;
   private long at;
   private boolean closed;
@@ -46,14 +51,22 @@ final class PrintedResults implements AutoCloseable {
     decoration = other;
   }
 
+  /** Makes the lines of running attempts appear before their results. */
+  void printLive(LiveLines lines) {
+    live = lines;
+  }
+
   /**
    * Prints new results. If the Job is {@code over}, it also prints those that wait for items which
    * never ended.
    */
-  void update(boolean over) {
+  void update(boolean over, LogFeed feed) {
     printing.lock();
     try {
       if (!closed) {
+        if (live != null) {
+          live.update(feed, index -> !keepOrder || index + log.earlier().count() == shown.next());
+        }
         at = log.read(at, keepOrder ? this::inOrder : this::asItEnded);
         if (over) {
           releaseBelow(Long.MAX_VALUE);
@@ -119,11 +132,19 @@ final class PrintedResults implements AutoCloseable {
   }
 
   private void print(ItemResult outcome) {
-    if (outcome.large().isThere()) {
-      printer.printLarge(outcome, decoration.apply(outcome), shown);
+    long skip = live == null ? 0 : live.finish(outcome.index() - log.earlier().count(), outcome);
+    if (outcome.large().isThere() && skip < outcome.outputSize()) {
+      printer.printLarge(outcome, skip, decoration.apply(outcome), shown);
     } else {
-      printer.print(outcome.item(), decoration.apply(outcome).apply(outcome.output()), shown);
+      printer.print(outcome.item(), decoration.apply(outcome).apply(rest(outcome, skip)), shown);
     }
+  }
+
+  private static Bytes rest(ItemResult outcome, long skip) {
+    byte[] output = outcome.output().array();
+    return skip == 0
+        ? outcome.output()
+        : Bytes.wrap(Arrays.copyOfRange(output, (int) Math.min(skip, output.length), output.length));
   }
 
   @Override

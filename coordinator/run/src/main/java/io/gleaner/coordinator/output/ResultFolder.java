@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * <p>A marker in the folder names the Job that owns it, and says how many results it has. The files
  * are not synced, because the result log in the state folder can restore them.
  */
-public final class ResultFolder implements ResultSink {
+final class ResultFolder implements ResultSink {
   private static final String MARKER = ".gleaner";
   private static final List<String> FILES = List.of("exitcode", "item", "stdout", "stderr");
 
@@ -50,7 +50,7 @@ public final class ResultFolder implements ResultSink {
    * Throws a configuration error unless the Job may write to the folder. It may replace the items
    * of an earlier Job with its own name or without a name, but nothing else.
    */
-  public static void check(Path folder, JobName job) {
+  private static void check(Path folder, JobName job) {
     GleanerException.refuseIf(
         Files.exists(folder) && !Files.isDirectory(folder),
         "--results %s/ names a folder, but that is a file.".formatted(folder));

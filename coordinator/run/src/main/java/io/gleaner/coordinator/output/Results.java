@@ -1,5 +1,9 @@
 package io.gleaner.coordinator.output;
 
+import java.time.InstantSource;
+import io.gleaner.config.JobName;
+import io.gleaner.log.LogFolder;
+import io.gleaner.log.LogFeed;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.disk.AttemptFolder;
@@ -30,6 +34,7 @@ public final class Results implements AutoCloseable {
   private boolean current;
   private Consumer<ItemResult> listener = outcome -> {};
   private long recalled;
+  private volatile LogFeed feed = LogFeed.NONE;
 
   /** Wraps a log, beside which large outputs wait until they are committed. */
   public Results(ResultLog log) {
@@ -80,6 +85,31 @@ public final class Results implements AutoCloseable {
     ContinuedJobLog list = new ContinuedJobLog(file, command, parallelExitValues, skipped);
     copies.add(new Copy(list, 0));
     list.readExistingLines();
+  }
+
+  /**
+   * Keeps a folder per item up to date. Throws a configuration error if {@code folder} holds the
+   * results of another Job.
+   *
+   * @param note a file in the Job's state folder, in which the folder's ownership is kept
+   * @param again whether to write the results that the folder already has again
+   */
+  public void copyToFolder(Path folder, JobName job, Path note, boolean again) {
+    LoggedErrors errors =
+        new LoggedErrors(folder.resolve(".gleaner-stderr"), log, new LogFolder(attempts), () -> feed);
+    copies.add(new Copy(ResultFolder.open(folder, job, note, errors, again), 0));
+  }
+
+  /** Prints the lines of running attempts as they come. Call it after {@link #printTo}. */
+  public void printLive(LiveLines.Display display) {
+    if (printed != null) {
+      printed.printLive(new LiveLines(new LogFolder(attempts), display, InstantSource.system()));
+    }
+  }
+
+  /** Sets where the logs of workers on other machines are found. */
+  public void readLogsFrom(LogFeed logs) {
+    feed = logs;
   }
 
   /** Writes a table of all results on closing, provided that {@link #refresh} has been called. */
@@ -185,7 +215,7 @@ public final class Results implements AutoCloseable {
    */
   public void print(boolean over) {
     if (printed != null) {
-      printed.update(over);
+      printed.update(over, feed);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.page;
 
+import io.gleaner.item.OneLine;
 import static java.util.regex.Matcher.quoteReplacement;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -112,8 +113,14 @@ public final class HtmlReport {
     for (Lane lane : lanes) {
       all.addArray()
           .add(lane.worker())
-          .addPOJO(lane.blocks().stream().map(block -> fields(block, from)).toList());
+          .addPOJO(lane.blocks().stream().map(block -> fields(block, from)).toList())
+          .addPOJO(lane.blocks().stream().map(HtmlReport::name).toList());
     }
+  }
+
+  /** Returns the item of a block, unless it merges several that all succeeded. */
+  private static String name(Block block) {
+    return block.done() > 1 && block.wrong() == 0 ? "" : OneLine.of(block.name().text(), 60);
   }
 
   private static long[] fields(Block block, long from) {

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.page;
 
+import java.util.List;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -116,6 +117,8 @@ public final class PageServer implements AutoCloseable {
         refuse(exchange, 401, "The key is missing or wrong.");
       } else if (path.equals("/api/look")) {
         look(exchange);
+      } else if (path.equals("/api/log")) {
+        log(exchange);
       } else if (path.equals("/api/act") && exchange.getRequestMethod().equals("POST")) {
         act(exchange);
       } else {
@@ -139,6 +142,20 @@ public final class PageServer implements AutoCloseable {
       Watched.OfJob job = sight instanceof Watched.OfJob ofJob ? ofJob : null;
       answer(exchange, 200, job == null ? sight : HtmlReport.json(job, asked(exchange, "failed")));
       note(asked(exchange, "client"), job != null && job.last());
+    } catch (GleanerException e) {
+      refuse(exchange, 503, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void log(HttpExchange exchange) throws IOException {
+    String item = asked(exchange, "item");
+    if (!item.matches("[1-9][0-9]{0,17}")) {
+      refuse(exchange, 400, "The item must be a number from 1.");
+      return;
+    }
+    try {
+      List<String> lines = watched.log(asked(exchange, "at"), Long.parseLong(item));
+      answer(exchange, 200, Map.of("lines", lines));
     } catch (GleanerException e) {
       refuse(exchange, 503, String.valueOf(e.getMessage()));
     }

@@ -24,6 +24,14 @@ public interface Watched {
    */
   String act(String at, String action, int count);
 
+  /**
+   * Returns the last lines of an item's log, as plain text.
+   *
+   * @param item the item's number, from 1
+   * @throws io.gleaner.failure.GleanerException if the log cannot be read now
+   */
+  List<String> log(String at, long item);
+
   sealed interface Sight {}
 
   /**

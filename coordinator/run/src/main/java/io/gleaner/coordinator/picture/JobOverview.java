@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.picture;
 
+import java.util.function.UnaryOperator;
 import io.gleaner.coordinator.picture.Durations.Spread;
 import io.gleaner.coordinator.picture.JobHistory.Course;
 import io.gleaner.coordinator.picture.Timeline.Lane;
@@ -78,6 +79,12 @@ public record JobOverview(
         course,
         history.lanes(workers, job.now()),
         history.usage());
+  }
+
+  /** Returns this overview with more details about its workers. */
+  public JobOverview withWorkers(UnaryOperator<List<WorkerAtWork>> detail) {
+    return new JobOverview(
+        job, total, elapsed, perSecond, left, detail.apply(workers), failed, durations, course, lanes);
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.picture;
 
+import java.util.Arrays;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ItemResult;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.Map;
  */
 public final class Timeline {
   private static final int MAX_BLOCKS = 12_000;
+  private static final int MAX_NAME_BYTES = 120;
   private static final int MAX_LANES = 1_000;
   private static final int MAX_LANES_PER_WORKER = 64;
 
@@ -44,7 +47,10 @@ public final class Timeline {
     long took = outcome.durationMillis();
     long index = outcome.index();
     int done = outcome.done() ? 1 : 0;
-    Block last = new Block(from, from + took, took, index, done, 0, 1 - done, 0, 0, false);
+    Bytes item = outcome.item();
+    Bytes name =
+        item.size() <= MAX_NAME_BYTES ? item : Bytes.wrap(Arrays.copyOf(item.array(), MAX_NAME_BYTES));
+    Block last = new Block(from, from + took, took, index, done, 0, 1 - done, 0, 0, false, name);
     add(outcome.worker(), last);
     for (FailedAttempt earlier : outcome.earlier()) {
       long to = earlier.endedAtMillis();
@@ -54,7 +60,7 @@ public final class Timeline {
       int retried = 1 - lost - outrun;
       add(
           earlier.worker(),
-          new Block(to - busy, to, busy, index, 0, retried, 0, lost, outrun, false));
+          new Block(to - busy, to, busy, index, 0, retried, 0, lost, outrun, false, name));
     }
   }
 
@@ -151,7 +157,7 @@ public final class Timeline {
             .max(Comparator.comparingLong(blocks -> last(blocks).to()))
             .orElseGet(() -> addLane(shown, worker));
     long from = lane.isEmpty() ? began : Math.min(now, Math.max(began, last(lane).to()));
-    lane.add(new Block(from, now, now - from, item.index(), item.count(), 0, 0, 0, 0, true));
+    lane.add(new Block(from, now, now - from, item.index(), item.count(), 0, 0, 0, 0, true, Bytes.utf8(item.name())));
   }
 
   private static List<Block> addLane(Map<String, List<List<Block>>> workers, String worker) {
@@ -184,6 +190,7 @@ public final class Timeline {
    * @param lost how many attempts were lost with their worker
    * @param outrun how many attempts were stopped because a concurrent attempt finished the item
    *     first
+   * @param name the beginning of the item with that index
    */
   public record Block(
       long from,
@@ -195,24 +202,27 @@ public final class Timeline {
       int failed,
       int lost,
       int outrun,
-      boolean running) {
+      boolean running,
+      Bytes name) {
     /** Returns how many of the attempts did not succeed. */
     public int wrong() {
       return retried + failed + lost + outrun;
     }
 
     Block with(Block other) {
+      Block named = other.wrong() > 0 || wrong() == 0 ? other : this;
       return new Block(
           Math.min(from, other.from),
           Math.max(to, other.to),
           busy + other.busy,
-          other.wrong() > 0 || wrong() == 0 ? other.index : index,
+          named.index,
           done + other.done,
           retried + other.retried,
           failed + other.failed,
           lost + other.lost,
           outrun + other.outrun,
-          running);
+          running,
+          named.name);
     }
   }
 }

@@ -24,6 +24,7 @@ public record WorkerAtWork(
    * @param backup whether this is a second attempt beside one that still runs
    * @param times the running time as a multiple of the median duration, or 0 if there is none
    * @param slow whether the item has run unusually long for this Job
+   * @param lastLine the last line that the attempt has printed, or an empty string
    */
   public record Running(
       long index,
@@ -33,7 +34,8 @@ public record WorkerAtWork(
       boolean backup,
       long millis,
       double times,
-      boolean slow) {
+      boolean slow,
+      String lastLine) {
     /** The number of ended items needed before any item is called slow. */
     private static final int ENOUGH = 5;
 
@@ -55,7 +57,14 @@ public record WorkerAtWork(
           times,
           durations.count() >= ENOUGH
               && times >= LONG
-              && millis > Math.max(durations.p95(), NOTICEABLE_MILLIS));
+              && millis > Math.max(durations.p95(), NOTICEABLE_MILLIS),
+          "");
+    }
+
+    /** Returns this item with what its log says about it. */
+    Running with(String loggedName, String line) {
+      String known = loggedName.isEmpty() ? name : loggedName;
+      return new Running(index, known, count, attempt, backup, millis, times, slow, line);
     }
   }
 

@@ -1,5 +1,8 @@
 package io.gleaner.coordinator.session;
 
+import io.gleaner.coordinator.logs.ItemLog;
+import io.gleaner.coordinator.picture.LastLines;
+import io.gleaner.log.LogFolder;
 import io.gleaner.coordinator.picture.FailedItems;
 import io.gleaner.coordinator.picture.FailedItems.FailedItem;
 import io.gleaner.coordinator.picture.JobHistory;
@@ -18,7 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Takes read-only snapshots of a Job for display. Only {@link #share} is thread-safe. */
+/** Takes read-only snapshots of a Job for display. {@link #look} is not thread-safe. */
 public final class JobWatch {
   private static final long MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
   private static final long LOCK_TIMEOUT_SECONDS = 2;
@@ -28,6 +31,8 @@ public final class JobWatch {
   private final JobSession session;
   private final Supplier<OptionalLong> total;
   private final Supplier<JobHistory> history;
+  private final LogFolder logs;
+  private final LastLines lastLines;
   private final RateMeter rate = new RateMeter();
   private FailedItems failed = FailedItems.NONE;
 
@@ -38,13 +43,18 @@ public final class JobWatch {
   private @Nullable JobOverview last;
   private long lastTakenAt;
 
+  /** The log that was asked for last. It is kept so that only its new part has to be read. */
+  private @Nullable ItemLog openLog;
+
   /**
    * Creates a watch that has not read the Job yet.
    *
    * @param total supplies the number of items, which may be known before the ledger has it
    * @param history supplies the Job's history, which may be empty
    */
-  public JobWatch(JobSession session, Supplier<OptionalLong> total, Supplier<JobHistory> history) {
+  public JobWatch(JobSession session, Supplier<OptionalLong> total, Supplier<JobHistory> history, LogFolder logs) {
+    this.logs = logs;
+    this.lastLines = new LastLines(logs);
     this.session = session;
     this.total = total;
     this.history = history;
@@ -63,7 +73,21 @@ public final class JobWatch {
     updateFailedItems(job);
     long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     OptionalDouble recentRate = rate.update(now, job.done() + job.failed());
-    return JobOverview.of(job, total.get(), leasedItems, failed, recentRate, history.get());
+    return JobOverview.of(job, total.get(), leasedItems, failed, recentRate, history.get())
+        .withWorkers(workers -> lastLines.addTo(workers, session.logFeed()));
+  }
+
+  /**
+   * Returns the last lines of the logs of an item's attempts. May be called from any thread.
+   *
+   * @param number the item's number, from 1
+   */
+  public synchronized List<String> log(long number) {
+    if (openLog == null || openLog.number() != number) {
+      openLog = new ItemLog(logs, number);
+    }
+    return openLog.read(
+        session.logFeed(), () -> session.read(ledger -> ledger.leasedItems(MAX_LEASED_ITEMS)));
   }
 
   /**

@@ -167,10 +167,10 @@ class JobHistoryProperties {
     List<Lane> lanes = history.lanes(List.of(worker), now);
     assertThat(lanes).extracting(lane -> lane.blocks().size()).containsExactly(21, 21, 1);
     assertThat(lanes.get(1).blocks().get(20))
-        .isEqualTo(new Block(now - 1_000, now, 1_000, 41, 1, 0, 0, 0, 0, true));
+        .isEqualTo(new Block(now - 1_000, now, 1_000, 41, 1, 0, 0, 0, 0, true, Bytes.EMPTY));
   }
 
   private static WorkerAtWork.Running running(long index, long since) {
-    return new WorkerAtWork.Running(index, "", 1, 1, false, BEGIN + 21_000 - since, 1, false);
+    return new WorkerAtWork.Running(index, "", 1, 1, false, BEGIN + 21_000 - since, 1, false, "");
   }
 }

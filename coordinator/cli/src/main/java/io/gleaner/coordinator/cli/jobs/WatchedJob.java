@@ -27,9 +27,9 @@ public final class WatchedJob implements AutoCloseable {
 
   public WatchedJob(JobServers servers, String role) {
     session = servers.attach(role);
-    watch = new JobWatch(session, OptionalLong::empty, this::history);
     try {
       JobFiles files = servers.collectedFiles(session.uid());
+      watch = new JobWatch(session, OptionalLong::empty, this::history, files.logs());
       kept = files.followResults(files.results());
     } catch (RuntimeException e) {
       session.close();

@@ -80,6 +80,11 @@ record WatchedObjects(
   }
 
   @Override
+  public List<String> log(String at, long item) {
+    return watch(objects.object(key(at))).log(item);
+  }
+
+  @Override
   public String act(String at, String action, int count) {
     ObjectKey key = key(at);
     ObjectEditor editor = objects.editor();

@@ -105,7 +105,7 @@ public final class ParallelOptions {
     }
     if (tagString != null) {
       TextTemplate text = work.template(tagString.replace("\\t", "\t"));
-      results.customTag = it -> text.expand(new ReplacementValues(it.item(), it.index(), 1));
+      results.customTag = it -> text.expand(new ReplacementValues(it.body(), it.index(), 1));
     }
     results.commandsToStandardError = commandsToStandardError;
     results.commandsToStandardOutput = commandsToStandardOutput;

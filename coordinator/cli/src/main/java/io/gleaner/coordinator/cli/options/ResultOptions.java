@@ -1,5 +1,8 @@
 package io.gleaner.coordinator.cli.options;
 
+import java.io.File;
+import io.gleaner.coordinator.output.LiveLines;
+import io.gleaner.item.WorkItem;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import io.gleaner.coordinator.cli.context.CliContext;
@@ -24,12 +27,32 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 public final class ResultOptions {
+  private @Nullable Path results;
+
+  /** Whether {@link #results} is a folder that gets a folder per item. */
+  private boolean folder;
+
   @Option(
       names = "--results",
-      paramLabel = "FILE",
+      paramLabel = "FILE|DIR/",
       description =
-          "Write results to this file instead of standard output: a table if its name ends in .csv or .tsv, otherwise JSON Lines.")
-  private @Nullable Path results;
+          "Write results to this file instead of standard output: a table if its name ends in .csv or .tsv, otherwise JSON Lines. A name that ends in a slash gets a folder per item, with its output, standard error and exit code.")
+  void setResults(String name) {
+    results = Path.of(name);
+    folder = name.endsWith("/");
+  }
+
+  @Option(
+      names = "--line-buffer",
+      description =
+          "Print each line as soon as its item writes it. Lines of attempts that fail later appear too. -u and --ungroup do the same.")
+  private boolean lineBuffer;
+
+  /** GNU parallel's other names for it. An array, because picocli allows those to repeat. */
+  @Option(
+      names = {"-u", "--ungroup", "--lb", "--line-buffered", "--linebuffer", "--linebuffered"},
+      hidden = true)
+  private boolean[] lineBufferAliases = {};
 
   @Option(
       names = "--raw-cells",
@@ -53,7 +76,7 @@ public final class ResultOptions {
   @Nullable Path jobLog;
 
   // ParallelOptions sets these.
-  @Nullable Function<ItemResult, Bytes> customTag;
+  @Nullable Function<WorkItem, Bytes> customTag;
   boolean commandsToStandardError;
   boolean commandsToStandardOutput;
   boolean parallelExitValues;
@@ -74,16 +97,25 @@ public final class ResultOptions {
   public void check() {
     // A table is in the order of the input anyway.
     require(
-        results == null || !(tag || (keepOrder && !table())),
+        toStandardOutput() || !(tag || (keepOrder && !table())),
         "--keep-order and --tag are for results on standard output; with --results each line names"
             + " its item.");
     require(
-        results == null || (customTag == null && !commandsToStandardOutput),
+        toStandardOutput() || (customTag == null && !commandsToStandardOutput),
         "--tagstring and -v are for results on standard output: leave them or --results out.");
     require(
         results == null || !results.equals(Path.of("-")),
         "--results names a file; without it, results go to standard output.");
     require(results == null || !results.equals(jobLog), "--results and --joblog need a file each.");
+    require(
+        !isLive() || !commandsToStandardOutput,
+        "-v prints a command before its whole output, which --line-buffer does not wait for. Use -t instead.");
+    require(
+        results == null || folder || !Files.isDirectory(results),
+        "--results %1$s is a folder. For a folder per item, write --results %1$s/.".formatted(results));
+    if (isLive()) {
+      requireOwn("--results", results, "stdout");
+    }
     requireOwn("--joblog", jobLog, "stdout");
     requireOwn("--joblog", jobLog, "stderr");
     requireOwn("--results", results, "stderr");
@@ -114,11 +146,15 @@ public final class ResultOptions {
   }
 
   public boolean given() {
-    return results != null || keepOrder || tag || jobLog != null;
+    return results != null || keepOrder || tag || jobLog != null || isLive();
   }
 
   public boolean toStandardOutput() {
-    return results == null;
+    return results == null || isLive();
+  }
+
+  private boolean isLive() {
+    return lineBuffer || lineBufferAliases.length > 0;
   }
 
   public boolean toPipe() {
@@ -126,7 +162,7 @@ public final class ResultOptions {
   }
 
   private boolean table() {
-    return results != null && ResultTable.isMeantBy(results);
+    return results != null && !folder && ResultTable.isMeantBy(results);
   }
 
   /**
@@ -199,7 +235,7 @@ public final class ResultOptions {
    * file, because a pod may have no room for two copies.
    */
   private Path log(JobFiles files) {
-    return results == null || table() || Files.exists(files.results()) ? files.results() : results;
+    return results == null || table() || folder || Files.exists(files.results()) ? files.results() : results;
   }
 
   private Results shown(Path log, Results kept, ShownJob job, boolean again) {
@@ -208,7 +244,29 @@ public final class ResultOptions {
       if (commandsToStandardError) {
         kept.tell(outcome -> job.context().trace(job.command().apply(outcome).text()));
       }
-      if (results == null) {
+      if (toStandardOutput()) {
+        print(kept, job, again);
+      }
+      if (results != null && folder) {
+        kept.copyToFolder(results, job.files().folder().job(), job.files().shown("folder"), again);
+      } else if (results != null && table()) {
+        kept.tabulateIn(new ResultTable(results, rawCells, job.files()::shown, job.context()::say));
+      } else if (results != null && !log.equals(results)) {
+        kept.copyTo(results);
+      }
+      if (jobLog != null && skipped != null) {
+        kept.continueList(jobLog, job.command(), parallelExitValues, skipped);
+      } else if (jobLog != null) {
+        kept.listIn(jobLog, job.command(), parallelExitValues);
+      }
+      return kept;
+    } catch (RuntimeException e) {
+      kept.close();
+      throw e;
+    }
+  }
+
+  private void print(Results kept, ShownJob job, boolean again) {
         OutputPlace place =
             job.context().isOwnOutput()
                 ? OutputPlace.ofStandardOutput(job.files()::shown, again)
@@ -227,29 +285,35 @@ public final class ResultOptions {
         if (decorated) {
           kept.decorate(outcome -> decorate(outcome, job));
         }
-      } else if (table()) {
-        kept.tabulateIn(new ResultTable(results, rawCells, job.files()::shown, job.context()::say));
-      } else if (!log.equals(results)) {
-        kept.copyTo(results);
-      }
-      if (jobLog != null && skipped != null) {
-        kept.continueList(jobLog, job.command(), parallelExitValues, skipped);
-      } else if (jobLog != null) {
-        kept.listIn(jobLog, job.command(), parallelExitValues);
-      }
-      return kept;
-    } catch (RuntimeException e) {
-      kept.close();
-      throw e;
+    if (isLive()) {
+      long first = kept.log().earlier().count();
+      // Gleaner keeps a file for each worker whose standard error it passes on.
+      Path relayed = job.files().folder().file("logs");
+      kept.printLive(
+          new LiveLines.Display(
+              new OutputPrinter(job.context().out(), false, job.screen(), OutputPlace.UNKNOWN),
+              tag || customTag != null
+                  ? item -> label(new WorkItem(first + item.index(), item.body()))
+                  : null,
+              job.context().isOwnOutput() && Terminal.isStandardOutput(),
+              job.context()::sayVerbatim,
+              worker -> !again && new File(relayed.toFile(), worker + ".log").exists()));
     }
+  }
+
+  /** Returns an item's tag. */
+  private Bytes label(WorkItem item) {
+    if (customTag == null) {
+      return OutputPrinter.name(item.body());
+    }
+    long before = skipped == null ? 0 : skipped.before(item.index());
+    return customTag.apply(new WorkItem(item.index() + before, item.body()));
   }
 
   /** Returns an output's tag, and its command if that was asked for. */
   private Decoration decorate(ItemResult outcome, ShownJob job) {
-    Bytes label = tag ? OutputPrinter.name(outcome.item()) : null;
-    if (customTag != null) {
-      label = customTag.apply(outcome.moved(skipped == null ? 0 : skipped.before(outcome.index())));
-    }
+    Bytes label =
+        tag || customTag != null ? label(new WorkItem(outcome.index(), outcome.item())) : null;
     return new Decoration(
         commandsToStandardOutput
             ? Bytes.latin1(job.command().apply(outcome).latin1() + "\n")

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli.run;
 
+import io.gleaner.log.LogFolder;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -33,7 +34,7 @@ record ProgressDetails(StopSignal over, Thread drawing) implements AutoCloseable
     }
     JobHistory history = new JobHistory();
     results.tell(history);
-    JobWatch watch = new JobWatch(session, OptionalLong::empty, () -> history);
+    JobWatch watch = new JobWatch(session, OptionalLong::empty, () -> history, new LogFolder(results.attempts()));
     StopSignal over = new StopSignal();
     Runnable hide = () -> progress.details(List.of());
     Runnable draw =

@@ -31,7 +31,7 @@ final class RunPage implements Watched, AutoCloseable {
     results.recall(history);
     results.tell(history);
     session = run.session;
-    watch = new JobWatch(session, input::total, () -> history);
+    watch = new JobWatch(session, input::total, () -> history, run.files.logs());
     stop = run.interruption.stop;
     server = serve.apply(this);
   }
@@ -53,6 +53,11 @@ final class RunPage implements Watched, AutoCloseable {
       actions.add("stop");
     }
     return actions;
+  }
+
+  @Override
+  public List<String> log(String at, long item) {
+    return watch.log(item);
   }
 
   @Override
