@@ -34,11 +34,26 @@ public final class JobScreen {
   public static List<String> lines(JobOverview picture, int width, int height, String last) {
     List<String> lines = new ArrayList<>(List.of(bar(picture, width), figures(picture)));
     lines.addAll(details(picture, height - FRAME));
+    return text(lines, width, height, last);
+  }
+
+  /** Returns the end of a text as a screen of this size, with {@code last} at the bottom. */
+  public static List<String> text(List<String> text, int width, int height, String last) {
+    List<String> lines = new ArrayList<>(text);
     lines.addAll(List.of("", last));
     return lines.stream()
         .skip(Math.max(0, lines.size() - height))
         .map(line -> beginning(line, width))
         .map(String::stripTrailing)
+        .toList();
+  }
+
+  /** Breaks lines without control characters, other than tabs, so that none exceeds the width. */
+  public static List<String> wrapped(List<String> lines, int width) {
+    return lines.stream()
+        .map(line -> new AttributedString(line.replace("\t", "    ")))
+        .flatMap(line -> line.columnSplitLength(Math.max(2, width)).stream())
+        .map(AttributedString::toString)
         .toList();
   }
 
@@ -49,7 +64,7 @@ public final class JobScreen {
   public static List<String> details(JobOverview picture, int height) {
     List<String> failed = failed(picture.failed());
     int room = height - (failed.isEmpty() ? 0 : failed.size() + 1);
-    List<String> running = room > 2 ? cut(running(picture), room - 1) : List.of();
+    List<String> running = room > 2 ? cut(running(picture, room - 1), room - 1) : List.of();
     List<String> lines = new ArrayList<>();
     for (List<String> part : List.of(running, room >= 0 ? failed : List.<String>of())) {
       if (!part.isEmpty()) {
@@ -126,7 +141,8 @@ public final class JobScreen {
     return String.join(", ", parts);
   }
 
-  private static List<String> running(JobOverview picture) {
+  /** An item's last line goes below it if there is room for that, and otherwise after it. */
+  private static List<String> running(JobOverview picture, int height) {
     record ItemAtWorker(WorkerAtWork worker, Running item) {}
     List<ItemAtWorker> rows =
         picture.workers().stream()
@@ -140,6 +156,8 @@ public final class JobScreen {
     int widest = Math.max(6, Math.min(WIDEST_WORKER, ids));
     List<String> names = rows.stream().map(row -> name(row.item())).toList();
     int longest = Math.max(14, names.stream().mapToInt(JobScreen::size).max().orElse(0));
+    long printing = rows.stream().filter(row -> !row.item().lastLine().isEmpty()).count();
+    boolean below = 1 + rows.size() + printing <= height;
     String format = "%s  %s  %-7s  %12s  %s";
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -157,6 +175,10 @@ public final class JobScreen {
               (item.times() == 0 ? "" : String.format(Locale.ROOT, "%8.1f", item.times()))
                   + (item.slow() ? " slow" : "")
                   + (row.worker().silent() ? " not responding" : "")));
+      if (!item.lastLine().isEmpty()) {
+        String before = below ? " ".repeat(widest) : lines.remove(lines.size() - 1).stripTrailing();
+        lines.add(before + "  > " + item.lastLine());
+      }
     }
     return lines;
   }

@@ -139,6 +139,34 @@ function showText(answer) {
   showActions({job: answer.name, actions: answer.actions});
 }
 
+let logTurns = 0;
+
+/** Shows an item's log, and follows it until the dialog is closed. */
+async function followLog(index) {
+  const turn = ++logTurns;
+  const text = $('log-text');
+  const current = () => turn === logTurns && $('log').open;
+  $('log-title').textContent = `Log of item ${index + 1}`;
+  text.textContent = $('log-problem').textContent = '';
+  $('log').showModal();
+  while (current()) {
+    try {
+      const {lines} = await ask(`api/log?${new URLSearchParams({at: location.hash.slice(1), item: index + 1})}`);
+      const atEnd = text.scrollHeight - text.scrollTop - text.clientHeight < 30;
+      const all = lines.join('\n');
+      if (!current()) return;
+      if (text.textContent !== all) text.textContent = all;
+      if (atEnd) text.scrollTop = text.scrollHeight;
+      $('log-problem').textContent = '';
+    } catch (e) {
+      if (current()) $('log-problem').textContent = e.status ? e.message : 'Gleaner does not answer. If the run has ended, use gleaner logs.';
+    }
+    await new Promise(resolve => setTimeout(resolve, 1000));
+  }
+}
+
+openLog = followLog;
+$('reading').textContent = 'Point at a block, or use the arrow keys, to see what it is. Click it, or press Enter, to open its log.';
 $('no').addEventListener('click', () => $('ask').close());
 addEventListener('hashchange', () => {
   failedVersion = '';

@@ -130,9 +130,9 @@ function showFailed({failures: failed}) {
     return details;
   };
   const last = text => element('span', {className: 'last', textContent: text, title: text});
-  const one = item => folded('item ' + item.index, [element('b', {textContent: '#' + (item.index + 1)}), last(item.item)], () => [
+  const one = item => folded('item ' + item.index, [element('b', {textContent: item.index + 1}), last(item.item)], () => [
     element('pre', {textContent: item.errorTail || item.error, tabIndex: 0}),
-    element('p', {className: 'none', textContent: `${item.error}; ${item.attempts} attempt${item.attempts === 1 ? '' : 's'}`})]);
+    element('p', {className: 'none', textContent: `${item.error}; ${item.attempts} attempt${item.attempts === 1 ? '' : 's'}. `}, logLink(item.index, 'Open its log', ''))]);
   $('groups').replaceChildren(
     ...failed.groups.map(group => folded('code ' + group.exitCode,
       [element('b', {textContent: `${number(group.count)} × ${ending(group.exitCode)}`}), last(group.lastLine)],
@@ -141,15 +141,36 @@ function showFailed({failures: failed}) {
     ...failed.groups.length ? [] : [element('p', {className: 'none', textContent: 'Nothing.'})]);
 }
 
-const itemName = (index, count) => count > 1 ? `#${index + 1} to #${index + count}` : '#' + (index + 1);
+const itemName = (index, count, name) => count > 1 ? `items ${index + 1} to ${index + count}` : name || 'item ' + (index + 1);
+
+/** Opens an item's log. Only the live page sets this, because a report has no logs. */
+let openLog = null;
+
+/** Returns a button that opens an item's log, or in a report the text `otherwise`. */
+function logLink(index, text, otherwise = text) {
+  if (!openLog) return otherwise;
+  return element('button', {type: 'button', className: 'link', value: index, textContent: text, title: `Open the log of item ${index + 1}`, onclick: () => openLog(index)});
+}
+
+function runningItem(item) {
+  const name = itemName(item.index, item.count, item.name);
+  return [
+    item.count > 1 ? name : logLink(item.index, name),
+    item.backup ? ', backup' : item.attempt > 1 ? `, attempt ${item.attempt}` : '',
+    item.lastLine ? element('div', {className: 'last', textContent: item.lastLine, title: item.lastLine}) : ''];
+}
 
 function showWorkers({workers}) {
+  // Replacing a button would swallow a click on it, and take the focus away.
+  if ($('workers').querySelector('button:active')) return;
+  const focused = $('workers').querySelector('button:focus')?.value;
   const rows = workers.flatMap(worker => (worker.items.length ? worker.items : [null]).map((item, i) => ({worker, item, first: i === 0})));
   $('workers').replaceChildren(...rows.map(({worker, item, first}) => element('tr', {className: worker.silent ? 'silent' : item && item.slow ? 'slow' : ''},
     element('td', {textContent: first ? names.get(worker.id) : '', title: `${worker.id} on ${worker.host}, process ${worker.pid}`}),
-    element('td', {textContent: item ? itemName(item.index, item.count) + (item.name && ' ' + item.name) + (item.backup ? ', backup' : item.attempt > 1 ? `, attempt ${item.attempt}` : '') : worker.silent ? 'not responding' : worker.state}),
+    element('td', {className: 'item'}, ...item ? runningItem(item) : [worker.silent ? 'not responding' : worker.state]),
     element('td', {textContent: item ? duration(item.millis) : ''}),
     element('td', {textContent: item && item.times >= 1.5 ? digits(item.times) + ' × median' : ''}))));
+  if (focused) $('workers').querySelector(`button[value="${focused}"]`)?.focus({preventScroll: true});
   if (!rows.length) {
     $('workers').append(element('tr', {}, element('td', {className: 'none', colSpan: 4, textContent: 'There are no workers.'})));
   }
@@ -167,7 +188,7 @@ function showUsage({usage}) {
     usage.largest.length < usage.measured && `These ${usage.largest.length} used the most memory.`,
   ].filter(Boolean).join(' ');
   $('largest').replaceChildren(...usage.largest.map(item => element('tr', {},
-    element('td', {textContent: `#${item.index + 1} ${item.name}`, title: item.name}),
+    element('td', {textContent: itemName(item.index, 1, item.name), title: item.name}),
     element('td', {textContent: item.peakMemoryBytes < 0 ? 'not measured' : memory(item.peakMemoryBytes)}),
     element('td', {textContent: item.cpuMillis < 0 ? 'not measured' : duration(item.cpuMillis)}),
     element('td', {textContent: duration(item.durationMillis)}))));
@@ -192,7 +213,7 @@ function block([from, length, index, done = 1, busy = length, retried = 0, faile
 let drawn = null;
 
 function drawLanes(canvas, p) {
-  const lanes = p.lanes.map(([worker, blocks]) => ({worker, blocks: blocks.map(block)}));
+  const lanes = p.lanes.map(([worker, blocks, labels]) => ({worker, blocks: blocks.map((fields, i) => ({...block(fields), name: labels[i]}))}));
   const slow = new Set(p.workers.flatMap(w => w.items).filter(item => item.slow).map(item => item.index));
   const {count, median, p95} = p.durations;
   const long = b => b.running ? slow.has(b.index) : b.done === 1 && count >= 5 && b.busy > Math.max(3 * median, p95, 100);
@@ -255,7 +276,7 @@ function read(lane, i) {
   const many = b.done + b.retried + b.failed + b.lost + b.outrun > 1 && !b.running;
   const wrong = WRONG.filter(kind => b[kind]).map(kind => (many ? b[kind] + ' ' : '') + SAID[kind]);
   $('reading').textContent = [
-    names.get(lane.worker), b.running ? itemName(b.index, b.done) : many ? items(b.done + b.failed) + (wrong.length ? ', last #' + (b.index + 1) : '') : itemName(b.index, 1),
+    names.get(lane.worker), b.running ? itemName(b.index, b.done, b.name) : many ? items(b.done + b.failed) + (wrong.length ? ', last ' + itemName(b.index, 1, b.name) : '') : itemName(b.index, 1, b.name),
     `${clock(drawn.from + b.from)}, ${duration(b.to - b.from)}`, b.running ? 'running' : wrong.join(', ') || 'done'].join(' · ');
 }
 
@@ -270,10 +291,16 @@ function pointAt(event) {
   if (near[block] < 6) {
     place = {lane, block};
     read(drawn.lanes[lane], block);
+    if (event.type === 'click' && openLog) openLog(blocks[block].index);
   }
 }
 
 function move(event) {
+  const chosen = event.key === 'Enter' && openLog && drawn?.lanes[place.lane]?.blocks[place.block];
+  if (chosen) {
+    event.preventDefault();
+    openLog(chosen.index);
+  }
   const steps = {ArrowLeft: [0, -1], ArrowRight: [0, 1], ArrowUp: [-1, 0], ArrowDown: [1, 0]}[event.key];
   if (!steps || !drawn || !drawn.lanes.length) return;
   event.preventDefault();
@@ -285,6 +312,7 @@ function move(event) {
 
 $('lanes').addEventListener('pointermove', pointAt);
 $('lanes').addEventListener('pointerdown', pointAt);
+$('lanes').addEventListener('click', pointAt);
 $('lanes').addEventListener('keydown', move);
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', draw);
 // A canvas keeps the colours that it was drawn in, and paper is white.

@@ -32,6 +32,11 @@ class PageServerTest {
         }
 
         @Override
+        public List<String> log(String at, long item) {
+          return List.of(at + " " + item);
+        }
+
+        @Override
         public String act(String at, String action, int count) {
           return action + " " + at + " " + count;
         }
@@ -54,6 +59,16 @@ class PageServerTest {
       assertThat(get(server, "/api/look?at=gone", "secret").body())
           .isEqualTo("{\"error\":\"There is no job gone.\"}");
       assertThat(get(server, "/etc/passwd", "secret").statusCode()).isEqualTo(404);
+    }
+  }
+
+  @Test
+  void anItemsLogNeedsTheKeyAndANumber() throws Exception {
+    try (PageServer server = PageServer.start(ANY, "secret", watched)) {
+      assertThat(get(server, "/api/log?at=x&item=7", "").statusCode()).isEqualTo(401);
+      assertThat(get(server, "/api/log?at=x&item=0", "secret").statusCode()).isEqualTo(400);
+      assertThat(get(server, "/api/log?at=x&item=7", "secret").body())
+          .isEqualTo("{\"lines\":[\"x 7\"]}");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.report;
 
+import io.gleaner.coordinator.picture.WorkerAtWork;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.picture.FailedItems;
@@ -66,6 +67,20 @@ class JobScreenTest {
     assertThat(JobScreen.lines(picture(2, "写真"), 13, 24, KEYS)).contains("w1      2 写");
     assertThat(JobScreen.lines(picture(2, "写".repeat(30)), 80, 24, KEYS))
         .contains("w1      2 " + "写".repeat(16) + "…  1               2.0 s");
+  }
+
+  @Test
+  void theLastLineOfAnItemGoesBelowItOrElseAfterIt() {
+    WorkerAtWork.Running item =
+        new WorkerAtWork.Running(1, "b.png", 1, 1, false, 2_000, 0, false, "epoch 3");
+    JobOverview printing =
+        picture(0)
+            .withWorkers(
+                none -> List.of(new WorkerAtWork("w1", "host", 1, "working", false, List.of(item))));
+    String row = "w1      2 b.png         1               2.0 s";
+
+    assertThat(JobScreen.lines(printing, 80, 24, KEYS)).containsSequence(row, "        > epoch 3");
+    assertThat(JobScreen.lines(printing, 80, 10, KEYS)).contains(row + "  > epoch 3");
   }
 
   private static JobOverview picture(int running) {

@@ -1,5 +1,8 @@
 package io.gleaner.coordinator.session;
 
+import java.nio.file.Path;
+import io.gleaner.disk.AttemptFolder;
+import io.gleaner.log.LogFolder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -31,7 +34,7 @@ class JobWatchTest {
     try (JobSession session = stage.open("here");
         LedgerCalls worker = stage.connect()) {
       stage.filler(session, MemoryServers.input(3)).fill(true);
-      JobWatch watch = new JobWatch(session, OptionalLong::empty, JobHistory::new);
+      JobWatch watch = new JobWatch(session, OptionalLong::empty, JobHistory::new, new LogFolder(new AttemptFolder(Path.of("absent"))));
       worker.send(
           new LedgerRequest.Register(
               new WorkerInfo("a", "host", 1, "running", 0, 1, 1, Collections.emptySortedMap())));

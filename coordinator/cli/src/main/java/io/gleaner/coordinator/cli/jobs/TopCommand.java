@@ -109,6 +109,9 @@ public final class TopCommand extends CommonOptions implements Runnable {
         if (key == 'q') {
           return picture;
         }
+        if (key == 'l') {
+          new LogScreen(screen, watch).show(picture);
+        }
         said = key == 0 ? "" : keys.press(key, picture);
       }
     }
@@ -133,6 +136,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
   private record Keys(JobServers servers, JobSession session, boolean applied) {
     String help(JobOverview picture) {
       return (picture.job().view().suspended() ? "q quit   s resume" : "q quit   s suspend")
+          + "   l log"
           + (picture.job().failed() > 0 ? "   r put failed items back" : "")
           + (applied ? "   + - workers" : "");
     }
