@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.cli;
 
+import static java.util.stream.Collectors.joining;
+import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -98,6 +100,54 @@ class LogsIT {
 
     assertThat(succeed("logs " + job).out().lines())
         .containsExactly("[item 1 \"a\"] note 1", "[item 2 \"b\"] note 2");
+  }
+
+  @Test
+  void lineBufferPrintsLinesWhileTheItemRunsAndNoneTwice() throws IOException {
+    Command run =
+        start("run --line-buffer --tag --job " + job, "echo early; " + gate() + "; printf {}", ":::", "a");
+    run.awaitOutput("a\tearly\n");
+    release();
+
+    assertThat(run.exit.join()).as(run.err()).isZero();
+    assertThat(run.out()).isEqualTo("a\tearly\na\ta");
+  }
+
+  @Test
+  void lineBufferLosesNothingOfAnOutputThatOutgrowsItsLog() {
+    String all = IntStream.rangeClosed(1, 900_000).mapToObj(i -> i + "\n").collect(joining());
+
+    Command run = succeed("run -u -k -p 2 --job " + job, "seq {}", ":::", "900000", "2");
+
+    assertThat(run.out().equals(all + "1\n2\n")).isTrue();
+  }
+
+  @Test
+  void aResultsFolderHasTheLastAttemptOfEachItemAndBelongsToItsJob() throws IOException {
+    Path folder = home.resolve("out");
+    String options = " --max-attempts 2 --tolerate-failed-items 1 --results " + folder + "/";
+    String command = "echo out {}; echo err $GLEANER_ATTEMPT >&2; test {} = a || exit 7";
+    assertThat(succeed("run --job " + job + options, command, ":::", "a", "b").out()).isEmpty();
+
+    assertThat(folder.resolve("1/item")).hasContent("a");
+    assertThat(folder.resolve("1/exitcode")).hasContent("0");
+    assertThat(folder.resolve("1/stderr")).hasContent("err 1");
+    assertThat(folder.resolve("2/stdout")).hasContent("out b");
+    assertThat(folder.resolve("2/stderr")).hasContent("err 2");
+    assertThat(folder.resolve("2/exitcode")).hasContent("7");
+    assertThat(folder.toFile().list()).containsExactlyInAnyOrder(".gleaner", "1", "2");
+
+    Files.delete(folder.resolve("2/stderr"));
+    succeed("results " + job + " --results " + folder + "/");
+    assertThat(folder.resolve("2/stderr")).hasContent("err 2");
+
+    Command other = start("run" + options, command, ":::", "a");
+    assertThat(other.exit.join()).isEqualTo(2);
+    assertThat(other.err()).contains("already has the results of job " + job);
+
+    succeed("delete " + job);
+    succeed("run --job " + job + options, command, ":::", "a");
+    assertThat(folder.toFile().list()).containsExactlyInAnyOrder(".gleaner", "1");
   }
 
   /** Returns the variables that name the servers; none for the embedded ones. */

@@ -54,6 +54,27 @@ class LogsServersIT extends LogsIT {
             "[item 1 \"a\"] last words a", "[item 1 \"a\"] [the attempt was lost with its worker]");
   }
 
+  @Test
+  void aRemoteWorkersLinesArriveLiveAndAreKeptOnDisk() throws Exception {
+    Path folder = home.resolve("out");
+    Command fill =
+        start("fill --follow --line-buffer --results " + folder + "/ --job " + job, ":::", "a");
+    Process worker = worker("echo early {}; echo warning >&2; " + gate());
+    try {
+      fill.awaitOutput("early a\n");
+      release();
+      assertThat(fill.exit.join()).as(fill.err()).isZero();
+    } finally {
+      worker.destroyForcibly();
+    }
+
+    assertThat(fill.out()).isEqualTo("early a\n");
+    assertThat(fill.err()).contains("[item 1 \"a\"] warning");
+    assertThat(folder.resolve("1/stderr")).hasContent("warning");
+    assertThat(journals()).hasSize(1);
+    assertThat(succeed("logs --item 1 " + job).out()).hasLineCount(2);
+  }
+
   @Override
   Map<String, String> servers() {
     return Map.of("GLEANER_BROKER", BROKER, "GLEANER_LEDGER", LEDGER);
