@@ -84,7 +84,7 @@ public record JobOverview(
   /** Returns this overview with more details about its workers. */
   public JobOverview withWorkers(UnaryOperator<List<WorkerAtWork>> detail) {
     return new JobOverview(
-        job, total, elapsed, perSecond, left, detail.apply(workers), failed, durations, course, lanes);
+        job, total, elapsed, perSecond, left, detail.apply(workers), failed, durations, course, lanes, usage);
   }
 
   /**
