@@ -43,6 +43,7 @@ public final class LiveLines {
   /** How often a terminal is shown the state of a progress bar. */
   static final long PROGRESS_INTERVAL_MILLIS = 1_000;
 
+  private final LogFeed feed;
   private final Display display;
   private final InstantSource clock;
   private final long createdAt;
@@ -76,7 +77,8 @@ public final class LiveLines {
       Predicate<String> relaysErrors) {}
 
   /** Creates a printer of the attempts that print something from now on. */
-  LiveLines(LogFolder folder, Display display, InstantSource clock) {
+  LiveLines(LogFolder folder, LogFeed feed, Display display, InstantSource clock) {
+    this.feed = feed;
     this.display = display;
     this.clock = clock;
     this.createdAt = clock.millis();
@@ -84,7 +86,7 @@ public final class LiveLines {
   }
 
   /** Prints the new lines of the items that {@code mayPrint} accepts, and holds back the others. */
-  void update(LogFeed feed, LongPredicate mayPrint) {
+  void update(LongPredicate mayPrint) {
     this.mayPrint = mayPrint;
     reader.poll(feed);
     firstUpdate = false;

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class LoggedErrors implements AutoCloseable {
   private final Path scratch;
   private final ResultLog results;
-  private final Supplier<LogFeed> feed;
+  private final LogFeed feed;
   private final LogReader reader;
 
   /** The done items whose standard error is not needed any more. */
@@ -43,7 +43,7 @@ final class LoggedErrors implements AutoCloseable {
   private long readBelow;
 
   /** Creates a finder whose {@code scratch} folder is made when needed, and removed on closing. */
-  LoggedErrors(Path scratch, ResultLog results, LogFolder logs, Supplier<LogFeed> feed) {
+  LoggedErrors(Path scratch, ResultLog results, LogFolder logs, LogFeed feed) {
     this.scratch = scratch;
     this.results = results;
     this.feed = feed;
@@ -65,7 +65,7 @@ final class LoggedErrors implements AutoCloseable {
     if (result.number() >= readBelow) {
       // An attempt's log is stored before its result is committed.
       readBelow = results.next();
-      reader.poll(feed.get());
+      reader.poll(feed);
     }
     Path kept = file(index(result), result.attempt(), result.worker());
     if (Files.exists(kept)) {

@@ -60,12 +60,12 @@ final class PrintedResults implements AutoCloseable {
    * Prints new results. If the Job is {@code over}, it also prints those that wait for items which
    * never ended.
    */
-  void update(boolean over, LogFeed feed) {
+  void update(boolean over) {
     printing.lock();
     try {
       if (!closed) {
         if (live != null) {
-          live.update(feed, index -> !keepOrder || index + log.earlier().count() == shown.next());
+          live.update(index -> !keepOrder || index + log.earlier().count() == shown.next());
         }
         at = log.read(at, keepOrder ? this::inOrder : this::asItEnded);
         if (over) {

@@ -96,20 +96,24 @@ public final class Results implements AutoCloseable {
    */
   public void copyToFolder(Path folder, JobName job, Path note, boolean again) {
     LoggedErrors errors =
-        new LoggedErrors(folder.resolve(".gleaner-stderr"), log, new LogFolder(attempts), () -> feed);
+        new LoggedErrors(folder.resolve(".gleaner-stderr"), log, new LogFolder(attempts), this::feedAfter);
     copies.add(new Copy(ResultFolder.open(folder, job, note, errors, again), 0));
   }
 
   /** Prints the lines of running attempts as they come. Call it after {@link #printTo}. */
   public void printLive(LiveLines.Display display) {
     if (printed != null) {
-      printed.printLive(new LiveLines(new LogFolder(attempts), display, InstantSource.system()));
+      printed.printLive(new LiveLines(new LogFolder(attempts), this::feedAfter, display, InstantSource.system()));
     }
   }
 
   /** Sets where the logs of workers on other machines are found. */
   public void readLogsFrom(LogFeed logs) {
     feed = logs;
+  }
+
+  private List<LogFeed.Batch> feedAfter(long position) {
+    return feed.after(position);
   }
 
   /** Writes a table of all results on closing, provided that {@link #refresh} has been called. */
@@ -215,7 +219,7 @@ public final class Results implements AutoCloseable {
    */
   public void print(boolean over) {
     if (printed != null) {
-      printed.update(over, feed);
+      printed.update(over);
     }
   }
 

@@ -98,7 +98,7 @@ class LiveLinesTest {
   @Test
   void linesWaitForTheirItemsTurn() {
     write(B, 0, "second\n");
-    live.update(LogFeed.NONE, index -> index == 0);
+    live.update(index -> index == 0);
     assertThat(out.size()).isZero();
 
     assertThat(update()).isEqualTo("i1\tsecond\n");
@@ -138,13 +138,14 @@ class LiveLinesTest {
     OutputPrinter printer = new OutputPrinter(out, false, Screen.NONE, OutputPlace.UNKNOWN);
     return new LiveLines(
         folder,
+        LogFeed.NONE,
         new LiveLines.Display(printer, WorkItem::body, terminal, notices::add, worker -> false),
         () -> Instant.ofEpochMilli(now));
   }
 
   private String update() {
     out.reset();
-    live.update(LogFeed.NONE, index -> true);
+    live.update(index -> true);
     return out.toString(UTF_8);
   }
 

@@ -34,7 +34,7 @@ class PageE2E {
   private static final String HANDLER =
       """
       case $1 in
-        frame-17.png) sleep 60 ;;
+        frame-17.png) echo "<b>opened</b>"; echo "decoding layer 3"; sleep 60 ;;
         *7.png) test "$GLEANER_ATTEMPT" -gt 1 || { sleep 0.2; echo "connection reset" >&2; exit 75; } ;;
         *3[01].png) echo "reading $1" >&2; echo "$1: not a PNG file" >&2; exit 2 ;;
       esac
@@ -69,10 +69,14 @@ class PageE2E {
       browser.evaluate("document.querySelector('#groups summary').click()");
       assertThat(browser.text())
           .contains(
-              "thumbs", "of 400 items done", " left, done at ", "#17 frame-17.png", "× median")
+              "thumbs", "of 400 items done", " left, done at ", "frame-17.png", "decoding layer 3", "× median")
           .contains("× exit 2", "not a PNG file");
       awaitPlots(browser);
       browser.picture(pictures.resolve("light.png"));
+      browser.evaluate("document.querySelector('#workers button[value=\"16\"]').click()");
+      browser.await("$('log-text').textContent.includes('<b>opened</b>')");
+      browser.picture(pictures.resolve("log.png"));
+      browser.evaluate("$('log').close()");
       browser.appear(1280, 1090, true);
       awaitPlots(browser);
       plotsSayTheirValues(browser);

@@ -58,6 +58,28 @@ class TopE2E {
   }
 
   @Test
+  void topShowsAnItemsLastLineAndOpensItsLog() {
+    try (PseudoTerminal terminal = open()) {
+      terminal.type(
+          "$PROGRAM run --job loud --drain 0s --shell 'seq 4001 4003; sleep {}' ::: 300 >/dev/null 2>&1 &");
+      terminal.type("stty rows 20 cols 90; until $PROGRAM status loud; do :; done");
+      ended(terminal);
+      terminal.type("$PROGRAM top loud");
+      shown(terminal, "1 300 .*> 4003");
+      terminal.press('l');
+      shown(terminal, "which item");
+      terminal.press('\n');
+      shown(terminal, "attempt 1, started.*4002.*q back");
+      terminal.press('q');
+      shown(terminal, "4002.*q quit");
+      terminal.press('q');
+      ended(terminal);
+      terminal.type("kill %1; wait");
+      ended(terminal);
+    }
+  }
+
+  @Test
   void aRunShowsTheSameBelowItsProgressAndCtrlZStillStopsIt() {
     try (PseudoTerminal terminal = open()) {
       terminal.type("$PROGRAM run -p 2 --max-attempts 1 --drain 0s -- sleep ::: 300 never");
