@@ -1,8 +1,7 @@
 package io.gleaner.coordinator.cli;
 
-import static java.util.stream.Collectors.joining;
-import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -105,7 +105,11 @@ class LogsIT {
   @Test
   void lineBufferPrintsLinesWhileTheItemRunsAndNoneTwice() throws IOException {
     Command run =
-        start("run --line-buffer --tag --job " + job, "echo early; " + gate() + "; printf {}", ":::", "a");
+        start(
+            "run --line-buffer --tag --job " + job,
+            "echo early; " + gate() + "; printf {}",
+            ":::",
+            "a");
     run.awaitOutput("a\tearly\n");
     release();
 

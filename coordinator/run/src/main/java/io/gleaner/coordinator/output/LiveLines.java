@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Prints the lines of running attempts from their logs, for {@code --line-buffer}. Not thread-safe.
  *
- * <p>A log may have gaps, but a result has none. So an attempt is followed only up to its first gap,
- * and whatever was not printed here is printed from the item's result.
+ * <p>A log may have gaps, but a result has none. So an attempt is followed only up to its first
+ * gap, and whatever was not printed here is printed from the item's result.
  */
 public final class LiveLines {
   /** An attempt is not followed further once this much of its output waits to be printed. */
@@ -140,7 +140,9 @@ public final class LiveLines {
     private boolean followed;
     private boolean failed;
 
-    /** False for an attempt from before this run until it prints again, which a lost one never does. */
+    /**
+     * False for an attempt from before this run until it prints again, which a lost one never does.
+     */
     private boolean current;
 
     private Bytes shownProgress = Bytes.EMPTY;
@@ -179,7 +181,11 @@ public final class LiveLines {
       } else if (followed) {
         stopFollowing();
         if (current && mayPrint.test(id.index())) {
-          display.notices().accept(id.workItem() + " prints too much to follow. The rest of its output is printed when it ends.");
+          display
+              .notices()
+              .accept(
+                  id.workItem()
+                      + " prints too much to follow. The rest of its output is printed when it ends.");
         }
       }
     }

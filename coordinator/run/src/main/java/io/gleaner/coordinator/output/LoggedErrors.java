@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.BitSet;
 import java.util.Locale;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +80,8 @@ final class LoggedErrors implements AutoCloseable {
   }
 
   private Path file(long index, int attempt, String worker) {
-    return scratch.resolve(String.format(Locale.ROOT, "%d-%d-%x", index, attempt, worker.hashCode()));
+    return scratch.resolve(
+        String.format(Locale.ROOT, "%d-%d-%x", index, attempt, worker.hashCode()));
   }
 
   private @Nullable LogListener listener(LoggedAttempt attempt) {

@@ -1,15 +1,14 @@
 package io.gleaner.coordinator.output;
 
-import io.gleaner.item.Bytes;
-import java.util.Arrays;
-import io.gleaner.log.LogFeed;
-import org.jspecify.annotations.Nullable;
 import io.gleaner.coordinator.output.OutputPlace.Shown;
 import io.gleaner.coordinator.store.ItemOffsets;
 import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
+import java.util.Arrays;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints the outputs in a log, including those of failed items, in the order of completion or of
@@ -144,7 +143,8 @@ final class PrintedResults implements AutoCloseable {
     byte[] output = outcome.output().array();
     return skip == 0
         ? outcome.output()
-        : Bytes.wrap(Arrays.copyOfRange(output, (int) Math.min(skip, output.length), output.length));
+        : Bytes.wrap(
+            Arrays.copyOfRange(output, (int) Math.min(skip, output.length), output.length));
   }
 
   @Override

@@ -74,7 +74,8 @@ final class ResultFolder implements ResultSink {
    * @param note a file of the Job that tells it from other Jobs with the same name
    * @param again whether to write all results again, even those that the folder has
    */
-  static ResultFolder open(Path folder, JobName job, Path note, LoggedErrors errors, boolean again) {
+  static ResultFolder open(
+      Path folder, JobName job, Path note, LoggedErrors errors, boolean again) {
     check(folder, job);
     try {
       if (!Files.exists(note)) {

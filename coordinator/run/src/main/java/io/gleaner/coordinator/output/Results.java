@@ -1,15 +1,15 @@
 package io.gleaner.coordinator.output;
 
-import java.time.InstantSource;
 import io.gleaner.config.JobName;
-import io.gleaner.log.LogFolder;
-import io.gleaner.log.LogFeed;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
+import io.gleaner.log.LogFeed;
+import io.gleaner.log.LogFolder;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -96,14 +96,16 @@ public final class Results implements AutoCloseable {
    */
   public void copyToFolder(Path folder, JobName job, Path note, boolean again) {
     LoggedErrors errors =
-        new LoggedErrors(folder.resolve(".gleaner-stderr"), log, new LogFolder(attempts), this::feedAfter);
+        new LoggedErrors(
+            folder.resolve(".gleaner-stderr"), log, new LogFolder(attempts), this::feedAfter);
     copies.add(new Copy(ResultFolder.open(folder, job, note, errors, again), 0));
   }
 
   /** Prints the lines of running attempts as they come. Call it after {@link #printTo}. */
   public void printLive(LiveLines.Display display) {
     if (printed != null) {
-      printed.printLive(new LiveLines(new LogFolder(attempts), this::feedAfter, display, InstantSource.system()));
+      printed.printLive(
+          new LiveLines(new LogFolder(attempts), this::feedAfter, display, InstantSource.system()));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.page;
 
-import io.gleaner.item.OneLine;
 import static java.util.regex.Matcher.quoteReplacement;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -15,6 +14,7 @@ import io.gleaner.coordinator.picture.Timeline.Block;
 import io.gleaner.coordinator.picture.Timeline.Lane;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.OneLine;
 import io.gleaner.ledger.JobSummary;
 import java.util.Arrays;
 import java.util.Base64;

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.picture;
 
-import java.util.function.UnaryOperator;
 import io.gleaner.coordinator.picture.Durations.Spread;
 import io.gleaner.coordinator.picture.JobHistory.Course;
 import io.gleaner.coordinator.picture.Timeline.Lane;
@@ -10,6 +9,7 @@ import io.gleaner.ledger.LedgerReading.LeasedItem;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 
 /**
  * Everything that the page, the report and the terminal show of a Job at one moment. Times are in
@@ -84,7 +84,17 @@ public record JobOverview(
   /** Returns this overview with more details about its workers. */
   public JobOverview withWorkers(UnaryOperator<List<WorkerAtWork>> detail) {
     return new JobOverview(
-        job, total, elapsed, perSecond, left, detail.apply(workers), failed, durations, course, lanes, usage);
+        job,
+        total,
+        elapsed,
+        perSecond,
+        left,
+        detail.apply(workers),
+        failed,
+        durations,
+        course,
+        lanes,
+        usage);
   }
 
   /**

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.picture;
 
-import java.util.Arrays;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ItemResult;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,7 +49,9 @@ public final class Timeline {
     int done = outcome.done() ? 1 : 0;
     Bytes item = outcome.item();
     Bytes name =
-        item.size() <= MAX_NAME_BYTES ? item : Bytes.wrap(Arrays.copyOf(item.array(), MAX_NAME_BYTES));
+        item.size() <= MAX_NAME_BYTES
+            ? item
+            : Bytes.wrap(Arrays.copyOf(item.array(), MAX_NAME_BYTES));
     Block last = new Block(from, from + took, took, index, done, 0, 1 - done, 0, 0, false, name);
     add(outcome.worker(), last);
     for (FailedAttempt earlier : outcome.earlier()) {
@@ -157,7 +159,19 @@ public final class Timeline {
             .max(Comparator.comparingLong(blocks -> last(blocks).to()))
             .orElseGet(() -> addLane(shown, worker));
     long from = lane.isEmpty() ? began : Math.min(now, Math.max(began, last(lane).to()));
-    lane.add(new Block(from, now, now - from, item.index(), item.count(), 0, 0, 0, 0, true, Bytes.utf8(item.name())));
+    lane.add(
+        new Block(
+            from,
+            now,
+            now - from,
+            item.index(),
+            item.count(),
+            0,
+            0,
+            0,
+            0,
+            true,
+            Bytes.utf8(item.name())));
   }
 
   private static List<Block> addLane(Map<String, List<List<Block>>> workers, String worker) {

@@ -62,7 +62,7 @@ public record WorkerAtWork(
     }
 
     /** Returns this item with what its log says about it. */
-    Running with(String loggedName, String line) {
+    public Running with(String loggedName, String line) {
       String known = loggedName.isEmpty() ? name : loggedName;
       return new Running(index, known, count, attempt, backup, millis, times, slow, line);
     }

@@ -1,8 +1,7 @@
 package io.gleaner.coordinator.session;
 
 import io.gleaner.coordinator.logs.ItemLog;
-import io.gleaner.coordinator.picture.LastLines;
-import io.gleaner.log.LogFolder;
+import io.gleaner.coordinator.logs.LastLines;
 import io.gleaner.coordinator.picture.FailedItems;
 import io.gleaner.coordinator.picture.FailedItems.FailedItem;
 import io.gleaner.coordinator.picture.JobHistory;
@@ -12,6 +11,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
+import io.gleaner.log.LogFolder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -52,7 +52,11 @@ public final class JobWatch {
    * @param total supplies the number of items, which may be known before the ledger has it
    * @param history supplies the Job's history, which may be empty
    */
-  public JobWatch(JobSession session, Supplier<OptionalLong> total, Supplier<JobHistory> history, LogFolder logs) {
+  public JobWatch(
+      JobSession session,
+      Supplier<OptionalLong> total,
+      Supplier<JobHistory> history,
+      LogFolder logs) {
     this.logs = logs;
     this.lastLines = new LastLines(logs);
     this.session = session;

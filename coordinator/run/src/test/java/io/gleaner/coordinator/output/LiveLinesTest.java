@@ -160,6 +160,18 @@ class LiveLinesTest {
 
   private static ItemResult result(String output) {
     return new ItemResult(
-        0, 0, A.item(), 1, "w", true, 0, START, 1, Bytes.utf8(output), "", OutputFile.NONE, List.of());
+        0,
+        0,
+        A.item(),
+        1,
+        "w",
+        true,
+        0,
+        START,
+        1,
+        Bytes.utf8(output),
+        "",
+        OutputFile.NONE,
+        List.of());
   }
 }

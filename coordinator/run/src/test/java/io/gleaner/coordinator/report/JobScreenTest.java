@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.report;
 
-import io.gleaner.coordinator.picture.WorkerAtWork;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.picture.FailedItems;
 import io.gleaner.coordinator.picture.FailedItems.FailedItem;
 import io.gleaner.coordinator.picture.JobHistory;
 import io.gleaner.coordinator.picture.JobOverview;
+import io.gleaner.coordinator.picture.WorkerAtWork;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.JobView;
@@ -76,7 +76,8 @@ class JobScreenTest {
     JobOverview printing =
         picture(0)
             .withWorkers(
-                none -> List.of(new WorkerAtWork("w1", "host", 1, "working", false, List.of(item))));
+                none ->
+                    List.of(new WorkerAtWork("w1", "host", 1, "working", false, List.of(item))));
     String row = "w1      2 b.png         1               2.0 s";
 
     assertThat(JobScreen.lines(printing, 80, 24, KEYS)).containsSequence(row, "        > epoch 3");

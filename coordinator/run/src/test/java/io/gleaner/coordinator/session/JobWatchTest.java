@@ -1,14 +1,12 @@
 package io.gleaner.coordinator.session;
 
-import java.nio.file.Path;
-import io.gleaner.disk.AttemptFolder;
-import io.gleaner.log.LogFolder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.gleaner.coordinator.picture.FailedItems.FailedItem;
 import io.gleaner.coordinator.picture.JobHistory;
 import io.gleaner.coordinator.picture.JobOverview;
+import io.gleaner.disk.AttemptFolder;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
@@ -19,6 +17,8 @@ import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerReply.Exchanged;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.WorkerInfo;
+import io.gleaner.log.LogFolder;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
@@ -34,7 +34,12 @@ class JobWatchTest {
     try (JobSession session = stage.open("here");
         LedgerCalls worker = stage.connect()) {
       stage.filler(session, MemoryServers.input(3)).fill(true);
-      JobWatch watch = new JobWatch(session, OptionalLong::empty, JobHistory::new, new LogFolder(new AttemptFolder(Path.of("absent"))));
+      JobWatch watch =
+          new JobWatch(
+              session,
+              OptionalLong::empty,
+              JobHistory::new,
+              new LogFolder(new AttemptFolder(Path.of("absent"))));
       worker.send(
           new LedgerRequest.Register(
               new WorkerInfo("a", "host", 1, "running", 0, 1, 1, Collections.emptySortedMap())));

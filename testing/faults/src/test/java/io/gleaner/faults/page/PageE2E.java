@@ -69,7 +69,12 @@ class PageE2E {
       browser.evaluate("document.querySelector('#groups summary').click()");
       assertThat(browser.text())
           .contains(
-              "thumbs", "of 400 items done", " left, done at ", "frame-17.png", "decoding layer 3", "× median")
+              "thumbs",
+              "of 400 items done",
+              " left, done at ",
+              "frame-17.png",
+              "decoding layer 3",
+              "× median")
           .contains("× exit 2", "not a PNG file");
       awaitPlots(browser);
       browser.picture(pictures.resolve("light.png"));

@@ -29,7 +29,8 @@ record LogScreen(FullScreen screen, JobWatch watch) {
       int page = Math.max(1, window.rows() - 2);
       back = Math.max(0, Math.min(back, log.size() - page));
       List<String> shown = log.subList(Math.max(0, log.size() - back - page), log.size() - back);
-      String keys = "item %s   q back   u d page up, down   p n previous, next item".formatted(item);
+      String keys =
+          "item %s   q back   u d page up, down   p n previous, next item".formatted(item);
       screen.draw(JobScreen.text(shown, window.columns(), window.rows(), keys));
       switch (screen.key(new StopSignal(EVERY))) {
         case 'q' -> item = 0;
@@ -56,7 +57,8 @@ record LogScreen(FullScreen screen, JobWatch watch) {
     StringBuilder typed = new StringBuilder();
     while (true) {
       Terminal.Window window = screen.window();
-      String question = "Show the log of which item? (Enter for %s, q back) %s_".formatted(suggested, typed);
+      String question =
+          "Show the log of which item? (Enter for %s, q back) %s_".formatted(suggested, typed);
       screen.draw(JobScreen.lines(picture, window.columns(), window.rows(), question));
       char key = screen.key(new StopSignal(EVERY));
       if (key == 'q') {

@@ -1,14 +1,12 @@
 package io.gleaner.coordinator.cli.options;
 
-import java.io.File;
-import io.gleaner.coordinator.output.LiveLines;
-import io.gleaner.item.WorkItem;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.output.Decoration;
+import io.gleaner.coordinator.output.LiveLines;
 import io.gleaner.coordinator.output.OutputPlace;
 import io.gleaner.coordinator.output.OutputPrinter;
 import io.gleaner.coordinator.output.OutputPrinter.Screen;
@@ -19,7 +17,9 @@ import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
@@ -112,7 +112,8 @@ public final class ResultOptions {
         "-v prints a command before its whole output, which --line-buffer does not wait for. Use -t instead.");
     require(
         results == null || folder || !Files.isDirectory(results),
-        "--results %1$s is a folder. For a folder per item, write --results %1$s/.".formatted(results));
+        "--results %1$s is a folder. For a folder per item, write --results %1$s/."
+            .formatted(results));
     if (isLive()) {
       requireOwn("--results", results, "stdout");
     }
@@ -235,7 +236,9 @@ public final class ResultOptions {
    * file, because a pod may have no room for two copies.
    */
   private Path log(JobFiles files) {
-    return results == null || table() || folder || Files.exists(files.results()) ? files.results() : results;
+    return results == null || table() || folder || Files.exists(files.results())
+        ? files.results()
+        : results;
   }
 
   private Results shown(Path log, Results kept, ShownJob job, boolean again) {
@@ -267,24 +270,24 @@ public final class ResultOptions {
   }
 
   private void print(Results kept, ShownJob job, boolean again) {
-        OutputPlace place =
-            job.context().isOwnOutput()
-                ? OutputPlace.ofStandardOutput(job.files()::shown, again)
-                : OutputPlace.UNKNOWN;
-        if (!again && place.hasOther() && kept.bytes() > 0 && !job.files().haveEarlier()) {
-          job.context()
-              .say(
-                  "standard output is a file with other content, or was edited: it gets all results,"
-                      + " also those that earlier runs have shown.");
-        }
-        boolean decorated = customTag != null || commandsToStandardOutput;
-        kept.printTo(
-            new OutputPrinter(job.context().out(), tag && !decorated, job.screen(), place),
-            keepOrder,
-            again);
-        if (decorated) {
-          kept.decorate(outcome -> decorate(outcome, job));
-        }
+    OutputPlace place =
+        job.context().isOwnOutput()
+            ? OutputPlace.ofStandardOutput(job.files()::shown, again)
+            : OutputPlace.UNKNOWN;
+    if (!again && place.hasOther() && kept.bytes() > 0 && !job.files().haveEarlier()) {
+      job.context()
+          .say(
+              "standard output is a file with other content, or was edited: it gets all results,"
+                  + " also those that earlier runs have shown.");
+    }
+    boolean decorated = customTag != null || commandsToStandardOutput;
+    kept.printTo(
+        new OutputPrinter(job.context().out(), tag && !decorated, job.screen(), place),
+        keepOrder,
+        again);
+    if (decorated) {
+      kept.decorate(outcome -> decorate(outcome, job));
+    }
     if (isLive()) {
       long first = kept.log().earlier().count();
       // Gleaner keeps a file for each worker whose standard error it passes on.

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli.run;
 
-import io.gleaner.log.LogFolder;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -12,6 +11,7 @@ import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.JobWatch;
 import io.gleaner.coordinator.terminal.Terminal;
+import io.gleaner.log.LogFolder;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -34,7 +34,9 @@ record ProgressDetails(StopSignal over, Thread drawing) implements AutoCloseable
     }
     JobHistory history = new JobHistory();
     results.tell(history);
-    JobWatch watch = new JobWatch(session, OptionalLong::empty, () -> history, new LogFolder(results.attempts()));
+    JobWatch watch =
+        new JobWatch(
+            session, OptionalLong::empty, () -> history, new LogFolder(results.attempts()));
     StopSignal over = new StopSignal();
     Runnable hide = () -> progress.details(List.of());
     Runnable draw =

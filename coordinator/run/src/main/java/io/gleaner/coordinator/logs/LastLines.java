@@ -1,5 +1,6 @@
-package io.gleaner.coordinator.picture;
+package io.gleaner.coordinator.logs;
 
+import io.gleaner.coordinator.picture.WorkerAtWork;
 import io.gleaner.coordinator.picture.WorkerAtWork.Running;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OneLine;
@@ -37,7 +38,9 @@ public final class LastLines {
             });
   }
 
-  /** Returns the workers with the text and the last line of their items, as far as those are known. */
+  /**
+   * Returns the workers with the text and the last line of their items, as far as those are known.
+   */
   public List<WorkerAtWork> addTo(List<WorkerAtWork> workers, LogFeed feed) {
     if (workers.stream()
         .flatMap(worker -> worker.items().stream())
