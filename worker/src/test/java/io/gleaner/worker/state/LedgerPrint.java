@@ -49,6 +49,7 @@ final class LedgerPrint extends Print {
         token(history.token());
       }
       add(state.cancelling.contains((long) index));
+      add(state.refunds.getOrDefault((long) index, 0));
       add(state.republish.containsKey((long) index));
       add(state.loose.contains((long) index));
       Backup backup = state.backups.get((long) index);
@@ -76,6 +77,7 @@ final class LedgerPrint extends Print {
   void owned(LedgerState state, String owner) {
     RegisteredWorker worker = state.workers.get(owner);
     add(worker == null);
+    add(state.excused.containsKey(owner));
     time(worker == null ? 0 : worker.seenAt() + Model.LEASE);
     for (int index : names.items()) {
       Lease lease = state.leases.get((long) index);

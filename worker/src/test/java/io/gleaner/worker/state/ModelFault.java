@@ -40,6 +40,10 @@ enum ModelFault {
   SCALE,
   /** A handler fails. */
   FAILURE,
+  /** A handler fails through no fault of its item, and its worker asks for a refund. */
+  REFUND,
+  /** A coordinator excuses a worker, so that what it releases or loses is refunded. */
+  EXCUSE,
   /** Somebody asks for the dead letters to be retried. */
   RETRY,
   /** A coordinator fails the Job. */

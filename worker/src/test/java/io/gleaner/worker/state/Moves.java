@@ -308,7 +308,15 @@ final class Moves {
           ModelFault.FAILURE,
           () -> worker.id() + " handler fails " + grant,
           world -> model.endHandler(world, w, grant, AttemptOutcome.Kind.FAILED));
+      fault(
+          ModelFault.REFUND,
+          () -> worker.id() + " handler fails blamelessly " + grant,
+          world -> model.endHandler(world, w, grant, AttemptOutcome.Kind.REFUNDED));
     }
+    fault(
+        ModelFault.EXCUSE,
+        () -> "a coordinator excuses " + worker.id(),
+        world -> model.ask(world, "u", new LedgerRequest.Excuse(0, worker.id(), "preempted")));
     int slots = model.slots(worker);
     for (int wanted : new TreeSet<>(List.of(0, Math.max(0, slots - 1), slots + 1))) {
       fault(

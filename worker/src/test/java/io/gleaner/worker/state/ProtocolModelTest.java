@@ -5,6 +5,7 @@ import static io.gleaner.worker.state.ModelFault.CRASH;
 import static io.gleaner.worker.state.ModelFault.CUT;
 import static io.gleaner.worker.state.ModelFault.DRAIN;
 import static io.gleaner.worker.state.ModelFault.EARLY_EXPIRY;
+import static io.gleaner.worker.state.ModelFault.EXCUSE;
 import static io.gleaner.worker.state.ModelFault.FAILURE;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
 import static io.gleaner.worker.state.ModelFault.FREEZE;
@@ -12,6 +13,7 @@ import static io.gleaner.worker.state.ModelFault.HASTY_SEAL;
 import static io.gleaner.worker.state.ModelFault.LEAD_LOST;
 import static io.gleaner.worker.state.ModelFault.OLD_COPY;
 import static io.gleaner.worker.state.ModelFault.REDELIVERY;
+import static io.gleaner.worker.state.ModelFault.REFUND;
 import static io.gleaner.worker.state.ModelFault.RESUME;
 import static io.gleaner.worker.state.ModelFault.RETRY;
 import static io.gleaner.worker.state.ModelFault.REVOKE;
@@ -44,6 +46,11 @@ class ProtocolModelTest {
         Setup.of(1, STOP, FAILURE, CRASH),
         Setup.of(1, ROLLBACK, REDELIVERY, FAILURE),
         Setup.of(1, CRASH, REDELIVERY, CUT).attempts(1),
+        // Attempts are refunded, also more often than the limit allows.
+        Setup.of(1, REFUND, REFUND, REFUND, REFUND, REFUND, REFUND).workers(1).attempts(1),
+        Setup.of(2, REFUND).workers(1).inChunksOf(2).attempts(1),
+        Setup.of(1, EXCUSE, CRASH, STOP).attempts(1).relaunching(),
+        Setup.of(1, EXCUSE, RUN_KILLED).workers(1).attempts(1),
         // Dead letters are put back, and the ended Job reopens.
         Setup.of(1, FAILURE, RETRY, EARLY_EXPIRY, REDELIVERY).attempts(1).relaunching(),
         Setup.of(1, FAILURE, RETRY, FILLER_CRASH, LEAD_LOST).attempts(1).relaunching(),
