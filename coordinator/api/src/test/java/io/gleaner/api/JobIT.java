@@ -314,4 +314,23 @@ public class JobIT {
       return Bytes.utf8(Integer.toString(number * number));
     }
   }
+
+  @Test
+  void aRunIsScaledThroughItsOwnHandleAndThroughAnAttachedOne() throws Exception {
+    String waiting = "touch $0/started-$1; until [ -e $0/go ]; do sleep 0.05; done";
+    try (Job job = script(waiting).items(List.of(1, 2, 3)).parallelism(1).start();
+        Job attached = named().attach()) {
+      job.scale(2);
+      await().until(() -> Files.exists(home.resolve("started-2")));
+      assertThat(home.resolve("started-3")).doesNotExist();
+      attached.scale(3);
+      await().until(() -> Files.exists(home.resolve("started-3")));
+      job.scale(1);
+      assertThatThrownBy(() -> job.scale(0)).isInstanceOf(JobException.class);
+      Files.createFile(home.resolve("go"));
+
+      assertThat(job.results()).hasSize(3).allMatch(result -> result.attempt() == 1);
+      assertThatThrownBy(() -> job.scale(2)).hasMessageContaining("has ended");
+    }
+  }
 }

@@ -45,7 +45,7 @@ record RunWatch(Duration timeout, boolean needsLeader, BooleanSupplier knownGone
    * @param timeout the value of --orphan-timeout, or null if it was not given
    * @param joined the state folder in which the worker found the servers, or null if they were
    *     given to it
-   * @param launched whether the worker already stops with the process that launched it
+   * @param launched whether Gleaner started the worker, and so decides when it stops
    */
   static Optional<RunWatch> of(
       @Nullable Duration timeout,

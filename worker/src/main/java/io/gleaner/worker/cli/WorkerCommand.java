@@ -183,7 +183,8 @@ final class WorkerCommand implements Callable<Integer> {
     long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();
     Endpoints endpoints = endpoints(name);
     StateFolder joined = servers.endpoints(env).isEmpty() ? StateFolder.of(name, env) : null;
-    Optional<RunWatch> watch = RunWatch.of(orphanTimeout, endpoints, joined, launched);
+    Optional<RunWatch> watch =
+        RunWatch.of(orphanTimeout, endpoints, joined, launched || !uid.isEmpty());
     WorkerRun run =
         new WorkerRun(
             name,

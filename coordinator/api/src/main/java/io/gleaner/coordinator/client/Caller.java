@@ -4,6 +4,8 @@ import io.gleaner.process.ThisHost;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The program on whose behalf a Job is opened: the command line, or a user's Java program. */
 public interface Caller {
@@ -17,5 +19,16 @@ public interface Caller {
   default String holder() {
     String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
     return "pid %s on %s (%s)".formatted(ProcessHandle.current().pid(), ThisHost.name(), unique);
+  }
+
+  /**
+   * Returns whether a name from {@link #holder} is that of a process of this machine that has
+   * exited.
+   */
+  static boolean hasExited(String holder) {
+    Matcher name = Pattern.compile("pid ([0-9]{1,18}) on (.*) \\(.*\\)").matcher(holder);
+    return name.matches()
+        && name.group(2).equals(ThisHost.name())
+        && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty();
   }
 }

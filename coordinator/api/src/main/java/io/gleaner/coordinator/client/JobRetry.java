@@ -67,7 +67,7 @@ public record JobRetry(JobServers servers, QueueType type) {
       if (servers.own()) {
         LastSeen.write(servers.folder(), session);
       }
-      return outcome + also + servers.toGoOn();
+      return outcome + also;
     }
   }
 

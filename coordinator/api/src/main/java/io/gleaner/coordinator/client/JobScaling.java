@@ -29,7 +29,7 @@ public final class JobScaling {
     if (!job.ended() && !servers.hasRun(job)) {
       throw GleanerException.permanent(
           "Job %s has no run in progress, so there is nothing to scale.%s"
-              .formatted(servers.job(), servers.toGoOn()));
+              .formatted(servers.job(), servers.toGoOn(job.uid())));
     }
     return ScaleClient.of(session).scale(parallelism);
   }

@@ -63,10 +63,21 @@ public record JobServers(
   }
 
   /**
-   * Returns a sentence, with a leading space, on how to resume the Job. It is empty if a run may
-   * already be in progress.
+   * Returns a sentence, with a leading space, on how to start the Job's run again. It is empty if
+   * the Job has ended, has a run, or may be served by workers that the user starts.
    */
   public String toGoOn() {
+    return summary("status", new StopSignal())
+        .filter(found -> !found.ended() && !hasRun(found))
+        .map(found -> toGoOn(found.uid()))
+        .orElse("");
+  }
+
+  /** Returns a sentence like {@link #toGoOn()}, for a Job that is known to have no run. */
+  public String toGoOn(String uid) {
+    if (StoredRun.read(folder(), uid).filter(run -> run.obstacle().isEmpty()).isPresent()) {
+      return " To continue, run: gleaner resume " + job + " --run";
+    }
     return own() ? " To continue, repeat its gleaner run command with --job " + job + "." : "";
   }
 
@@ -76,13 +87,17 @@ public record JobServers(
    */
   public void requireRun(JobSummary summary) {
     if (own() && !summary.ended()) {
-      throw GleanerException.permanent("Job " + job + " is not running now." + toGoOn());
+      throw GleanerException.permanent(
+          "Job " + job + " is not running now." + toGoOn(summary.uid()));
     }
   }
 
-  /** Returns whether another process is running or filling the Job. */
+  /**
+   * Returns whether another process is running or filling the Job. A killed one keeps the lead for
+   * some seconds, and is recognized only if it ran on this machine.
+   */
   public boolean hasRun(JobSummary summary) {
-    return !own() && !summary.leader().isEmpty();
+    return !own() && !summary.leader().isEmpty() && !Caller.hasExited(summary.leader());
   }
 
   /** Connects to the store of objects that were applied to these servers. */

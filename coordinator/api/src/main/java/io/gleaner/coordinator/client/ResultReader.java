@@ -46,6 +46,7 @@ public final class ResultReader implements AutoCloseable {
 
   private String uid = "";
   private ExitCode verdict = ExitCode.COMPLETE;
+  private BiConsumer<JobSession, JobSummary> whenRead = (session, summary) -> {};
 
   /**
    * Creates a reader that has not connected yet.
@@ -65,6 +66,11 @@ public final class ResultReader implements AutoCloseable {
     this.follow = follow;
     this.opener = opener;
     this.workers = workers;
+  }
+
+  /** Sets a listener for the Job's state at the time when its last results have been read. */
+  public void whenRead(BiConsumer<JobSession, JobSummary> listener) {
+    whenRead = listener;
   }
 
   /** Reads the results. When following, the returned code says whether the Job is complete. */
@@ -132,6 +138,7 @@ public final class ResultReader implements AutoCloseable {
       } else {
         Collector.showNow(session, results);
       }
+      whenRead.accept(session, summary);
       if (results.log().missing() > 0) {
         locator
             .caller()

@@ -3,7 +3,6 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.jobs.Suspension;
 import io.gleaner.coordinator.cli.jobs.WatchedJob;
 import io.gleaner.coordinator.cli.objects.CreateCommand;
 import io.gleaner.coordinator.cli.objects.ListedObjects;
@@ -176,14 +175,6 @@ final class GleanerCommand {
         context.print(Tree.of(open.object(key), all, workers, Instant.now()));
       }
     }
-  }
-
-  @Command(
-      name = "resume",
-      description = "Resume a suspended Job or CronJob.",
-      footer = {"  gleaner resume thumbs", "  gleaner resume job/pi"})
-  void resume(@Mixin Suspension suspension) {
-    suspension.resume();
   }
 
   @Command(

@@ -6,9 +6,11 @@ import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.context.Preloading;
+import io.gleaner.coordinator.cli.jobs.AttachCommand;
 import io.gleaner.coordinator.cli.jobs.CancelCommand;
 import io.gleaner.coordinator.cli.jobs.DeadLettersCommand;
 import io.gleaner.coordinator.cli.jobs.ResultsCommand;
+import io.gleaner.coordinator.cli.jobs.ResumeCommand;
 import io.gleaner.coordinator.cli.jobs.RetryCommand;
 import io.gleaner.coordinator.cli.jobs.ScaleCommand;
 import io.gleaner.coordinator.cli.jobs.StatusCommand;
@@ -51,7 +53,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class GleanerMain {
   private static final List<String> COMMANDS =
       List.of(
-          ("run fill seal worker wait status top dead-letters retry results report delete apply get"
+          ("run attach fill seal worker wait status top dead-letters retry results report delete apply get"
                   + " describe tree logs suspend resume cancel scale create coordinator doctor")
               .split(" "));
 
@@ -129,7 +131,9 @@ public final class GleanerMain {
 
   private static int execute(ParseResult parsed, CliContext context) {
     ParseResult command = parsed.subcommand();
+    // A detached run prints these warnings itself.
     if (command != null
+        && !command.hasMatchedOption("--detach")
         && Set.of("run", "fill", "results").contains(command.commandSpec().name())) {
       IneffectiveOptions.warnings(command, context.env()).forEach(context::say);
     }
@@ -139,12 +143,14 @@ public final class GleanerMain {
   private static Object subcommand(String name) {
     return switch (name) {
       case "run" -> new RunCommand();
+      case "attach" -> new AttachCommand();
       case "fill" -> new FillCommand();
       case "wait" -> new WaitCommand();
       case "status" -> new StatusCommand();
       case "top" -> new TopCommand();
       case "dead-letters" -> new DeadLettersCommand();
       case "retry" -> new RetryCommand();
+      case "resume" -> new ResumeCommand();
       case "scale" -> new ScaleCommand();
       case "suspend" -> new SuspendCommand();
       case "cancel" -> new CancelCommand();

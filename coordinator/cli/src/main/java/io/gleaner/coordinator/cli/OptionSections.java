@@ -32,6 +32,7 @@ final class OptionSections {
           "--items",
           "--null",
           "--job",
+          "--detach",
           "--shell",
           "--keep-order",
           "--tag",

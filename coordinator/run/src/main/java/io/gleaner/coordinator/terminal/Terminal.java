@@ -39,6 +39,16 @@ public final class Terminal {
     return isTerminal(1);
   }
 
+  /** Returns whether standard input is a pipe. */
+  public static boolean isStandardInputPiped() {
+    return test("-p", "/dev/fd/0");
+  }
+
+  /** Returns the absolute path of the file that standard input is redirected from, if known. */
+  public static Optional<Path> standardInputFile() {
+    return file(0).filter(Files::isRegularFile);
+  }
+
   /** Returns whether standard output is a pipe. */
   public static boolean isStandardOutputPiped() {
     return test("-p", "/dev/fd/1");

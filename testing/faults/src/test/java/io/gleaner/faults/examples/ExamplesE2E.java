@@ -39,6 +39,7 @@ class ExamplesE2E {
       gleaner report thumbs: free; gleaner run -p 1 --job thumbs -a names.txt -- echo
       gleaner run --job demo -p 2 -- echo: gleaner delete demo
       gleaner top thumbs: free; gleaner run -p 1 --job thumbs -a names.txt -- echo
+      gleaner resume sweep: touch broken; echo 1 | gleaner run --job sweep --max-attempts 1 -- sh -c 'test ! -e broken'; rm broken; gleaner retry sweep
       gleaner retry frames: seq 42 | gleaner run --job frames --max-attempts 1 --tolerate-failed-items 42 -- false
       gleaner wait job/pi: gleaner apply -f pi.yaml
       gleaner delete job/pi: gleaner apply -f pi.yaml -f hello.yaml

@@ -49,7 +49,7 @@ class TopE2E {
       ended(terminal);
       // Whoever went on watching would keep the next run away.
       terminal.type("$PROGRAM top seen");
-      shown(terminal, "Job seen is not running now. To continue, repeat its");
+      shown(terminal, "Job seen is not running now. To continue, run: ");
       ended(terminal);
       terminal.type("$PROGRAM results seen --follow >/dev/null");
       shown(terminal, "(Job seen is not running now.*){2}");

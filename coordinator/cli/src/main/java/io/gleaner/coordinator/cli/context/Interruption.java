@@ -44,6 +44,7 @@ public final class Interruption {
   private final Supplier<String> exitMessage;
   private volatile Runnable endProgress = () -> {};
   private volatile Runnable kill = () -> {};
+  private volatile boolean quiet;
   private final AtomicBoolean signalled = new AtomicBoolean();
 
   /**
@@ -69,6 +70,12 @@ public final class Interruption {
     List.of("INT", "TERM", "HUP").forEach(name -> onSignal(name, () -> made.hear(name)));
     DiskSpace.waitBy(made.stop::goOnOrThrow, context::say);
     return made;
+  }
+
+  /** Leaves out the message that the command is stopping, which could be taken to mean a run. */
+  public Interruption quietly() {
+    quiet = true;
+    return this;
   }
 
   /**
@@ -158,7 +165,9 @@ public final class Interruption {
     code = signal.equals("TERM") ? ExitCode.STOPPED : ExitCode.INTERRUPTED;
     stop.request();
     Background.repeat("interrupted", patience, new StopSignal(), this::end);
-    context.say("stopping; a second Ctrl-C stops at once.");
+    if (!quiet) {
+      context.say("stopping; a second Ctrl-C stops at once.");
+    }
   }
 
   private void end() {
@@ -197,12 +206,20 @@ public final class Interruption {
 
   /** Makes Ctrl-C run an action and exit, in a command that does not call {@link #listen}. */
   public static void exitAtCtrlC(Runnable last) {
+    onCtrlC(
+        () -> {
+          last.run();
+          exit(ExitCode.INTERRUPTED.code());
+        });
+  }
+
+  /** Makes Ctrl-C run an action, after which {@link #exit} treats the process as interrupted. */
+  public static void onCtrlC(Runnable action) {
     onSignal(
         "INT",
         () -> {
           ctrlC = true;
-          last.run();
-          exit(ExitCode.INTERRUPTED.code());
+          action.run();
         });
   }
 

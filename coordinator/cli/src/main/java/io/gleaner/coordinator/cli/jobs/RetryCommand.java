@@ -2,19 +2,26 @@ package io.gleaner.coordinator.cli.jobs;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.relaunch.RestartOptions;
 import io.gleaner.coordinator.client.JobRetry;
 import io.gleaner.queue.amqp.QueueType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "retry",
     description = "Put permanently failed items back in the queue.",
-    footer = {"  gleaner retry thumbs", "  gleaner retry frames 17 42"})
-public final class RetryCommand extends CommonOptions implements Runnable {
+    footer = {
+      "  gleaner retry thumbs",
+      "  gleaner retry demo --run",
+      "  gleaner retry frames 17 42"
+    })
+public final class RetryCommand extends CommonOptions implements Callable<Integer> {
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The job's name.")
   private JobName job;
@@ -33,12 +40,17 @@ public final class RetryCommand extends CommonOptions implements Runnable {
           "The RabbitMQ queue type that the Job was created with: quorum or classic. Default: quorum.")
   private QueueType type = QueueType.QUORUM;
 
+  @Mixin private final RestartOptions restart = new RestartOptions();
+
   @Override
-  public void run() {
+  public Integer call() {
     require(
         numbers.stream().allMatch(number -> number >= 1),
         "Items are numbered from 1, as dead-letters shows them.");
     List<Long> indexes = numbers.stream().map(number -> number - 1).toList();
-    locator().use(job, servers -> context.say(new JobRetry(servers, type).retry(indexes)));
+    return restart.after(
+        this,
+        job,
+        servers -> context.say(new JobRetry(servers, type).retry(indexes) + restart.hint(servers)));
   }
 }

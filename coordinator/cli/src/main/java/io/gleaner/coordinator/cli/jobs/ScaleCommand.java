@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
       "Change how many items or workers of a Job run at once.",
       "When a run is scaled down, its running items finish first."
     },
-    footer = {"  gleaner scale thumbs -p 8", "  gleaner scale job/pi --parallelism 4"})
+    footer = {"  gleaner scale train -p 8", "  gleaner scale job/pi --parallelism 4"})
 public final class ScaleCommand extends CommonOptions implements Runnable {
   @Parameters(
       paramLabel = "NAME|TYPE/NAME",

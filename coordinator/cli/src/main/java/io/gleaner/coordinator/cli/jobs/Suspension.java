@@ -1,15 +1,10 @@
 package io.gleaner.coordinator.cli.jobs;
 
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.client.ControlPlane;
-import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.Verdict;
 import io.gleaner.coordinator.control.Kind;
-import io.gleaner.coordinator.control.ObjectKey;
-import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.util.ArrayList;
@@ -34,39 +29,6 @@ public class Suspension extends CommonOptions {
     // A word that names an object type is taken for that type, as in the other commands.
     boolean plain = words.size() == 1 && !first.contains("/") && Kind.named(first).isEmpty();
     return plain ? Optional.of(new JobName(first)) : Optional.empty();
-  }
-
-  /** Resumes the Job or the objects. */
-  public final void resume() {
-    job().ifPresentOrElse(name -> locator().use(name, this::resume), this::resumeObjects);
-  }
-
-  private void resume(JobServers servers) {
-    if (servers.haveApplied()) {
-      servers.suspendApplied(false);
-    } else {
-      try (JobSession session = servers.attach("resumed");
-          AppliedCluster applied = cluster.applied(servers, session.uid()).orElse(null)) {
-        // The ledger is resumed first, because new pods would exit on seeing the suspension.
-        session.suspend(false);
-        if (applied != null) {
-          applied.suspend(false);
-        }
-        // This is checked last, because the Job may have ended while it was suspended, and the
-        // cluster must be resumed anyway.
-        requireActive(session.summary(), "resume");
-      }
-    }
-    context.say("job %s is resumed.%s".formatted(servers.job(), servers.toGoOn()));
-  }
-
-  private void resumeObjects() {
-    try (ControlPlane open = controlPlane()) {
-      for (ObjectKey key : open.keys(words)) {
-        open.editor().suspend(key, false);
-        context.println(key + " resumed");
-      }
-    }
   }
 
   /** Throws if the Job has ended, with a message that there is nothing to {@code verb}. */

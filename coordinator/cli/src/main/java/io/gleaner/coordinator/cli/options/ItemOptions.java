@@ -74,6 +74,10 @@ public final class ItemOptions {
           "With --update, identify each item by this column (a name or a number) instead of by its whole content.")
   public @Nullable KeyColumn key;
 
+  /** Set for a run that is started again, whose pipe an earlier run has stored to its end. */
+  @Option(names = "--kept-input", hidden = true)
+  private boolean keptInput;
+
   /** The input, if it can be read again. */
   private @Nullable ItemSource source;
 
@@ -85,6 +89,8 @@ public final class ItemOptions {
 
   /** The sources that are held in memory; empty if the items come from one file or pipe. */
   private List<ValueSource> combined = List.of();
+
+  private boolean combinesPipes;
 
   /** An input that can be read only once, after {@link #preview} has opened it. */
   private @Nullable InputStream previewed;
@@ -133,6 +139,7 @@ public final class ItemOptions {
           format() != ItemFormat.BLOCKS,
           "--pipe cuts one file or standard input into blocks: leave out ::: and further files.");
       combined = sweep.read();
+      combinesPipes = sweep.hasPipe();
       ItemSource unused = source();
     }
   }
@@ -290,7 +297,8 @@ public final class ItemOptions {
     return cut().read(ItemCut.checked(in, endCheck), name, this::checkFirst);
   }
 
-  private InputStream stream(CliContext context) {
+  /** Opens an input that can be read only once. */
+  public InputStream stream(CliContext context) {
     return standardInput() ? context.in() : FileItemSource.stream(Path.of(input));
   }
 
@@ -302,9 +310,22 @@ public final class ItemOptions {
     }
   }
 
-  /** Returns whether the items come from a terminal. */
+  /** Returns the name of the only input, such as {@code -}, if it can be read only once. */
+  public Optional<String> pipe() {
+    return canReadAgain() ? Optional.empty() : Optional.of(input);
+  }
+
+  /** Returns whether one of several sources of items can be read only once. */
+  public boolean combinesPipes() {
+    return combinesPipes;
+  }
+
+  /**
+   * Returns whether the items come from a terminal, or are known to be stored. Either way, the
+   * input is read only if no earlier run has stored it.
+   */
   public boolean typed() {
-    return standardInput() && Terminal.isStandardInput();
+    return standardInput() && (keptInput || Terminal.isStandardInput());
   }
 
   /** Opens the input for a caller that reads all of it before filling. */

@@ -13,6 +13,7 @@ import io.gleaner.coordinator.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.output.ResultTable;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.output.SkippedItems;
+import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.terminal.Texts;
@@ -160,6 +161,18 @@ public final class ResultOptions {
 
   public boolean toPipe() {
     return toStandardOutput() && Terminal.isStandardOutputPiped();
+  }
+
+  /**
+   * Returns the screen that results share with the progress line if both reach the terminal, even
+   * through a pipe.
+   */
+  public Screen screen(Progress progress) {
+    if (!toStandardOutput() || !Terminal.isStandardError()) {
+      return Screen.NONE;
+    }
+    boolean piped = Terminal.isStandardOutputPiped();
+    return Terminal.isStandardOutput() ? progress : piped ? progress.pipe() : Screen.NONE;
   }
 
   private boolean table() {

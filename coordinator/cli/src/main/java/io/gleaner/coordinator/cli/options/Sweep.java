@@ -61,6 +61,15 @@ public final class Sweep {
     return sources.size() == 1 ? Optional.ofNullable(sources.get(0).file()) : Optional.empty();
   }
 
+  /** Returns whether a source is standard input or another file that can be read only once. */
+  boolean hasPipe() {
+    return sources.stream()
+        .map(Source::file)
+        .anyMatch(
+            file ->
+                file != null && (file.equals("-") || !FileItemSource.canReadAgain(Path.of(file))));
+  }
+
   /** Reads all sources into memory. */
   List<ValueSource> read() {
     return sources.stream().map(Sweep::read).toList();

@@ -12,7 +12,6 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.notify.EndNotice;
 import io.gleaner.coordinator.notify.EndNotice.EndListener;
-import io.gleaner.coordinator.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.report.FailureTally;
 import io.gleaner.coordinator.report.JobMetrics;
@@ -34,6 +33,7 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.metrics.MetricsServer;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -53,6 +53,9 @@ final class ForegroundRun {
   /** Whether the Job has ended and that has been reported. */
   volatile boolean ended;
 
+  /** Receives the Job's state, and how much of its input was compared, several times a second. */
+  BiConsumer<JobSummary, OptionalLong> observer = (job, checked) -> {};
+
   ForegroundRun(FillOptions options, CliContext context, JobRun run, Interruption interruption) {
     this.options = options;
     this.context = context;
@@ -71,7 +74,7 @@ final class ForegroundRun {
         new ResultOptions.ShownJob(
             files,
             context,
-            screen(),
+            options.results.screen(progress),
             outcome -> lines.apply(new WorkItem(outcome.index(), outcome.item())));
     try (Results collected = options.results.openForRun(shown)) {
       FailureTally failures = failures(collected);
@@ -127,6 +130,7 @@ final class ForegroundRun {
           @Override
           public void progress(JobSummary job, OptionalLong total) {
             progress.update(job, total, run.checked());
+            observer.accept(job, run.checked());
             if (options.job.halt != null) {
               options.job.halt.enforce(session, job, total);
             }
@@ -207,18 +211,6 @@ final class ForegroundRun {
     return job.done() + job.failed() == 0;
   }
 
-  /**
-   * Returns the screen that results share with the progress line if both reach the terminal, even
-   * through a pipe.
-   */
-  private Screen screen() {
-    if (!options.results.toStandardOutput() || !Terminal.isStandardError()) {
-      return Screen.NONE;
-    }
-    boolean piped = Terminal.isStandardOutputPiped();
-    return Terminal.isStandardOutput() ? progress : piped ? progress.pipe() : Screen.NONE;
-  }
-
   private ExitCode endedBefore(JobSummary summary) {
     say(Verdict.sentence(summary) + " Nothing was run.");
     ended = true;
@@ -227,7 +219,7 @@ final class ForegroundRun {
     }
     if (Verdict.exitCode(summary) == ExitCode.JOB_FAILED) {
       say(
-          "gleaner retry %s puts its failed items back, gleaner delete %s forgets it."
+          "gleaner retry %s --run tries its failed items again, gleaner delete %s forgets it."
               .formatted(session.job(), session.job()));
     }
     return Verdict.exitCode(summary);
@@ -239,8 +231,7 @@ final class ForegroundRun {
       String again =
           options.items.update
               ? "The same command tries again."
-              : "To try again: gleaner retry %s, then the same run with --job %s."
-                  .formatted(session.job(), session.job());
+              : "To try again: gleaner retry %s --run".formatted(session.job());
       say("gleaner dead-letters %s shows the details. %s".formatted(session.job(), again));
     }
     long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();

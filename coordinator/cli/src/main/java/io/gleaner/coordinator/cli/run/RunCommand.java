@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli.run;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.backend.Backends;
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.context.ShellWords;
@@ -13,6 +14,9 @@ import io.gleaner.coordinator.cli.options.ItemOptions;
 import io.gleaner.coordinator.cli.options.ParallelOptions;
 import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
+import io.gleaner.coordinator.cli.relaunch.Detachment;
+import io.gleaner.coordinator.cli.relaunch.RelaunchOptions;
+import io.gleaner.coordinator.cli.relaunch.RunRecorder;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.LastSeen;
 import io.gleaner.coordinator.description.JobDescription;
@@ -84,6 +88,13 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       description = "Print the command for each item, one per line, without running anything.")
   private boolean dryRun;
 
+  @Option(
+      names = "--detach",
+      description =
+          "Return once the Job is under way, and continue in the background, also after logout. Use gleaner attach to see its progress and results.")
+  private boolean detach;
+
+  @Mixin private final RelaunchOptions relaunch = new RelaunchOptions();
   @Mixin private final FillOptions options = new FillOptions();
   @Mixin private final Backends backends = new Backends();
   @Mixin private final WorkOptions work = new WorkOptions();
@@ -116,6 +127,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     if (items.update) {
       ListUpdate.check(job != null, dryRun, work);
     }
+    if (detach && !dryRun) {
+      return new Detachment(this, self, items, job).start();
+    }
     work.checkItems(items, context);
     work.warn(context, self.optionsMap().keySet());
     if (dryRun) {
@@ -123,7 +137,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       return ExitCode.COMPLETE.code();
     }
     // The printed command for resuming repeats a generated name.
-    StateFolder folder = folder(job != null ? job : JobName.generate());
+    StateFolder folder = folder(job != null ? job : relaunch.defaultName());
     work.learnKeptKeys(items, folder);
     JobDescription description =
         new JobDescription(items.format(), work.command(), work.settings(), options.job.policy());
@@ -200,15 +214,24 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
               .unfinishedTwin(folder, arguments())
               .ifPresent(twin -> context.say(UNFINISHED_RUN_NOTICE.formatted(twin)));
         }
+        RunRecorder recorder = new RunRecorder(this, self, options.items, relaunch, run.files);
+        run.observer = recorder::progress;
         ExitCode code =
             run.tellEnd(
                 run.run(work.lines(), description.handler().resources().memoryBytes(), backend),
                 () -> resume(servers.job()));
+        // The results of a detached run have not been shown yet.
         deleteFolderOnExit =
-            code == ExitCode.COMPLETE && servers.job().isGenerated() && !options.items.update;
+            code == ExitCode.COMPLETE
+                && !relaunch.isDetached()
+                && servers.job().isGenerated()
+                && !options.items.update;
         return code;
       } catch (GleanerException e) {
-        deleteFolderOnExit = !interruption.came() && run.isRefused(e);
+        deleteFolderOnExit =
+            !interruption.came()
+                && !relaunch.hasDetached(folder.job(), context.env())
+                && run.isRefused(e);
         throw e;
       } finally {
         leave(open, folder);
@@ -267,6 +290,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   private String resume(JobName name) {
     Optional<JobName> unnamed = job == null ? Optional.of(name) : Optional.empty();
     List<String> uris = Stream.concat(uris().stream(), options.uris().stream()).toList();
+    if (relaunch.isRelaunched()) {
+      return CliContext.PROGRAM + " resume " + name + " --run";
+    }
     String line = ShellWords.resume(arguments(), unnamed, uris) + options.results.redirection();
     return line.length() <= LONGEST_LINE
         ? line

@@ -134,7 +134,8 @@ final class KubernetesWorkerPool implements WorkerPool {
     List<PodState> pods = watcher.snapshot().pods();
     // Until an ended pod is handled, it is not known which Kubernetes Job has one pod too many.
     if (scaledTo != null && active && watcher.seen() && !replacements.isUndecided(pods)) {
-      replacements.scale(surplus.reconcile(scaledTo, pods, seen));
+      var workers = seen.workers().stream().map(JobSummary.RegisteredWorker::info).toList();
+      replacements.scale(surplus.reconcile(scaledTo, pods, workers));
     }
     if (watcher.seen() && watcher.snapshot().job() == null && !over && !deleted) {
       throw GleanerException.permanent(

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.launch.kubernetes;
 
-import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.WorkerInfo;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,7 +23,7 @@ final class SurplusPods {
   private final Map<String, Integer> usualSlots = new HashMap<>();
 
   /** Chooses the surplus pods, and returns the parallelism that the Kubernetes Job needs now. */
-  int reconcile(int wanted, List<PodState> pods, JobSummary job) {
+  int reconcile(int wanted, List<PodState> pods, List<WorkerInfo> workers) {
     Set<String> running =
         pods.stream()
             .filter(pod -> pod.running() && !pod.deleted())
@@ -33,8 +32,7 @@ final class SurplusPods {
     slots.keySet().retainAll(running);
     usualSlots.keySet().retainAll(running);
     List<WorkerInfo> leavingFirst =
-        job.workers().stream()
-            .map(JobSummary.RegisteredWorker::info)
+        workers.stream()
             .filter(worker -> running.contains(worker.id()))
             .sorted(
                 Comparator.comparing((WorkerInfo worker) -> !isSurplus(worker.id()))

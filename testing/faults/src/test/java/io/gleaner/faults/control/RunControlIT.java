@@ -1,0 +1,98 @@
+package io.gleaner.faults.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A run in the background, which is scaled, killed, started again and followed. */
+@Timeout(value = 8, unit = TimeUnit.MINUTES)
+class RunControlIT extends ShellLines {
+  final String job = "control-" + UUID.randomUUID().toString().substring(0, 8);
+
+  /** Returns the options that name the servers, which are none for the embedded ones. */
+  String servers() {
+    return "";
+  }
+
+  @BeforeEach
+  void writeCommand() {
+    write(
+        "item.sh",
+        """
+        echo "$1" >>started
+        until [ -e go ]; do sleep 0.1; done
+        [ "$1" != 3 ] || [ -e fixed ] || exit 1
+        echo "done $1"
+        """);
+  }
+
+  @AfterEach
+  void letEverythingEnd() {
+    write("go", "");
+  }
+
+  @Test
+  void aDetachedRunIsScaledKilledResumedAndRetriedWithoutItsCommand() throws IOException {
+    // The hangup reaches the whole process group, as when a terminal is closed.
+    write(
+        "start.sh",
+        program(
+            "seq 4 | "
+                + gleaner("run")
+                + " --job "
+                + job
+                + " --detach -p 1 --max-attempts 2 -- sh item.sh {} 2>said; kill -HUP 0"));
+    int unused = exit(shell("setsid -w sh start.sh"));
+    assertThat(lines("said")).last().asString().contains("is running in the background");
+
+    assertThat(exit(shell(gleaner("scale " + job) + " -p 2 2>scaled"))).isZero();
+    assertThat(lines("scaled"))
+        .containsExactly("gleaner: job " + job + " is scaled to 2 items at once.");
+    eventually(() -> lines("started").size() == 2);
+    assertThat(Files.readString(state("run.json"))).contains("item.sh").doesNotContain("@");
+
+    kill(lines("said"));
+    assertThat(exit(shell(gleaner("resume " + job) + " 2>hint"))).isZero();
+    assertThat(lines("hint")).last().asString().endsWith("resume " + job + " --run");
+    assertThat(exit(shell("cd / && " + gleaner("resume " + job) + " --run --detach"))).isZero();
+    write("go", "");
+    assertThat(exit(shell(gleaner("attach " + job) + " --keep-order >shown"))).isEqualTo(3);
+    assertThat(lines("shown")).containsExactly("done 1", "done 2", "done 4");
+
+    write("fixed", "");
+    assertThat(exit(shell("(cd / && " + gleaner("retry " + job) + " --run) >all"))).isZero();
+    assertThat(lines("all")).containsExactlyInAnyOrder("done 1", "done 2", "done 3", "done 4");
+    assertThat(exit(shell(gleaner("delete " + job) + " --force"))).isZero();
+  }
+
+  String gleaner(String command) {
+    return "gleaner " + command + " " + servers();
+  }
+
+  Path state(String file) {
+    return folder.resolve("state/gleaner/jobs").resolve(job).resolve(file);
+  }
+
+  /** Kills the run that printed these lines when it detached, and waits until it is gone. */
+  static void kill(List<String> said) {
+    String pid = said.get(said.size() - 1).replaceFirst(".* as process ([0-9]+).*", "$1");
+    signal("KILL", pid);
+    eventually(() -> ProcessHandle.of(Long.parseLong(pid)).isEmpty());
+  }
+
+  static void eventually(Callable<Boolean> condition) {
+    Awaitility.await().atMost(Duration.ofMinutes(2)).until(condition);
+  }
+}
