@@ -88,13 +88,16 @@ public record Capacity(ItemResources needs, Limit milliCpus, Limit memory, GpuDe
     }
     String why;
     if (items == itemsByGpus()) {
-      why = "--item-gpus is %s and %s lists %s"
+      why =
+          "--item-gpus is %s and %s lists %s"
               .formatted(ItemResources.text(needs.gpus()), gpus.source(), describe(gpus));
     } else if (items == itemsByMemory()) {
-      why = "--item-memory is %s and items may use %s in all"
+      why =
+          "--item-memory is %s and items may use %s in all"
               .formatted(MemorySize.text(needs.memoryBytes()), MemorySize.text(memoryForItems()));
     } else {
-      why = "--item-cpus is %s and items may use %s in all"
+      why =
+          "--item-cpus is %s and items may use %s in all"
               .formatted(
                   ItemResources.text(needs.cpus()),
                   ItemResources.text((double) milliCpus.amount() / ItemResources.PARTS));

@@ -5,9 +5,6 @@ import static io.gleaner.resources.KernelFiles.number;
 import static io.gleaner.resources.KernelFiles.read;
 import static io.gleaner.resources.KernelFiles.value;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

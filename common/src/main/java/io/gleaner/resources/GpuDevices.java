@@ -1,5 +1,4 @@
 package io.gleaner.resources;
-import java.util.concurrent.ConcurrentHashMap;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.OneLine;
@@ -12,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -51,11 +51,13 @@ public record GpuDevices(List<String> names, String source) {
     if (!env.containsKey(inner)) {
       return env.containsKey(ROCR) ? new GpuDevices(outerNames, ROCR) : askNvidiaSmi(env);
     }
-    // On AMD, the other two variables select by position among the devices that ROCR leaves visible.
+    // On AMD, the other two variables select by position among the devices that ROCR leaves
+    // visible.
     List<String> names = split(env.getOrDefault(inner, ""));
     boolean positions =
         !names.equals(outerNames)
-            && names.stream().allMatch(it -> isIndex(it) && Integer.parseInt(it) < outerNames.size());
+            && names.stream()
+                .allMatch(it -> isIndex(it) && Integer.parseInt(it) < outerNames.size());
     return new GpuDevices(
         positions ? names.stream().map(it -> outerNames.get(Integer.parseInt(it))).toList() : names,
         inner);
@@ -69,7 +71,9 @@ public record GpuDevices(List<String> names, String source) {
     // Without this, HIP would apply CUDA's list to the devices that ROCR has already renumbered.
     variables.put(
         HIP,
-        IntStream.range(0, given.size()).mapToObj(Integer::toString).collect(Collectors.joining(",")));
+        IntStream.range(0, given.size())
+            .mapToObj(Integer::toString)
+            .collect(Collectors.joining(",")));
     if (!VARIABLES.contains(source) && !env.containsKey(ORDER)) {
       // By default CUDA puts the fastest device first, and its numbers differ from nvidia-smi's.
       variables.put(ORDER, "PCI_BUS_ID");
@@ -118,7 +122,11 @@ public record GpuDevices(List<String> names, String source) {
         throw notFound("failed (" + OneLine.of(output.strip(), MAX_QUOTE_LENGTH) + ")");
       }
       return new GpuDevices(
-          output.lines().map(line -> line.split(",", 2)[0].strip()).filter(GpuDevices::isIndex).toList(),
+          output
+              .lines()
+              .map(line -> line.split(",", 2)[0].strip())
+              .filter(GpuDevices::isIndex)
+              .toList(),
           NVIDIA_SMI);
     } catch (IOException e) {
       throw notFound("could not be run (" + e.getMessage() + ")");

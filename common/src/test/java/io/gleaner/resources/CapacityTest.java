@@ -142,7 +142,15 @@ class CapacityTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"100M, 100M", "100m, 100M", "1.5G, 1.5G", "2Gi, 2G", "512MiB, 512M", "1T, 1024G", "1048577, 2M"})
+  @CsvSource({
+    "100M, 100M",
+    "100m, 100M",
+    "1.5G, 1.5G",
+    "2Gi, 2G",
+    "512MiB, 512M",
+    "1T, 1024G",
+    "1048577, 2M"
+  })
   void sizesAreReadInPowersOf1024AndRoundedUp(String typed, String shown) {
     assertThat(MemorySize.text(MemorySize.parse(typed))).isEqualTo(shown);
   }
@@ -154,7 +162,8 @@ class CapacityTest {
 
   private void nvidiaSmi(String script) throws IOException {
     Files.setPosixFilePermissions(
-        write("bin/nvidia-smi", "#!/bin/sh\n" + script + "\n"), PosixFilePermissions.fromString("rwx------"));
+        write("bin/nvidia-smi", "#!/bin/sh\n" + script + "\n"),
+        PosixFilePermissions.fromString("rwx------"));
     env.put("PATH", root.resolve("bin").toString());
   }
 

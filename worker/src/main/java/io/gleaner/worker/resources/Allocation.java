@@ -1,13 +1,11 @@
 package io.gleaner.worker.resources;
 
-import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ResourceUsage;
 import io.gleaner.resources.MemorySize;
 import io.gleaner.worker.handler.posix.Child;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +55,8 @@ public final class Allocation implements AutoCloseable {
   }
 
   /**
-   * Returns the failure to report if the command, which has ended, was killed for memory. Otherwise returns null.
+   * Returns the failure to report if the command, which has ended, was killed for memory. Otherwise
+   * returns null.
    *
    * @param signalled whether the worker has signalled the command for another reason
    */
@@ -66,14 +65,17 @@ public final class Allocation implements AutoCloseable {
     if (command != null && command.exceededLimit()) {
       return outOfMemory("it used more than " + MemorySize.text(memoryBytes));
     }
-    if (command == null || exitCode != KILLED || signalled || !monitor.kernelHasJustKilled(command)) {
+    if (command == null
+        || exitCode != KILLED
+        || signalled
+        || !monitor.kernelHasJustKilled(command)) {
       return null;
     }
     long peak = Math.max(0, command.usage().peakMemoryBytes());
     boolean withinLimit = !limitsMemory() || peak <= memoryBytes;
     return withinLimit && monitor.largestBeside(command) > peak
-        ?             new MemoryFailure(
-                Kind.REFUNDED, KILLED, "the kernel killed it when a larger item used up the memory")
+        ? new MemoryFailure(
+            Kind.REFUNDED, KILLED, "the kernel killed it when a larger item used up the memory")
         : outOfMemory("the kernel killed it");
   }
 

@@ -5,8 +5,6 @@ import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.resources.ItemResources;
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
@@ -41,7 +39,8 @@ public final class Allocator implements AutoCloseable {
     this.capacity = needs.isStated() ? Capacity.of(needs, env, groups, processors) : null;
     this.env = env;
     // Slurm gives each allocation on a node its own resources, and may call every first GPU 0.
-    this.machine = capacity == null ? "" : ThisHost.name() + " " + env.getOrDefault("SLURM_JOB_ID", "");
+    this.machine =
+        capacity == null ? "" : ThisHost.name() + " " + env.getOrDefault("SLURM_JOB_ID", "");
     this.monitor = new MemoryMonitor(groups);
   }
 
@@ -67,7 +66,8 @@ public final class Allocator implements AutoCloseable {
       granted = true;
       allocations++;
       takenAlone = request.alone;
-      return new Allocation(monitor, request.memoryBytes, request.variables(), () -> release(request));
+      return new Allocation(
+          monitor, request.memoryBytes, request.variables(), () -> release(request));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return null;
@@ -126,7 +126,10 @@ public final class Allocator implements AutoCloseable {
         shares = null;
         return;
       }
-      memoryBytes = (long) Math.min(Math.scalb((double) stated, outOfMemory), (double) capacity.memoryForItems());
+      memoryBytes =
+          (long)
+              Math.min(
+                  Math.scalb((double) stated, outOfMemory), (double) capacity.memoryForItems());
       String scope = job + " " + machine;
       shares = new Shares(RangeLocks.shared(), capacity, scope, memoryBytes);
       if (turnstile == null) {

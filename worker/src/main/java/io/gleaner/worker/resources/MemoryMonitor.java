@@ -21,10 +21,15 @@ import org.jspecify.annotations.Nullable;
 final class MemoryMonitor implements AutoCloseable {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-  /** How long after the kernel has killed a process its command may end, and be called its victim. */
+  /**
+   * How long after the kernel has killed a process its command may end, and be called its victim.
+   */
   private static final long RECENT_NANOS = 5 * SECOND;
 
-  /** The thread rests this many times as long as it has worked, but no longer than {@link #longestRest}. */
+  /**
+   * The thread rests this many times as long as it has worked, but no longer than {@link
+   * #longestRest}.
+   */
   private static final int REST_FACTOR = 15;
 
   private final ControlGroups groups;

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,8 @@ final class RangeLocks {
   static final long REGION_SIZE = 1L << 31;
 
   private static final Logger LOG = LoggerFactory.getLogger(RangeLocks.class);
-  private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rw-------");
+  private static final Set<PosixFilePermission> PRIVATE =
+      PosixFilePermissions.fromString("rw-------");
 
   private static @Nullable RangeLocks shared;
 
@@ -74,7 +75,8 @@ final class RangeLocks {
 
   /** Returns the offset of the region that belongs to the resource with this name. */
   static long region(String name) {
-    long hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+    long hash =
+        UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
     return (hash >>> 33) * REGION_SIZE;
   }
 
@@ -111,8 +113,6 @@ final class RangeLocks {
 
   private static GleanerException failure(IOException e) {
     return GleanerException.permanent(
-        "Files in the temporary folder cannot be locked (%s)."
-            .formatted(e.getMessage()),
-        e);
+        "Files in the temporary folder cannot be locked (%s).".formatted(e.getMessage()), e);
   }
 }

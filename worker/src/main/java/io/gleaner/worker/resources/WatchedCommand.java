@@ -104,7 +104,9 @@ final class WatchedCommand {
     return exceededLimit;
   }
 
-  /** Combines the samples with what the kernel reports about the command once it has been reaped. */
+  /**
+   * Combines the samples with what the kernel reports about the command once it has been reaped.
+   */
   ResourceUsage usage() {
     ResourceUsage reaped = process.usage();
     return new ResourceUsage(Math.max(peak, reaped.peakMemoryBytes()), reaped.cpuMillis());

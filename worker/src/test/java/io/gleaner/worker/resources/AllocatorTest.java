@@ -118,7 +118,8 @@ class AllocatorTest {
   }
 
   /** Asks for resources on another thread, and returns once that thread has had to wait. */
-  private CompletableFuture<Allocation> waitFor(Allocator worker, int outOfMemory) throws InterruptedException {
+  private CompletableFuture<Allocation> waitFor(Allocator worker, int outOfMemory)
+      throws InterruptedException {
     CountDownLatch waiting = new CountDownLatch(1);
     CompletableFuture<Allocation> allocation =
         CompletableFuture.supplyAsync(
