@@ -12,7 +12,6 @@ import io.gleaner.coordinator.picture.FailedItems;
 import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.picture.Timeline.Block;
 import io.gleaner.coordinator.picture.Timeline.Lane;
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.JobSummary;
@@ -69,6 +68,7 @@ public final class HtmlReport {
     JobOverview picture = sight.picture();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     figures(picture, json);
+    json.put("status", sight.status());
     json.putPOJO("durations", picture.durations()).putPOJO("usage", picture.usage());
     failures(picture.failed(), known, json.putObject("failures"));
     lanes(picture.lanes(), json);
@@ -78,7 +78,7 @@ public final class HtmlReport {
 
   private static void figures(JobOverview picture, ObjectNode json) {
     JobSummary job = picture.job();
-    json.put("job", job.job()).put("status", Texts.status(job));
+    json.put("job", job.job());
     json.put("reason", job.view().reason()).put("over", job.ended());
     json.put("now", job.now()).put("total", orNull(picture.total())).put("filled", job.filled());
     json.put("done", job.done()).put("failed", job.failed()).put("running", job.running());

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.page;
 
 import io.gleaner.coordinator.picture.JobOverview;
+import io.gleaner.coordinator.terminal.Texts;
 import java.util.List;
 
 /**
@@ -35,10 +36,27 @@ public interface Watched {
   sealed interface Sight {}
 
   /**
-   * The view of a Job with items. The actions are among suspend, resume, retry, scale, stop and
-   * delete. {@code last} marks the final snapshot.
+   * The view of a Job with items. The actions are among finish, suspend, resume, retry, scale, stop
+   * and delete. {@code last} marks the final snapshot.
    */
-  record OfJob(JobOverview picture, List<String> actions, boolean last) implements Sight {}
+  record OfJob(JobOverview picture, String status, List<String> actions, boolean last)
+      implements Sight {
+    /** Creates a view whose status is that of the Job in the ledger. */
+    public OfJob(JobOverview picture, List<String> actions, boolean last) {
+      this(
+          picture,
+          picture.job().view().draining() ? "Finishing" : Texts.status(picture.job()),
+          actions,
+          last);
+    }
+  }
+
+  /** Returns the actions among resume, finish and suspend that a Job in this state offers. */
+  static List<String> suspensionActions(boolean suspended, boolean draining) {
+    return draining
+        ? List.of("resume", "suspend")
+        : suspended ? List.of("resume") : List.of("finish", "suspend");
+  }
 
   /** The view of an object that is shown only as text. The status is a single word. */
   record InWords(String name, String status, String text, List<String> actions) implements Sight {}

@@ -15,6 +15,11 @@ import java.util.stream.Collectors;
 public record FailedItems(List<FailedItem> items, long others) {
   public static final FailedItems NONE = new FailedItems(List.of(), 0);
 
+  /**
+   * Takes the place of a cancelled item's exit code, so that these items form a group of their own.
+   */
+  private static final int CANCELLED = -2;
+
   /** Groups the items by exit code, with the largest group first. */
   public List<Group> groups() {
     return items.stream().collect(Collectors.groupingBy(FailedItem::exitCode)).values().stream()
@@ -37,7 +42,7 @@ public record FailedItems(List<FailedItem> items, long others) {
    * A dead letter, and how its last attempt ended.
    *
    * @param item the beginning of the item, as one line
-   * @param exitCode the exit code, or -1 if there was none
+   * @param exitCode the exit code, -1 if there was none, or -2 if the item was cancelled
    * @param errorTail the end of its standard error
    * @param endedAt when it failed, in milliseconds since the epoch, or 0 if that is unknown
    */
@@ -58,7 +63,7 @@ public record FailedItems(List<FailedItem> items, long others) {
           numbered.index(),
           OneLine.of(letter.body().text(), LONGEST),
           letter.attempts(),
-          letter.exitCode(),
+          letter.error().equals(DeadLetter.CANCELLED) ? CANCELLED : letter.exitCode(),
           letter.error(),
           letter.errorTail(),
           letter.failures().stream().mapToLong(FailedAttempt::endedAtMillis).max().orElse(0));
@@ -66,11 +71,11 @@ public record FailedItems(List<FailedItem> items, long others) {
 
     /**
      * Returns the last line of the item's standard error, or the error message if it printed
-     * nothing.
+     * nothing or was cancelled.
      */
     public String lastLine() {
       String last = OneLine.last(errorTail, LONGEST);
-      return last.isEmpty() ? OneLine.of(error, LONGEST) : last;
+      return last.isEmpty() || exitCode == CANCELLED ? OneLine.of(error, LONGEST) : last;
     }
   }
 }

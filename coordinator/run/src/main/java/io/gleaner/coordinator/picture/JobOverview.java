@@ -64,7 +64,7 @@ public record JobOverview(
             ? OptionalLong.empty()
             : OptionalLong.of(Math.max(0, end - job.openedAt()));
     OptionalDouble perSecond =
-        over
+        over || job.view().suspended()
             ? OptionalDouble.empty()
             : rate(job.running() - slow, recentRate, durations.mean(), job.spec().stepMicros());
     return new JobOverview(
@@ -110,7 +110,10 @@ public record JobOverview(
 
   /** Estimates the remaining time. There is no estimate when only stragglers are left. */
   private static OptionalLong left(JobSummary job, long open, long slow, OptionalDouble perSecond) {
-    return open > slow && perSecond.orElse(0) > 0 && !job.view().suspended()
+    return open > slow
+            && perSecond.orElse(0) > 0
+            && !job.view().suspended()
+            && !job.view().draining()
         ? OptionalLong.of(Math.round(open * 1_000.0 / perSecond.getAsDouble()))
         : OptionalLong.empty();
   }

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.report;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.item.OneLine;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.ItemResult;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +41,9 @@ public final class FailureTally implements Consumer<ItemResult> {
     }
     count++;
     String error = outcome.error();
-    if (count <= NAMED) {
+    if (count <= NAMED && error.equals(DeadLetter.CANCELLED)) {
+      say.accept(new WorkItem(outcome.index(), outcome.item()) + " was cancelled.");
+    } else if (count <= NAMED) {
       say.accept(
           "%s has failed, attempt %s: %s"
               .formatted(

@@ -25,6 +25,8 @@ public final class JobScreen {
    */
   private static final int FRAME = 4;
 
+  private static final int MIN_NAME_COLUMNS = 20;
+
   private JobScreen() {}
 
   /**
@@ -108,7 +110,7 @@ public final class JobScreen {
 
   private static String bar(JobOverview picture, int width) {
     JobSummary job = picture.job();
-    String name = job.job() + " ";
+    String name = shortened(job.job(), Math.max(MIN_NAME_COLUMNS, width / 2)) + " ";
     if (picture.total().isEmpty()) {
       return name;
     }
@@ -122,7 +124,11 @@ public final class JobScreen {
     JobSummary job = picture.job();
     List<String> parts = new ArrayList<>();
     switch (job.view().phase()) {
-      case ACTIVE -> parts.addAll(job.view().suspended() ? List.of("suspended") : List.of());
+      case ACTIVE -> {
+        if (job.view().suspended() || job.view().draining()) {
+          parts.add(job.view().suspended() ? "suspended" : "finishing");
+        }
+      }
       case COMPLETE -> parts.add("complete");
       case FAILED -> parts.add("failed (" + job.view().reason() + ")");
     }

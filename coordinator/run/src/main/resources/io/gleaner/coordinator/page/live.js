@@ -52,6 +52,7 @@ async function look() {
       say(e.message);
     } else if (!shown || !shown.last) {
       $('actions').inert = true;
+      if (shown && !shown.over && !$('picture').hidden) show({...shown, status: shown.status.startsWith('Stop') ? 'Stopped' : 'Disconnected'});
       say(seen ? `No answer since ${clock(seen)}: Gleaner has ended, or cannot be reached; trying again.` : 'No answer yet; trying again.');
     }
   }
@@ -59,25 +60,33 @@ async function look() {
 }
 
 const LABELS = {
-  suspend: () => 'Suspend', resume: () => 'Resume', retry: p => `Retry ${number(p.failed)} failed`, scale: () => 'Scale…', stop: () => 'Stop…', delete: () => 'Delete…'};
+  finish: () => 'Finish running items, then suspend', suspend: p => p.running === undefined ? 'Suspend' : `Suspend now (interrupts ${number(p.running)})`,
+  resume: () => 'Resume', retry: p => `Retry ${number(p.failed)} failed`, scale: () => 'Scale…', stop: () => 'Stop…', delete: () => 'Delete…'};
+const interrupted = () => shown.running ? `This interrupts ${items(shown.running)}, which will have to start again. ` : '';
 const QUESTIONS = {
-  stop: name => [`Stop ${name}? What is done is kept, and the same command goes on with the rest.`, 'Stop'],
+  suspend: name => !$('picture').hidden && shown.running > 0 && [`Suspend ${name} now? ${interrupted()}`, 'Suspend now'],
+  stop: name => [`Stop ${name}? ${interrupted()}What is done is kept, and the same command continues with the rest.`, 'Stop'],
   delete: name => [`Delete ${name}, with its items, results and logs?`, 'Delete'],
   scale: name => [`How many workers may work on ${name}?`, 'Scale']};
 
-/** Buttons stay as they are while nothing changes: somebody may have one in focus. */
-function showActions({job, actions, failed}) {
-  const labels = actions.map(action => LABELS[action]({failed}));
-  if ($('actions').dataset.key === labels.join() + job) return;
-  $('actions').dataset.key = labels.join() + job;
-  $('actions').replaceChildren(...actions.map((action, i) =>
-    element('button', {type: 'button', id: 'do-' + action, className: QUESTIONS[action] && action !== 'scale' ? 'danger' : '', textContent: labels[i], onclick: () => act(action, job)})));
+/** Buttons are replaced only when the actions change, because one of them may have the focus. */
+function showActions({job, actions, failed, running}) {
+  if ($('actions').dataset.key !== actions.join() + job) {
+    $('actions').dataset.key = actions.join() + job;
+    $('actions').replaceChildren(...actions.map(action =>
+      element('button', {type: 'button', id: 'do-' + action, className: ['stop', 'delete'].includes(action) ? 'danger' : '', onclick: () => act(action, job)})));
+  }
+  for (const action of actions) {
+    const label = LABELS[action]({failed, running});
+    if ($('do-' + action).textContent !== label) $('do-' + action).textContent = label;
+  }
 }
 
 async function act(action, job) {
   const body = {action, at: location.hash.slice(1)};
-  if (QUESTIONS[action]) {
-    const [question, yes] = QUESTIONS[action](job);
+  const asked = QUESTIONS[action] && QUESTIONS[action](job);
+  if (asked) {
+    const [question, yes] = asked;
     $('question').textContent = question;
     $('yes').textContent = yes;
     $('answer').hidden = action !== 'scale';

@@ -104,16 +104,22 @@ function showNow(p) {
 function forecast(p, open) {
   const strong = text => element('strong', {textContent: text});
   const slow = p.workers.flatMap(w => w.items).filter(item => item.slow).length;
+  if (p.reason === 'Cancelled') return ['The Job was cancelled'];
   if (p.status === 'Failed') return [p.failed ? `${items(p.failed)} failed` : `The Job has failed: ${p.reason}`];
   if (p.over) return [p.elapsed === null ? 'The Job has ended' : `in ${duration(p.elapsed)}`];
   if (p.status === 'Suspended') return ['Suspended: nothing runs until it is resumed'];
+  if (p.status === 'Finishing') return [`Will be suspended when ${items(p.running)} ${p.running === 1 ? 'has' : 'have'} finished`];
+  if (p.status === 'Stopping') return ['Stopping: no more items start'];
+  if (p.status === 'Stopped' || p.status === 'Interrupted') return ['Not running: the same command continues with the rest'];
+  if (p.status === 'Disconnected') return ['This is the last known state'];
   if (p.paused) return [`Paused for ${about(p.paused)} by an --on-exit rule`];
   if (p.left !== null) return ['about ', strong(about(p.left)), ' left, done at ', strong(clock(p.now + p.left, p.left))];
   if (slow && open !== null && open <= slow) return [`Waiting for ${items(slow)} that run${slow === 1 ? 's' : ''} unusually long`];
   return [p.running ? 'No time estimate yet' : p.workers.length ? 'No item is running' : 'No worker has started yet'];
 }
 
-const ending = code => code === -1 ? 'ended with its worker' : 'exit ' + code;
+const CANCELLED = -2; // FailedItems.CANCELLED
+const ending = code => code === CANCELLED ? 'cancelled' : code === -1 ? 'ended with its worker' : 'exit ' + code;
 
 function showFailed({failures: failed}) {
   const open = new Set([...document.querySelectorAll('#groups details[open]')].map(details => details.dataset.key));
@@ -212,6 +218,15 @@ function block([from, length, index, done = 1, busy = length, retried = 0, faile
 
 let drawn = null;
 
+/** Leaves out the middle of a text that is too wide, because names tend to differ at their ends. */
+function fitted(pen, text, width) {
+  const letters = [...text];
+  for (let keep = letters.length - 1; keep > 1 && pen.measureText(text).width > width; keep--) {
+    text = letters.slice(0, Math.floor(keep / 2)).join('') + '…' + letters.slice(-Math.ceil(keep / 2)).join('');
+  }
+  return text;
+}
+
 function drawLanes(canvas, p) {
   const lanes = p.lanes.map(([worker, blocks, labels]) => ({worker, blocks: blocks.map((fields, i) => ({...block(fields), name: labels[i]}))}));
   const slow = new Set(p.workers.flatMap(w => w.items).filter(item => item.slow).map(item => item.index));
@@ -240,7 +255,7 @@ function drawLanes(canvas, p) {
     if (row > 10 || i % Math.ceil(14 / row) === 0) {
       pen.globalAlpha = 1;
       pen.fillStyle = colours.quiet;
-      if (row > 10 && (i === 0 || lanes[i - 1].worker !== lane.worker)) pen.fillText(names.get(lane.worker), 0, top + high / 2 + 4, left - 8);
+      if (row > 10 && (i === 0 || lanes[i - 1].worker !== lane.worker)) pen.fillText(fitted(pen, names.get(lane.worker), left - 8), 0, top + high / 2 + 4);
     }
     for (const b of lane.blocks) {
       const from = x(b.from);

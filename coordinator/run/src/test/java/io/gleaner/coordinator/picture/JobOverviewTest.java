@@ -102,7 +102,21 @@ class JobOverviewTest {
       rate.update(second * 1_000, count);
     }
     assertThat(rate.update(61_000, 8_400).orElseThrow()).isBetween(99.0, 101.0);
-    assertThat(rate.update(62_000, 0)).hasValue(0);
+    assertThat(rate.update(62_000, 0).orElseThrow()).isBetween(99.0, 101.0);
+    assertThat(rate.update(92_000, 0)).hasValue(0);
+  }
+
+  @Test
+  void theRateHoldsStillWhileLongItemsEndInWaves() {
+    RateMeter rate = new RateMeter();
+    for (long second = 0; second <= 1_200; second++) {
+      // Sixteen items end every 20 seconds, half of them a second after the others.
+      long count = 8 * (second / 20) + 8 * (Math.max(0, second - 1) / 20);
+      double perSecond = rate.update(second * 1_000, count).orElse(0);
+      if (second > 200) {
+        assertThat(perSecond).as("after %s s", second).isBetween(0.74, 0.86);
+      }
+    }
   }
 
   private void ended(int count, long millis) {

@@ -166,7 +166,7 @@ class ProgressTest {
     assertThat(text().lines())
         .containsExactly(
             "gleaner: 1 of 9 done (11 %), 1 running, 0.500/s, 16 s left",
-            "gleaner: 3 of 9 done (33 %), 1 running, 0.375/s, 16 s left",
+            "gleaner: 3 of 9 done (33 %), 1 running, 0.500/s, 12 s left",
             "gleaner: 4 of 9 done (44 %), 1 running, 0.250/s, 20 s left");
   }
 
@@ -253,7 +253,7 @@ class ProgressTest {
     assertThat(text().lines())
         .containsExactly(
             "{\"total\":3,\"filled\":3,\"done\":0,\"failed\":0,\"running\":1,\"perSecond\":0.000}",
-            "{\"total\":3,\"filled\":3,\"done\":1,\"failed\":0,\"running\":1,\"perSecond\":1.000}",
+            "{\"total\":3,\"filled\":3,\"done\":1,\"failed\":0,\"running\":1,\"perSecond\":2.000}",
             "{\"total\":3,\"filled\":3,\"done\":2,\"failed\":1,\"running\":0,\"perSecond\":2.500}");
   }
 

@@ -91,8 +91,15 @@ class PageE2E {
       browser.picture(pictures.resolve("narrow.png"));
       assertThat(browser.evaluate("document.body.scrollWidth").asInt()).isLessThanOrEqualTo(390);
 
-      browser.evaluate("$('do-suspend').click()");
+      browser.await("shown.running > 0");
+      String question = "$('do-suspend').click(); $('question').textContent";
+      assertThat(browser.evaluate(question).asText()).containsPattern("interrupts \\d+ item");
+      browser.evaluate("$('yes').click()");
       browser.await("shown.status === 'Suspended' && shown.workers.length === 0");
+      browser.evaluate("$('do-resume').click()");
+      browser.await("shown.status === 'Running' && shown.workers.length > 0");
+      browser.evaluate("$('do-finish').click()");
+      browser.await("shown.status === 'Finishing' || shown.status === 'Suspended'");
       browser.evaluate("$('do-resume').click()");
       browser.await("shown.status === 'Running' && shown.workers.length > 0");
       browser.evaluate("$('do-retry').click()");
@@ -107,6 +114,7 @@ class PageE2E {
       browser.evaluate("$('do-stop').click()");
       browser.evaluate("$('yes').click()");
       assertThat(next.waitFor()).isEqualTo(130);
+      browser.await("$('status').textContent === 'Stopped'");
       report(browser);
       assertThat(errors(browser)).isEmpty();
     } finally {

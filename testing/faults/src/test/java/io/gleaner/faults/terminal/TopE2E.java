@@ -30,8 +30,9 @@ class TopE2E {
       terminal.type("stty rows 20 cols 90; until $PROGRAM status seen; do :; done");
       ended(terminal);
       terminal.type("$PROGRAM top seen");
-      shown(terminal, "seen \\[.*WORKER +ITEM.*q quit   s suspend");
-      terminal.press('s');
+      shown(
+          terminal, "seen \\[.*WORKER +ITEM.*q quit   s suspend .interrupts \\d.   f finish first");
+      terminal.press('f');
       shown(terminal, "suspended, .*s resume");
       terminal.press('s');
       shown(terminal, "s resume.*s suspend");

@@ -4,6 +4,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.FullScreen;
 import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobControl;
 import io.gleaner.coordinator.client.JobLocator;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.Verdict;
@@ -18,6 +19,7 @@ import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.JobWatch;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.coordinator.terminal.Terminal;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.io.IOException;
@@ -135,19 +137,18 @@ public final class TopCommand extends CommonOptions implements Runnable {
   /** Performs the actions that keys stand for. */
   private record Keys(JobServers servers, JobSession session, boolean applied) {
     String help(JobOverview picture) {
-      return (picture.job().view().suspended() ? "q quit   s resume" : "q quit   s suspend")
+      return "q quit   "
+          + suspensionKeys(picture.job())
           + "   l log"
-          + (picture.job().failed() > 0 ? "   r put failed items back" : "")
+          + (picture.job().failed() > 0 ? "   r retry failed" : "")
           + (applied ? "   + - workers" : "");
     }
 
     String press(char key, JobOverview picture) {
-      boolean suspended = picture.job().view().suspended();
       if (key == 'r' && picture.job().failed() > 0) {
         return retry(picture.job());
-      } else if (key == 's') {
-        suspend(!suspended);
-        return suspended ? "resumed" : "suspended: what runs may finish";
+      } else if (key == 's' || (key == 'f' && !picture.job().view().suspended())) {
+        return toggleSuspension(picture.job(), key == 'f');
       } else if (applied && (key == '+' || key == '-')) {
         return scale(key == '+' ? 1 : -1);
       }
@@ -168,12 +169,29 @@ public final class TopCommand extends CommonOptions implements Runnable {
       }
     }
 
-    private void suspend(boolean wanted) {
-      if (applied) {
-        servers.suspendApplied(wanted);
-      } else {
-        session.suspend(wanted);
+    private static String suspensionKeys(JobSummary job) {
+      if (job.view().suspended()) {
+        return "s resume";
       }
+      String other = job.view().draining() ? "f resume" : "f finish first";
+      return "s suspend (interrupts %s)   %s".formatted(Texts.number(job.running()), other);
+    }
+
+    /**
+     * Suspends or resumes the Job. With {@code finish}, running items end before it is suspended.
+     */
+    private String toggleSuspension(JobSummary job, boolean finish) {
+      JobControl control = new JobControl(servers, session);
+      String items = Texts.count(job.running(), "running item");
+      if (job.view().suspended() || (finish && job.view().draining())) {
+        control.resume();
+        return "resumed";
+      } else if (finish) {
+        control.drain();
+        return "suspending after " + items;
+      }
+      control.suspend();
+      return "suspended: " + items + " will start again";
     }
 
     private String scale(int by) {

@@ -70,7 +70,16 @@ record WatchedObjects(
       actions.add("retry");
     }
     if (object.end().isEmpty()) {
-      actions.add(object.spec().path("suspend").asBoolean() ? "resume" : "suspend");
+      boolean suspended = object.spec().path("suspend").asBoolean();
+      if (object.key().kind() == Kind.WORK_QUEUE_JOB && object.status().has("items")) {
+        boolean draining =
+            suspended
+                && object.finishesRunningItems()
+                && !object.status().at("/items/suspended").asBoolean();
+        actions.addAll(Watched.suspensionActions(suspended, draining));
+      } else {
+        actions.add(suspended ? "resume" : "suspend");
+      }
       if (object.key().kind() != Kind.CRON_JOB) {
         actions.add("scale");
       }
@@ -90,6 +99,7 @@ record WatchedObjects(
     ObjectEditor editor = objects.editor();
     switch (action) {
       case "suspend" -> editor.suspend(key, true);
+      case "finish" -> editor.drain(key);
       case "resume" -> editor.suspend(key, false);
       case "delete" -> editor.delete(key, StoredObject.Deletion.Policy.BACKGROUND, Instant.now());
       case "scale" -> {

@@ -11,6 +11,7 @@ import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.JobWatch;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -22,6 +23,7 @@ final class RunPage implements Watched, AutoCloseable {
   private final StopSignal stop;
   private final PageServer server;
   private volatile boolean over;
+  private volatile boolean stoppedHere;
 
   /** Starts serving the page. Call it before collecting begins. */
   RunPage(
@@ -40,6 +42,10 @@ final class RunPage implements Watched, AutoCloseable {
   public Sight look(String at) {
     boolean last = over;
     JobOverview picture = watch.share(last);
+    if (!picture.job().ended() && (last || stop.requested())) {
+      // The ledger cannot tell this, because the run leads the Job until it exits.
+      return new OfJob(picture, last ? "Stopped" : "Stopping", List.of(), last);
+    }
     return new OfJob(picture, last ? List.of() : actions(picture), last);
   }
 
@@ -49,7 +55,8 @@ final class RunPage implements Watched, AutoCloseable {
       if (picture.job().failed() > 0) {
         actions.add("retry");
       }
-      actions.add(picture.job().view().suspended() ? "resume" : "suspend");
+      JobView view = picture.job().view();
+      actions.addAll(Watched.suspensionActions(view.suspended(), view.draining()));
       actions.add("stop");
     }
     return actions;
@@ -64,12 +71,16 @@ final class RunPage implements Watched, AutoCloseable {
   public String act(String at, String action, int count) {
     switch (action) {
       case "suspend" -> session.suspend(true);
+      case "finish" -> session.drain();
       case "resume" -> session.suspend(false);
       case "retry" -> {
         session.retry();
         return "What has failed is put back.";
       }
-      case "stop" -> stop.request();
+      case "stop" -> {
+        stoppedHere = true;
+        stop.request();
+      }
       default ->
           throw GleanerException.configuration("A run does not support the action " + action + ".");
     }
@@ -80,7 +91,8 @@ final class RunPage implements Watched, AutoCloseable {
   @Override
   public void close() {
     over = true;
-    if (!stop.requested()) {
+    // After Ctrl-C, somebody is waiting for the shell's prompt.
+    if (stoppedHere || !stop.requested()) {
       server.awaitLastLook();
     }
     server.close();
