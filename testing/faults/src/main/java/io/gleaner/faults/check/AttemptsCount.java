@@ -86,7 +86,7 @@ final class AttemptsCount implements Invariant {
           near |= event.millis() >= from;
         }
         case SUICIDE, KILLED, ASKED, FROZEN, THAWED, GONE, EXIT -> near |= event.millis() >= from;
-        case START, TICK, LEFT, END, BEGAN, OVER -> {
+        case START, TICK, LEFT, END, BEGAN, CANCEL, CANCELLED, SCALE, OVER -> {
           // Nothing that ends a handler.
         }
       }

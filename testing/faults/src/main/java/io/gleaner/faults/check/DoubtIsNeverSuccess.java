@@ -45,6 +45,7 @@ final class DoubtIsNeverSuccess implements Invariant {
           before(evidence, exit, EventKind.KILLED) || before(evidence, exit, EventKind.SUICIDE);
       case "75" ->
           before(evidence, exit, EventKind.ASKED)
+              || wasScaledDown(evidence, exit)
               || launcherEnds(evidence, exit, hadStarted(evidence, exit) ? "1" : "[013]");
       case "143" ->
           before(evidence, exit, EventKind.ASKED)
@@ -52,6 +53,11 @@ final class DoubtIsNeverSuccess implements Invariant {
       case "1" -> !hadStarted(evidence, exit) && faultWhileItLived(evidence, exit);
       default -> false;
     };
+  }
+
+  /** Returns true for a launched worker that ended after its run was scaled. */
+  private static boolean wasScaledDown(Evidence evidence, JournalEvent exit) {
+    return exit.kind() == EventKind.GONE && evidence.of(EventKind.SCALE).stream().anyMatch(scale -> scale.line() < exit.line());
   }
 
   private static boolean isRetry(JournalEvent exit) {

@@ -18,7 +18,7 @@ public final class Invariants {
           new NothingLeft(),
           new TakenOverInTime(),
           new AttemptsCount(),
-          new WholeFiles());
+          new WholeFiles(), new CancelledStaysCancelled());
 
   private Invariants() {}
 

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * At the end every item has exactly one outcome in the ledger. It is "done", for the items are made
  * so that none runs out of attempts by faults, but for those whose handlers never succeed: each of
- * these is a dead letter, unless it was mended and put back.
+ * these is a dead letter, unless it was mended and put back. An item that a fault has cancelled may have either outcome.
  */
 final class NoLoss implements Invariant {
   @Override
@@ -33,7 +33,7 @@ final class NoLoss implements Invariant {
         found.add("item %d has no outcome in the ledger".formatted(index));
       } else if (done && !dead && doomed) {
         found.add("item %d is done, though its handler never succeeds".formatted(index));
-      } else if (dead && (done || !doomed)) {
+      } else if (dead && (done || !(doomed || evidence.mayBeCancelled(index)))) {
         found.add(
             "item %d is %s".formatted(index, done ? "done and a dead letter" : "a dead letter"));
       }

@@ -26,6 +26,12 @@ public enum EventKind {
   FROZEN,
   /** It was thawed. */
   THAWED,
+  /** {@code gleaner cancel} is about to be run for an item. */
+  CANCEL,
+  /** That command has succeeded; detail: the time in microseconds, as fencing tokens count it. */
+  CANCELLED,
+  /** {@code gleaner scale} is about to be run; detail: the number of workers. */
+  SCALE,
   /** A fault was injected; index: its number, detail: its kind. */
   FAULT,
   /** A fault is over; index: its number. */

@@ -46,6 +46,11 @@ public record Evidence(
     return events.stream().filter(event -> event.kind() == kind).toList();
   }
 
+  /** Returns true if a fault has tried to cancel the item. */
+  public boolean mayBeCancelled(int index) {
+    return events.stream().anyMatch(event -> event.kind() == EventKind.CANCEL && event.index() == index);
+  }
+
   /** The ends of all processes, with the exit codes that are known. */
   public List<JournalEvent> ends() {
     return events.stream()

@@ -32,6 +32,9 @@ public interface FaultSite {
   /** The queue of the Job's items. */
   ItemQueue queue();
 
+  /** Gives commands to the Job, as its user. */
+  JobUser user();
+
   /** Tells the journal. */
   void note(EventKind kind, String worker, String detail);
 }

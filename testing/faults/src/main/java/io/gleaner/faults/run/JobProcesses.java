@@ -1,5 +1,6 @@
 package io.gleaner.faults.run;
 
+import io.gleaner.faults.fault.JobUser;
 import io.gleaner.faults.evidence.EventKind;
 import io.gleaner.faults.evidence.JournalEvent;
 import io.gleaner.faults.fault.FaultSite;
@@ -27,6 +28,7 @@ final class JobProcesses implements FaultSite, AutoCloseable {
   private final List<Kept> lone = new ArrayList<>();
   private final List<Kept> coordinators = new ArrayList<>();
   private final LaunchedWorkers launched;
+  private final UserCommands user;
   private final int verdict;
   private final Kept retry;
   private boolean retried;
@@ -38,6 +40,7 @@ final class JobProcesses implements FaultSite, AutoCloseable {
     this.program = program;
     this.launched = new LaunchedWorkers(job, journal);
     this.coordinatorWires = wires();
+    this.user = new UserCommands(program, wires(), journal, shape);
     this.verdict = shape.fates().exitCode();
     this.retry = new Kept(JournalEvent.RETRY, journal, id -> program.retry(id, coordinatorWires));
     coordinators.add(coordinator(JournalEvent.COORDINATOR));
@@ -147,6 +150,11 @@ final class JobProcesses implements FaultSite, AutoCloseable {
   }
 
   @Override
+  public JobUser user() {
+    return user;
+  }
+
+  @Override
   public void note(EventKind kind, String worker, String detail) {
     journal.note(kind, worker, detail);
   }
@@ -170,5 +178,6 @@ final class JobProcesses implements FaultSite, AutoCloseable {
             .toList());
     loneWires.forEach(Wires::close);
     coordinatorWires.close();
+    user.wires().close();
   }
 }

@@ -1,5 +1,6 @@
 package io.gleaner.faults.run;
 
+import io.gleaner.faults.schedule.FaultSchedule;
 import io.gleaner.faults.proxy.Wires;
 import io.gleaner.faults.servers.Backend;
 import java.io.File;
@@ -36,7 +37,10 @@ final class Program {
     // Faults count as attempts and as failures of workers: neither may end the Job.
     words.addAll(List.of("--backoff-limit", "10000"));
     words.addAll(List.of("--max-attempts", Integer.toString(shape.maxAttempts())));
-    if (shape.deaths() != Deaths.NONE) {
+    if (shape.deaths() == Deaths.NONE) {
+      // Each fault may cancel an item. NoLoss accepts no other dead letters.
+      words.addAll(List.of("--tolerate-failed-items", Integer.toString(FaultSchedule.FAULTS_A_RUN)));
+    } else {
       words.addAll(List.of("--on-exit", Shape.HOPELESS_EXIT + "=FailIndex"));
     }
     if (shape.deaths() == Deaths.TOLERATED) {
@@ -73,6 +77,16 @@ final class Program {
   /** {@code gleaner retry}, of all dead letters. */
   Process retry(String id, Wires wires) {
     return start(id, wires, List.of("retry", job));
+  }
+
+  /** Starts {@code gleaner cancel} for one item. */
+  Process cancel(int index, Wires wires) {
+    return start("cancel", wires, List.of("cancel", job, "--item", Integer.toString(index + 1)));
+  }
+
+  /** Starts {@code gleaner scale}. */
+  Process scale(int workers, Wires wires) {
+    return start("scale", wires, List.of("scale", job, "-p", Integer.toString(workers)));
   }
 
   /** {@code gleaner delete}, when all is over. */

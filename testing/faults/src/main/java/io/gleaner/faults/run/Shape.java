@@ -119,6 +119,13 @@ public record Shape(
     return items + FOUND_EACH * (int) finders;
   }
 
+  /**
+   * Returns the items that a fault may cancel. A cancelled finder would change the total, and with doomed items the number of dead letters decides the verdict.
+   */
+  List<Integer> cancellable() {
+    return IntStream.range(0, all()).filter(index -> deaths == Deaths.NONE && (index >= items || !isFinder(index))).boxed().toList();
+  }
+
   private boolean isFinder(int index) {
     return finds && index % FINDER_EVERY == FINDER_AT;
   }

@@ -1,5 +1,10 @@
 package io.gleaner.faults.run;
 
+import io.gleaner.faults.schedule.FaultSchedule;
+import io.gleaner.faults.fault.Faults;
+import io.gleaner.faults.fault.Fault;
+import java.util.function.BiFunction;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.faults.process.ProcFs;
@@ -74,18 +79,32 @@ class FaultIT {
     holds(5, FEW_ITEMS);
   }
 
+  @Test
+  @Tag("soak")
+  void cancelling_and_scaling_keep_every_invariant() {
+    List<Fault> kinds = Faults.all().stream().filter(fault -> fault.name().matches(".*(cancelled|scaled).*")).toList();
+    RunOutcome outcome = holds((gleaner, backend) ->
+        new FaultedJob(gleaner, backend, kinds, () -> false)
+            .run(0, SEED, Shape.of(0, SEED, 2 * ITEMS, LEASE_MILLIS), FaultSchedule.of(SEED, 0, kinds.size()), folder.resolve("run")));
+    assertThat(outcome.faults()).containsKeys("running item cancelled", "run scaled down", "run scaled up");
+  }
+
   private void holds(int run, int items) {
+    System.err.println("FaultIT: seed " + SEED + ", run " + run);
+    RunOutcome unused = holds((gleaner, backend) -> new Soak(gleaner, backend, SEED, items, LEASE_MILLIS, folder, () -> false).run(run));
+  }
+
+  private static RunOutcome holds(BiFunction<Path, Backend, RunOutcome> job) {
     Path gleaner = Path.of(System.getProperty("gleaner.program", "gleaner")).normalize();
     assertThat(gleaner).as("the assembled program").matches(Files::isExecutable);
-    System.err.println("FaultIT: seed " + SEED + ", run " + run);
     try (Backend backend = NativeBackend.create(Fsync.ALWAYS)) {
       backend.start();
-      Soak soak = new Soak(gleaner, backend, SEED, items, LEASE_MILLIS, folder, () -> false);
-      RunOutcome outcome = soak.run(run);
+      RunOutcome outcome = job.apply(gleaner, backend);
       assertThat(outcome.violations()).as("seed %d", SEED).isEmpty();
       assertThat(outcome.faults().values().stream().mapToInt(Integer::intValue).sum())
           .as("faults")
           .isGreaterThan(5);
+      return outcome;
     }
   }
 }

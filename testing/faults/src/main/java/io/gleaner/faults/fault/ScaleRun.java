@@ -1,0 +1,24 @@
+package io.gleaner.faults.fault;
+
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/** A user gives the run more or fewer workers, and later as many as before. */
+record ScaleRun(int by) implements Fault {
+  @Override
+  public String name() {
+    return by > 0 ? "run scaled up" : "run scaled down";
+  }
+
+  @Override
+  public Span span() {
+    return Span.LONG;
+  }
+
+  @Override
+  public Optional<Injection> inject(FaultSite site, RandomGenerator random) {
+    return site.user().scaleBy(by)
+        ? Optional.of(new Injection("the run", () -> site.user().scaleBy(0)))
+        : Optional.empty();
+  }
+}

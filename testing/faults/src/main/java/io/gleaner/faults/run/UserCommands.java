@@ -1,0 +1,63 @@
+package io.gleaner.faults.run;
+
+import io.gleaner.faults.evidence.EventKind;
+import io.gleaner.faults.evidence.JournalEvent;
+import io.gleaner.faults.evidence.RunFiles;
+import io.gleaner.faults.fault.JobUser;
+import io.gleaner.faults.process.Polling;
+import io.gleaner.faults.proxy.Wires;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Runs {@code gleaner cancel} and {@code gleaner scale}, over connections that no fault cuts. */
+record UserCommands(Program program, Wires wires, Journal journal, Shape shape) implements JobUser {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  @Override
+  public List<Integer> cancellableItems() {
+    return shape.cancellable();
+  }
+
+  @Override
+  public List<Integer> runningItems() {
+    Set<Integer> running = new TreeSet<>();
+    for (JournalEvent event : RunFiles.journal(journal.file())) {
+      if (event.kind() == EventKind.START) {
+        running.add(event.index());
+      } else if (event.kind() == EventKind.END) {
+        running.remove(event.index());
+      }
+    }
+    return List.copyOf(running);
+  }
+
+  @Override
+  public boolean cancel(int index) {
+    journal.note(EventKind.CANCEL, "-", index, "-");
+    if (!succeeds(program.cancel(index, wires))) {
+      return false;
+    }
+    long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    journal.note(EventKind.CANCELLED, "-", index, Long.toString(micros));
+    return true;
+  }
+
+  @Override
+  public boolean scaleBy(int workers) {
+    int wanted = shape.launched() + workers;
+    journal.note(EventKind.SCALE, "-", Integer.toString(wanted));
+    return succeeds(program.scale(wanted, wires));
+  }
+
+  private static boolean succeeds(Process command) {
+    if (Polling.until(TIMEOUT, () -> !command.isAlive())) {
+      return command.exitValue() == 0;
+    }
+    command.destroyForcibly();
+    return false;
+  }
+}
