@@ -1,5 +1,6 @@
 package io.gleaner.ledger;
 
+import io.gleaner.item.WorkItem;
 import java.util.List;
 
 /**
@@ -168,6 +169,11 @@ public sealed interface LedgerRequest {
    * Nothing is marked if the Job has ended or one of the items is unknown.
    */
   record Cancel(List<Long> indexes) implements LedgerRequest {}
+
+  /**
+   * Makes dead letters of those of these items that are marked as cancelled and have no lease, so that they need not wait for their turn in the queue.
+   */
+  record BuryCancelled(long leader, List<WorkItem> items) implements OfLeader {}
 
   /**
    * Deletes the results before position {@code through}, which the caller has stored safely

@@ -1,5 +1,6 @@
 package io.gleaner.ledger;
 
+import io.gleaner.item.WorkItem;
 import io.gleaner.item.Chunk;
 import java.util.List;
 
@@ -15,6 +16,20 @@ final class Cancelling {
       draft.state.cancelling = draft.state.cancelling.plusAll(unfinished);
     }
     return new LedgerReply.Cancelling(states, draft.view());
+  }
+
+  static LedgerReply bury(LedgerDraft draft, LedgerRequest.BuryCancelled request) {
+    int size = draft.state.spec.chunk();
+    for (WorkItem item : request.items()) {
+      long index = item.index();
+      boolean held = draft.settling() || draft.state.leases.containsKey(index) || (size > 0 && draft.state.leases.containsKey(Chunk.of(index, size)));
+      if (!draft.state.phase.terminal() && !held && isAsked(draft, index)) {
+        long unused = Chunks.leave(draft, index);
+        Claiming.buryIdle(draft, index, item.body(), "");
+        draft.state.suspended &= !draft.state.phase.terminal();
+      }
+    }
+    return new LedgerReply.Accepted();
   }
 
   private static ItemState stateOf(LedgerDraft draft, long index) {

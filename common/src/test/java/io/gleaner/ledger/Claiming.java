@@ -53,7 +53,7 @@ final class Claiming {
     ItemHistory history = draft.history(index);
     if (Cancelling.isAsked(draft, index)
         || history.attempts() >= draft.state.spec.retry().maxAttempts()) {
-      return outOfAttempts(draft, worker, claim, history);
+      return outOfAttempts(draft, worker, claim);
     }
     if (draft.now < history.notBefore()) {
       return new ClaimOutcome.NotYet(history.notBefore() - draft.now);
@@ -102,21 +102,28 @@ final class Claiming {
   }
 
   private static ClaimOutcome outOfAttempts(
-      LedgerDraft draft, String worker, Claim claim, ItemHistory history) {
+      LedgerDraft draft, String worker, Claim claim) {
     if (claim.body() == null) {
       return new ClaimOutcome.BodyWanted();
     }
-    boolean cancelled = Cancelling.isAsked(draft, claim.index());
-    Cancelling.noteIf(cancelled, draft, claim.index());
+    buryIdle(draft, claim.index(), claim.body(), worker);
+    return new ClaimOutcome.OutOfAttempts();
+  }
+
+  /** Makes a dead letter of an item that is not running. */
+  static void buryIdle(LedgerDraft draft, long index, Bytes body, String worker) {
+    ItemHistory history = draft.history(index);
+    boolean cancelled = Cancelling.isAsked(draft, index);
+    Cancelling.noteIf(cancelled, draft, index);
     String error = cancelled ? DeadLetter.CANCELLED : history.error();
     Exchanging.bury(
         draft,
-        claim.index(),
-        new DeadLetter(claim.body(), history.attempts(), -1, error, "", history.failures()),
+        index,
+        new DeadLetter(body, history.attempts(), -1, error, "", history.failures()),
         new ItemResult(
             Collecting.next(draft),
-            claim.index(),
-            claim.body(),
+            index,
+            body,
             history.attempts(),
             worker,
             false,
@@ -127,6 +134,5 @@ final class Claiming {
             error,
             OutputFile.NONE,
             history.failures()));
-    return new ClaimOutcome.OutOfAttempts();
   }
 }

@@ -1,5 +1,6 @@
 package io.gleaner.ledger;
 
+import io.gleaner.item.WorkItem;
 import static io.gleaner.ledger.Samples.claim;
 import static io.gleaner.ledger.Samples.commit;
 import static io.gleaner.ledger.Samples.failed;
@@ -74,6 +75,16 @@ abstract class ControlRules extends EndingRules {
     committed(ledger, "a", commit(grant));
     assertThat(cancel(ledger, 0L)).containsExactly(ItemState.DONE);
     assertThat(reading(ledger).indexesToCancel()).isEmpty();
+  }
+
+  @Test
+  void theLeaderBuriesOnlyCancelledItemsThatNobodyHolds() {
+    Ledger ledger = sealedJob(Specs.chunksOf(SPEC, 8), 16);
+    granted(ledger, "a", Chunk.of(0, 8));
+    cancel(ledger, 3L, 9L);
+    ask(ledger, new LedgerRequest.BuryCancelled(0, List.of(new WorkItem(3, BODY), new WorkItem(9, BODY), new WorkItem(10, BODY))));
+    assertThat(reading(ledger).deadLetters(0, 9)).extracting(LedgerReading.NumberedDeadLetter::index).containsExactly(9L);
+    assertThat(claimed(ledger, "b", claim(Chunk.of(8, 8)))).isEqualTo(new ClaimOutcome.Loose());
   }
 
   @Test

@@ -129,6 +129,8 @@ public final class LedgerRules {
       draft.state.draining = !draft.state.suspended;
       draft.checkDrain();
       return new Accepted();
+    } else if (request instanceof LedgerRequest.BuryCancelled bury) {
+      return Cancelling.bury(draft, bury);
     } else if (request instanceof LedgerRequest.Cancel cancel) {
       return Cancelling.cancel(draft, cancel);
     } else if (request instanceof LedgerRequest.Discard discard) {

@@ -1,5 +1,7 @@
 package io.gleaner.ledger;
 
+import java.util.stream.LongStream;
+import io.gleaner.item.WorkItem;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.OutputFile;
@@ -97,6 +99,9 @@ public final class LedgerTraffic {
       return pairs.next(info(client), grants.get(client), this::commit);
     }
     int kind = random.nextInt(100);
+    if (random.nextInt(32) == 0) {
+      return new LedgerRequest.BuryCancelled(leader(), LongStream.range(0, ITEMS).mapToObj(index -> new WorkItem(index, bytes())).toList());
+    }
     if (random.nextInt(16) == 0) {
       // Half of these name items that the client holds, which are rare among random ones.
       List<Long> own = held(client).stream().map(held -> held.grant().index()).toList();

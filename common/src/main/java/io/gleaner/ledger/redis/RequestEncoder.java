@@ -71,6 +71,9 @@ final class RequestEncoder {
       call.number(discard.through());
     } else if (request instanceof LedgerRequest.Retry retry) {
       call.numbers(retry.indexes());
+    } else if (request instanceof LedgerRequest.BuryCancelled bury) {
+      call.number(bury.items().size());
+      bury.items().forEach(item -> call.number(item.index()).blob(item.body().array()));
     } else if (request instanceof LedgerRequest.Republished republished) {
       call.numbers(republished.indexes());
     }

@@ -1,5 +1,6 @@
 -- Asks for items to be cancelled (LedgerRequest.Cancel; model: Cancelling.cancel). The ledger does not have the items'
--- bodies, so it only marks them. The worker that runs a marked item, or claims it next, makes it a dead letter.
+-- bodies, so it only marks them. A marked item becomes a dead letter through the worker that runs or next claims it, or
+-- through the leader (BuryCancelled).
 --
 -- KEYS  see prelude.lua
 -- ARGV  uid; the number of indexes, the indexes

@@ -9,7 +9,6 @@
 -- Returns: the time, 'exchanged', the commit outcomes, the claim outcomes, the view. Each outcome is an array of its
 --          name and its fields (see CommitOutcome and ClaimOutcome).
 local OUTRUN = 'another attempt was done first'
-local CANCELLED_ERROR = 'cancelled' -- DeadLetter.CANCELLED
 
 local worker = text()
 
@@ -259,16 +258,11 @@ local function claimFree(index, batch, isolated, body)
     return {'held', wait}
   end
   local history = historyOf(index)
-  local cancelled = isCancelling(index)
-  if cancelled or history.attempts >= job.maxAttempts then
+  if isCancelling(index) or history.attempts >= job.maxAttempts then
     if not body then
       return {'bodyWanted'}
     end
-    local error = cancelled and CANCELLED_ERROR or history.error
-    bury(
-      index,
-      packLetter(body, history.attempts, -1, error, '', history.failures),
-      packResult(index, body, history.attempts, worker, -1, error), history.failures, cancelled)
+    buryIdle(index, body, worker)
     return {'outOfAttempts'}
   end
   if now < history.notBefore then

@@ -350,3 +350,14 @@ local function bury(index, letter, result, earlier, cancelled)
   addResult(result .. earlier)
   endIfOver()
 end
+
+-- Makes a dead letter of an item that is not running, because it was cancelled or has no attempts left (model:
+-- Claiming.buryIdle).
+local function buryIdle(index, body, worker)
+  local history, cancelled = historyOf(index), isCancelling(index)
+  local error = cancelled and 'cancelled' or history.error -- DeadLetter.CANCELLED
+  bury(
+    index,
+    packLetter(body, history.attempts, -1, error, '', history.failures),
+    packResult(index, body, history.attempts, worker, -1, error), history.failures, cancelled)
+end

@@ -183,6 +183,26 @@ function requests.Retry()
   return reply('retrying', moved, reopened and 1 or 0)
 end
 
+-- Makes dead letters of cancelled items that no worker holds (model: Cancelling.bury). ARGV: the number of items, and
+-- for each: index, body.
+function requests.BuryCancelled()
+  for _ = 1, number() do
+    local index, body = text(), text()
+    local chunk = job.chunk > 0 and chunkOf(index)
+    local held = settling() or leaseOf(index) or chunk and leaseOf(chunk)
+    if not ended() and not held and isCancelling(index) then
+      if chunk and not isLoose(chunk) then
+        endChunk(chunk, nil)
+      end
+      buryIdle(index, body, '')
+      -- A run does not end while its Job is suspended.
+      if ended() then
+        put('suspended', 0)
+      end
+    end
+  end
+end
+
 -- Removes items that the broker has confirmed from the items to republish. ARGV: the number of indexes, the indexes.
 function requests.Republished()
   for _, index in ipairs(texts()) do

@@ -58,6 +58,8 @@ enum ModelFault {
   DRAIN,
   /** Somebody cancels an item. */
   CANCEL,
+  /** The leader makes a dead letter of a cancelled item before a worker has claimed it. */
+  BURY,
   /** Somebody resumes it. */
   RESUME
 }

@@ -1,5 +1,7 @@
 package io.gleaner.worker.state;
 
+import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerRequest;
@@ -264,6 +266,10 @@ final class Moves {
             () -> "somebody sends " + cancel,
             world -> model.ask(world, "u", cancel));
       }
+    }
+    for (long index : ledger.cancelling) {
+      LedgerRequest bury = new LedgerRequest.BuryCancelled(0, List.of(new WorkItem(index, Bytes.EMPTY)));
+      fault(ModelFault.BURY, () -> "the leader buries item " + index, world -> model.ask(world, "u", bury));
     }
     if (ledger.suspended || ledger.draining) {
       fault(

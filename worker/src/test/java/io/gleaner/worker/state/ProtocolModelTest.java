@@ -1,5 +1,6 @@
 package io.gleaner.worker.state;
 
+import static io.gleaner.worker.state.ModelFault.BURY;
 import static io.gleaner.worker.state.ModelFault.CANCEL;
 import static io.gleaner.worker.state.ModelFault.CRASH;
 import static io.gleaner.worker.state.ModelFault.CUT;
@@ -68,10 +69,10 @@ class ProtocolModelTest {
         // An item is cancelled while it waits, runs, is retried, is in a batch or chunk, or was
         // found.
         Setup.of(1, CANCEL, FAILURE, CRASH).attempts(2),
-        Setup.of(1, CANCEL, ROLLBACK).workers(1),
-        Setup.of(1, CANCEL, RETRY, CUT).workers(1).relaunching(),
+        Setup.of(1, CANCEL, BURY, ROLLBACK).workers(1),
+        Setup.of(1, CANCEL, BURY, RETRY, CUT).workers(1).relaunching(),
         Setup.of(2, CANCEL).workers(1).ahead(1),
-        Setup.of(2, CANCEL, REDELIVERY).workers(1).inChunksOf(2),
+        Setup.of(2, CANCEL, BURY, REDELIVERY).workers(1).inChunksOf(2),
         Setup.of(1, CANCEL).finding(1),
         // Running items finish before the Job is suspended.
         Setup.of(2, DRAIN, RESUME).workers(1).ahead(1).relaunching(),

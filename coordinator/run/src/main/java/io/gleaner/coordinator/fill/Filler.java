@@ -52,6 +52,7 @@ public final class Filler {
   private final JobFiles files;
   private final RetryLoop retry;
   private final Audit audit;
+  private final CancelledItems cancelled;
   private HighWaterMark mark;
   private final Deque<HighWaterMark> unconfirmed = new ArrayDeque<>();
   private long passes;
@@ -95,6 +96,7 @@ public final class Filler {
     this.files = files;
     this.retry = new RetryLoop(stopToken, notices);
     this.audit = new Audit(queue.admin());
+    this.cancelled = new CancelledItems(session, input);
     this.returnCheck =
         new FutureTask<>(() -> retry.insistOn(queue.admin()::verifyRedelivery), true);
     this.mark = new HighWaterMark(session.opened().mark(), session.opened().digest());
@@ -255,7 +257,7 @@ public final class Filler {
 
   /**
    * Watches for lost items after filling has finished: it publishes again what the queue has lost,
-   * and recreates a deleted queue. It checks every second until {@code until} stops it, even after
+   * recreates a deleted queue, and makes dead letters of cancelled items. It checks every second until {@code until} stops it, even after
    * the Job has ended, because a retry may reopen the Job.
    */
   public void audit(StopToken until) {
@@ -269,6 +271,7 @@ public final class Filler {
     if (job.ended()) {
       return;
     }
+    cancelled.bury(job, auditRetry.stopToken());
     restore(QUEUE_RECREATED);
     if (new Republisher(session, queue, auditRetry).resume() > 0) {
       // A retry has just put failed items back into the queue.

@@ -85,6 +85,8 @@ class CancelIT {
             "item 1 is cancelled, and is being stopped", "item 4 is cancelled, and will not start");
     here.awaitLine("started", "c");
     assertThat(here.lines("terminated")).containsExactly("a");
+    // Both slots are taken, so no worker can have claimed item 4.
+    awaitStatus("\"cancelled\" : 2");
     assertThat(here.gleaner("retry", job, "1")).contains("1 item put back");
     here.write("go", "");
 
