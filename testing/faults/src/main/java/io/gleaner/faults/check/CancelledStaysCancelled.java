@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Once {@code gleaner cancel} has confirmed that an item is cancelled, the item is never granted again, whatever fails afterwards. A fencing token is the time of its grant.
+ * Once {@code gleaner cancel} has confirmed that an item is cancelled, the item is never granted again, whatever fails afterwards.
  */
 final class CancelledStaysCancelled implements Invariant {
   @Override

@@ -28,7 +28,7 @@ public enum EventKind {
   THAWED,
   /** {@code gleaner cancel} is about to be run for an item. */
   CANCEL,
-  /** That command has succeeded; detail: the time in microseconds, as fencing tokens count it. */
+  /** That command has succeeded; detail: the ledger's latest fencing token afterwards. */
   CANCELLED,
   /** {@code gleaner scale} is about to be run; detail: the number of workers. */
   SCALE,

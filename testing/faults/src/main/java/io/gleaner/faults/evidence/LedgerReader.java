@@ -31,6 +31,15 @@ public final class LedgerReader {
     }
   }
 
+  /** Reads the latest fencing token that the ledger has given out. */
+  public static long lastToken(int port, String secret, String job) {
+    try (RespClient redis = new RespClient(port, secret)) {
+      return number(redis.ask("HMGET", "gleaner:{" + job + "}:job", "lastToken").get(0));
+    } catch (IOException e) {
+      throw new UncheckedIOException("the ledger of " + job + " cannot be read", e);
+    }
+  }
+
   /** Redis counts bits from the highest of the first byte. */
   static Set<Integer> bits(String bitmap) {
     Set<Integer> set = new HashSet<>();

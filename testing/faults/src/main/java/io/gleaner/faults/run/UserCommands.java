@@ -1,5 +1,7 @@
 package io.gleaner.faults.run;
 
+import java.util.function.LongSupplier;
+import java.io.UncheckedIOException;
 import io.gleaner.faults.evidence.EventKind;
 import io.gleaner.faults.evidence.JournalEvent;
 import io.gleaner.faults.evidence.RunFiles;
@@ -13,8 +15,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Runs {@code gleaner cancel} and {@code gleaner scale}, over connections that no fault cuts. */
-record UserCommands(Program program, Wires wires, Journal journal, Shape shape) implements JobUser {
+/** Runs {@code gleaner cancel} and {@code gleaner scale}, over connections that no fault cuts.
+ *
+ * @param lastToken reads the latest fencing token from the ledger
+ */
+record UserCommands(Program program, Wires wires, Journal journal, Shape shape, LongSupplier lastToken) implements JobUser {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Override
@@ -41,8 +46,11 @@ record UserCommands(Program program, Wires wires, Journal journal, Shape shape) 
     if (!succeeds(program.cancel(index, wires))) {
       return false;
     }
-    long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-    journal.note(EventKind.CANCELLED, "-", index, Long.toString(micros));
+    try {
+      journal.note(EventKind.CANCELLED, "-", index, Long.toString(lastToken.getAsLong()));
+    } catch (UncheckedIOException down) {
+      // Redis is restarting, so later grants of this item cannot be told from earlier ones.
+    }
     return true;
   }
 

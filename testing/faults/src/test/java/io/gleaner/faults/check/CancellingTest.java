@@ -13,7 +13,7 @@ class CancellingTest {
     return plot.failure("b", 1, 1).notDone(1).dead(1).counted(1).exits(0);
   }
 
-  /** The cancellation of this item is confirmed at the time 20. */
+  /** The cancellation of this item is confirmed when the latest token is 20. */
   private static Plot cancelled(int index) {
     return new Plot().event(EventKind.CANCEL, "-", index, 0, 0, "-").event(EventKind.CANCELLED, "-", index, 0, 0, "20");
   }
