@@ -171,7 +171,8 @@ public sealed interface LedgerRequest {
   record Cancel(List<Long> indexes) implements LedgerRequest {}
 
   /**
-   * Makes dead letters of those of these items that are marked as cancelled and have no lease, so that they need not wait for their turn in the queue.
+   * Makes dead letters of those of these items that are marked as cancelled and have no lease, so
+   * that they need not wait for their turn in the queue.
    */
   record BuryCancelled(long leader, List<WorkItem> items) implements OfLeader {}
 

@@ -1,7 +1,7 @@
 package io.gleaner.ledger;
 
-import io.gleaner.item.WorkItem;
 import io.gleaner.item.Chunk;
+import io.gleaner.item.WorkItem;
 import java.util.List;
 
 /** Cancels single items: marks them, so that a worker makes them dead letters. */
@@ -22,7 +22,10 @@ final class Cancelling {
     int size = draft.state.spec.chunk();
     for (WorkItem item : request.items()) {
       long index = item.index();
-      boolean held = draft.settling() || draft.state.leases.containsKey(index) || (size > 0 && draft.state.leases.containsKey(Chunk.of(index, size)));
+      boolean held =
+          draft.settling()
+              || draft.state.leases.containsKey(index)
+              || (size > 0 && draft.state.leases.containsKey(Chunk.of(index, size)));
       if (!draft.state.phase.terminal() && !held && isAsked(draft, index)) {
         long unused = Chunks.leave(draft, index);
         Claiming.buryIdle(draft, index, item.body(), "");

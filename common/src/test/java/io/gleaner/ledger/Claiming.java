@@ -101,8 +101,7 @@ final class Claiming {
         lease.token(), lease.attempt(), Refunds.outOfMemory(draft, index));
   }
 
-  private static ClaimOutcome outOfAttempts(
-      LedgerDraft draft, String worker, Claim claim) {
+  private static ClaimOutcome outOfAttempts(LedgerDraft draft, String worker, Claim claim) {
     if (claim.body() == null) {
       return new ClaimOutcome.BodyWanted();
     }

@@ -1,6 +1,5 @@
 package io.gleaner.ledger;
 
-import io.gleaner.item.WorkItem;
 import static io.gleaner.ledger.Samples.claim;
 import static io.gleaner.ledger.Samples.commit;
 import static io.gleaner.ledger.Samples.failed;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.retry.RetryPolicy;
 import java.util.List;
@@ -82,8 +82,13 @@ abstract class ControlRules extends EndingRules {
     Ledger ledger = sealedJob(Specs.chunksOf(SPEC, 8), 16);
     granted(ledger, "a", Chunk.of(0, 8));
     cancel(ledger, 3L, 9L);
-    ask(ledger, new LedgerRequest.BuryCancelled(0, List.of(new WorkItem(3, BODY), new WorkItem(9, BODY), new WorkItem(10, BODY))));
-    assertThat(reading(ledger).deadLetters(0, 9)).extracting(LedgerReading.NumberedDeadLetter::index).containsExactly(9L);
+    ask(
+        ledger,
+        new LedgerRequest.BuryCancelled(
+            0, List.of(new WorkItem(3, BODY), new WorkItem(9, BODY), new WorkItem(10, BODY))));
+    assertThat(reading(ledger).deadLetters(0, 9))
+        .extracting(LedgerReading.NumberedDeadLetter::index)
+        .containsExactly(9L);
     assertThat(claimed(ledger, "b", claim(Chunk.of(8, 8)))).isEqualTo(new ClaimOutcome.Loose());
   }
 

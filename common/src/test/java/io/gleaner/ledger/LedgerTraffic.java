@@ -1,15 +1,15 @@
 package io.gleaner.ledger;
 
-import java.util.stream.LongStream;
-import io.gleaner.item.WorkItem;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.OutputFile;
+import io.gleaner.item.WorkItem;
 import io.gleaner.retry.RetryPolicy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 
 /**
  * Draws requests as a few workers and coordinators make them: mostly sensible, now and then late,
@@ -100,7 +100,9 @@ public final class LedgerTraffic {
     }
     int kind = random.nextInt(100);
     if (random.nextInt(32) == 0) {
-      return new LedgerRequest.BuryCancelled(leader(), LongStream.range(0, ITEMS).mapToObj(index -> new WorkItem(index, bytes())).toList());
+      return new LedgerRequest.BuryCancelled(
+          leader(),
+          LongStream.range(0, ITEMS).mapToObj(index -> new WorkItem(index, bytes())).toList());
     }
     if (random.nextInt(16) == 0) {
       // Half of these name items that the client holds, which are rare among random ones.

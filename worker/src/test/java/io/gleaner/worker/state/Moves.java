@@ -268,8 +268,12 @@ final class Moves {
       }
     }
     for (long index : ledger.cancelling) {
-      LedgerRequest bury = new LedgerRequest.BuryCancelled(0, List.of(new WorkItem(index, Bytes.EMPTY)));
-      fault(ModelFault.BURY, () -> "the leader buries item " + index, world -> model.ask(world, "u", bury));
+      LedgerRequest bury =
+          new LedgerRequest.BuryCancelled(0, List.of(new WorkItem(index, Bytes.EMPTY)));
+      fault(
+          ModelFault.BURY,
+          () -> "the leader buries item " + index,
+          world -> model.ask(world, "u", bury));
     }
     if (ledger.suspended || ledger.draining) {
       fault(

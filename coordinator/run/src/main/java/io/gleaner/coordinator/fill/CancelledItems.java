@@ -16,7 +16,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Makes dead letters of the cancelled items that are waiting in the queue. A dead letter needs its item's body, which the ledger does not have. A worker supplies it when the item's turn comes, but that may be hours away, so the leader reads it from the input.
+ * Makes dead letters of the cancelled items that are waiting in the queue. A dead letter needs its
+ * item's body, which the ledger does not have. A worker supplies it when the item's turn comes, but
+ * that may be hours away, so the leader reads it from the input.
  */
 final class CancelledItems {
   private static final int MAX_REQUEST_ITEMS = 1_000;
@@ -27,7 +29,9 @@ final class CancelledItems {
   private final List<WorkItem> batch = new ArrayList<>();
   private long batchBytes;
 
-  /** The items that were offered to the ledger already. If it kept one marked, a worker holds it. */
+  /**
+   * The items that were offered to the ledger already. If it kept one marked, a worker holds it.
+   */
   private Set<Long> offered = Set.of();
 
   CancelledItems(JobSession session, ItemSource input) {

@@ -257,8 +257,8 @@ public final class Filler {
 
   /**
    * Watches for lost items after filling has finished: it publishes again what the queue has lost,
-   * recreates a deleted queue, and makes dead letters of cancelled items. It checks every second until {@code until} stops it, even after
-   * the Job has ended, because a retry may reopen the Job.
+   * recreates a deleted queue, and makes dead letters of cancelled items. It checks every second
+   * until {@code until} stops it, even after the Job has ended, because a retry may reopen the Job.
    */
   public void audit(StopToken until) {
     RetryLoop auditRetry = new RetryLoop(until, retry.notices());

@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Once {@code gleaner cancel} has confirmed that an item is cancelled, the item is never granted again, whatever fails afterwards.
+ * Once {@code gleaner cancel} has confirmed that an item is cancelled, the item is never granted
+ * again, whatever fails afterwards.
  */
 final class CancelledStaysCancelled implements Invariant {
   @Override
@@ -20,8 +21,11 @@ final class CancelledStaysCancelled implements Invariant {
     List<String> found = new ArrayList<>();
     for (JournalEvent cancelled : evidence.of(EventKind.CANCELLED)) {
       for (JournalEvent start : evidence.of(EventKind.START)) {
-        if (start.index() == cancelled.index() && start.token() > Long.parseLong(cancelled.detail())) {
-          found.add("item %d was granted after it had been cancelled: %s".formatted(start.index(), start.text()));
+        if (start.index() == cancelled.index()
+            && start.token() > Long.parseLong(cancelled.detail())) {
+          found.add(
+              "item %d was granted after it had been cancelled: %s"
+                  .formatted(start.index(), start.text()));
         }
       }
     }

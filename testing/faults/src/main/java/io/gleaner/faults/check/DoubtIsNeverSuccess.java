@@ -57,7 +57,8 @@ final class DoubtIsNeverSuccess implements Invariant {
 
   /** Returns true for a launched worker that ended after its run was scaled. */
   private static boolean wasScaledDown(Evidence evidence, JournalEvent exit) {
-    return exit.kind() == EventKind.GONE && evidence.of(EventKind.SCALE).stream().anyMatch(scale -> scale.line() < exit.line());
+    return exit.kind() == EventKind.GONE
+        && evidence.of(EventKind.SCALE).stream().anyMatch(scale -> scale.line() < exit.line());
   }
 
   private static boolean isRetry(JournalEvent exit) {

@@ -18,7 +18,8 @@ public final class Invariants {
           new NothingLeft(),
           new TakenOverInTime(),
           new AttemptsCount(),
-          new WholeFiles(), new CancelledStaysCancelled());
+          new WholeFiles(),
+          new CancelledStaysCancelled());
 
   private Invariants() {}
 

@@ -8,7 +8,8 @@ import java.util.List;
 /**
  * At the end every item has exactly one outcome in the ledger. It is "done", for the items are made
  * so that none runs out of attempts by faults, but for those whose handlers never succeed: each of
- * these is a dead letter, unless it was mended and put back. An item that a fault has cancelled may have either outcome.
+ * these is a dead letter, unless it was mended and put back. An item that a fault has cancelled may
+ * have either outcome.
  */
 final class NoLoss implements Invariant {
   @Override

@@ -55,7 +55,8 @@ final class OneCommit implements Invariant {
   }
 
   private static void failure(Evidence evidence, Result result, List<String> found) {
-    if (!evidence.fates().doomed().contains(result.index()) && !evidence.mayBeCancelled(result.index())) {
+    if (!evidence.fates().doomed().contains(result.index())
+        && !evidence.mayBeCancelled(result.index())) {
       found.add("item %d failed for good, though its handler succeeds".formatted(result.index()));
     }
   }

@@ -49,7 +49,22 @@ public final class Takeovers {
         yield launched ? Takeover.Way.WATCHED : Takeover.Way.UNWATCHED;
       }
       case FROZEN -> Takeover.Way.FROZEN;
-      case START, TICK, LEFT, END, BEGAN, EXIT, GONE, ASKED, THAWED, CANCEL, CANCELLED, SCALE, FAULT, HEALED, OVER -> null;
+      case START,
+          TICK,
+          LEFT,
+          END,
+          BEGAN,
+          EXIT,
+          GONE,
+          ASKED,
+          THAWED,
+          CANCEL,
+          CANCELLED,
+          SCALE,
+          FAULT,
+          HEALED,
+          OVER ->
+          null;
     };
   }
 

@@ -48,7 +48,8 @@ public record Evidence(
 
   /** Returns true if a fault has tried to cancel the item. */
   public boolean mayBeCancelled(int index) {
-    return events.stream().anyMatch(event -> event.kind() == EventKind.CANCEL && event.index() == index);
+    return events.stream()
+        .anyMatch(event -> event.kind() == EventKind.CANCEL && event.index() == index);
   }
 
   /** The ends of all processes, with the exit codes that are known. */

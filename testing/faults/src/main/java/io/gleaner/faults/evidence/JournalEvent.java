@@ -75,7 +75,20 @@ public record JournalEvent(
   public boolean byHandler() {
     return switch (kind) {
       case START, TICK, LEFT, SUICIDE, END -> true;
-      case BEGAN, EXIT, GONE, KILLED, ASKED, FROZEN, THAWED, CANCEL, CANCELLED, SCALE, FAULT, HEALED, OVER -> false;
+      case BEGAN,
+          EXIT,
+          GONE,
+          KILLED,
+          ASKED,
+          FROZEN,
+          THAWED,
+          CANCEL,
+          CANCELLED,
+          SCALE,
+          FAULT,
+          HEALED,
+          OVER ->
+          false;
     };
   }
 }

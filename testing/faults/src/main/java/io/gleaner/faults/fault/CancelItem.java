@@ -23,6 +23,8 @@ record CancelItem(boolean running) implements Fault {
     if (running) {
       items.retainAll(site.user().runningItems());
     }
-    return Fault.choose(items, random).filter(site.user()::cancel).map(index -> Injection.moment("item " + index));
+    return Fault.choose(items, random)
+        .filter(site.user()::cancel)
+        .map(index -> Injection.moment("item " + index));
   }
 }

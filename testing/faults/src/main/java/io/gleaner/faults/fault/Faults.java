@@ -39,7 +39,11 @@ public final class Faults {
           new KillCoordinator(),
           new SecondCoordinator(),
           new EmptyQueue(false),
-          new EmptyQueue(true), new CancelItem(true), new CancelItem(false), new ScaleRun(-1), new ScaleRun(1));
+          new EmptyQueue(true),
+          new CancelItem(true),
+          new CancelItem(false),
+          new ScaleRun(-1),
+          new ScaleRun(1));
 
   private Faults() {}
 

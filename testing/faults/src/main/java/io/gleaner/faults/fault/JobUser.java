@@ -13,6 +13,9 @@ public interface JobUser {
   /** Cancels an item, and returns true if the command succeeded. */
   boolean cancel(int index);
 
-  /** Gives the run this many workers more than it started with, and returns true if the command succeeded. */
+  /**
+   * Gives the run this many workers more than it started with, and returns true if the command
+   * succeeded.
+   */
   boolean scaleBy(int workers);
 }

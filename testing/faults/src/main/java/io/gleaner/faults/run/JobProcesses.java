@@ -1,10 +1,10 @@
 package io.gleaner.faults.run;
 
-import io.gleaner.faults.evidence.LedgerReader;
-import io.gleaner.faults.fault.JobUser;
 import io.gleaner.faults.evidence.EventKind;
 import io.gleaner.faults.evidence.JournalEvent;
+import io.gleaner.faults.evidence.LedgerReader;
 import io.gleaner.faults.fault.FaultSite;
+import io.gleaner.faults.fault.JobUser;
 import io.gleaner.faults.fault.Target;
 import io.gleaner.faults.process.ProcFs;
 import io.gleaner.faults.process.Signal;
@@ -41,7 +41,13 @@ final class JobProcesses implements FaultSite, AutoCloseable {
     this.program = program;
     this.launched = new LaunchedWorkers(job, journal);
     this.coordinatorWires = wires();
-    this.user = new UserCommands(program, wires(), journal, shape, () -> LedgerReader.lastToken(backend.ledger().port(), backend.secret(), job));
+    this.user =
+        new UserCommands(
+            program,
+            wires(),
+            journal,
+            shape,
+            () -> LedgerReader.lastToken(backend.ledger().port(), backend.secret(), job));
     this.verdict = shape.fates().exitCode();
     this.retry = new Kept(JournalEvent.RETRY, journal, id -> program.retry(id, coordinatorWires));
     coordinators.add(coordinator(JournalEvent.COORDINATOR));

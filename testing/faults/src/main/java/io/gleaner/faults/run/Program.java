@@ -1,7 +1,7 @@
 package io.gleaner.faults.run;
 
-import io.gleaner.faults.schedule.FaultSchedule;
 import io.gleaner.faults.proxy.Wires;
+import io.gleaner.faults.schedule.FaultSchedule;
 import io.gleaner.faults.servers.Backend;
 import java.io.File;
 import java.io.IOException;
@@ -39,7 +39,8 @@ final class Program {
     words.addAll(List.of("--max-attempts", Integer.toString(shape.maxAttempts())));
     if (shape.deaths() == Deaths.NONE) {
       // Each fault may cancel an item. NoLoss accepts no other dead letters.
-      words.addAll(List.of("--tolerate-failed-items", Integer.toString(FaultSchedule.FAULTS_A_RUN)));
+      words.addAll(
+          List.of("--tolerate-failed-items", Integer.toString(FaultSchedule.FAULTS_A_RUN)));
     } else {
       words.addAll(List.of("--on-exit", Shape.HOPELESS_EXIT + "=FailIndex"));
     }

@@ -120,10 +120,14 @@ public record Shape(
   }
 
   /**
-   * Returns the items that a fault may cancel. A cancelled finder would change the total, and with doomed items the number of dead letters decides the verdict.
+   * Returns the items that a fault may cancel. A cancelled finder would change the total, and with
+   * doomed items the number of dead letters decides the verdict.
    */
   List<Integer> cancellable() {
-    return IntStream.range(0, all()).filter(index -> deaths == Deaths.NONE && (index >= items || !isFinder(index))).boxed().toList();
+    return IntStream.range(0, all())
+        .filter(index -> deaths == Deaths.NONE && (index >= items || !isFinder(index)))
+        .boxed()
+        .toList();
   }
 
   private boolean isFinder(int index) {

@@ -1,25 +1,26 @@
 package io.gleaner.faults.run;
 
-import java.util.function.LongSupplier;
-import java.io.UncheckedIOException;
 import io.gleaner.faults.evidence.EventKind;
 import io.gleaner.faults.evidence.JournalEvent;
 import io.gleaner.faults.evidence.RunFiles;
 import io.gleaner.faults.fault.JobUser;
 import io.gleaner.faults.process.Polling;
 import io.gleaner.faults.proxy.Wires;
+import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
-/** Runs {@code gleaner cancel} and {@code gleaner scale}, over connections that no fault cuts.
+/**
+ * Runs {@code gleaner cancel} and {@code gleaner scale}, over connections that no fault cuts.
  *
  * @param lastToken reads the latest fencing token from the ledger
  */
-record UserCommands(Program program, Wires wires, Journal journal, Shape shape, LongSupplier lastToken) implements JobUser {
+record UserCommands(
+    Program program, Wires wires, Journal journal, Shape shape, LongSupplier lastToken)
+    implements JobUser {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Override

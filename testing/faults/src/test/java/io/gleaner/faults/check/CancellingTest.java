@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.faults.evidence.EventKind;
 import org.junit.jupiter.api.Test;
 
-/** What the invariants accept of a cancelled item and of a scaled run, and what they still reject. */
+/**
+ * What the invariants accept of a cancelled item and of a scaled run, and what they still reject.
+ */
 class CancellingTest {
   /** Item 0 is done. Item 1 was started under this token, and is a dead letter. */
   private static Plot withADeadLetter(Plot plot, long token) {
@@ -15,23 +17,29 @@ class CancellingTest {
 
   /** The cancellation of this item is confirmed when the latest token is 20. */
   private static Plot cancelled(int index) {
-    return new Plot().event(EventKind.CANCEL, "-", index, 0, 0, "-").event(EventKind.CANCELLED, "-", index, 0, 0, "20");
+    return new Plot()
+        .event(EventKind.CANCEL, "-", index, 0, 0, "-")
+        .event(EventKind.CANCELLED, "-", index, 0, 0, "20");
   }
 
   @Test
   void onlyTheCancelledItemMayBeADeadLetter() {
     assertThat(Invariants.check(withADeadLetter(cancelled(1), 11).evidence())).isEmpty();
-    assertThat(new NoLoss().violations(withADeadLetter(cancelled(0), 11).evidence())).containsExactly("item 1 is a dead letter");
+    assertThat(new NoLoss().violations(withADeadLetter(cancelled(0), 11).evidence()))
+        .containsExactly("item 1 is a dead letter");
   }
 
   @Test
   void aGrantAfterTheCancellationIsAViolation() {
-    assertThat(new CancelledStaysCancelled().violations(withADeadLetter(cancelled(1), 21).evidence())).hasSize(1);
+    assertThat(
+            new CancelledStaysCancelled().violations(withADeadLetter(cancelled(1), 21).evidence()))
+        .hasSize(1);
   }
 
   @Test
   void scalingExplainsOnlyTheExitOfALaunchedWorker() {
     Plot plot = new Plot().event(EventKind.SCALE, "-").gone("launched", 75).exit("alone", 75);
-    assertThat(new DoubtIsNeverSuccess().violations(plot.evidence())).containsExactly("alone exited 75 without a reason");
+    assertThat(new DoubtIsNeverSuccess().violations(plot.evidence()))
+        .containsExactly("alone exited 75 without a reason");
   }
 }

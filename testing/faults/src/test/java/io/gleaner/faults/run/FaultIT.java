@@ -1,21 +1,21 @@
 package io.gleaner.faults.run;
 
-import io.gleaner.faults.schedule.FaultSchedule;
-import io.gleaner.faults.fault.Faults;
-import io.gleaner.faults.fault.Fault;
-import java.util.function.BiFunction;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.faults.fault.Fault;
+import io.gleaner.faults.fault.Faults;
 import io.gleaner.faults.process.ProcFs;
+import io.gleaner.faults.schedule.FaultSchedule;
 import io.gleaner.faults.servers.Backend;
 import io.gleaner.faults.servers.Fsync;
 import io.gleaner.faults.servers.NativeBackend;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -82,16 +82,31 @@ class FaultIT {
   @Test
   @Tag("soak")
   void cancelling_and_scaling_keep_every_invariant() {
-    List<Fault> kinds = Faults.all().stream().filter(fault -> fault.name().matches(".*(cancelled|scaled).*")).toList();
-    RunOutcome outcome = holds((gleaner, backend) ->
-        new FaultedJob(gleaner, backend, kinds, () -> false)
-            .run(0, SEED, Shape.of(0, SEED, 2 * ITEMS, LEASE_MILLIS), FaultSchedule.of(SEED, 0, kinds.size()), folder.resolve("run")));
-    assertThat(outcome.faults()).containsKeys("running item cancelled", "run scaled down", "run scaled up");
+    List<Fault> kinds =
+        Faults.all().stream()
+            .filter(fault -> fault.name().matches(".*(cancelled|scaled).*"))
+            .toList();
+    RunOutcome outcome =
+        holds(
+            (gleaner, backend) ->
+                new FaultedJob(gleaner, backend, kinds, () -> false)
+                    .run(
+                        0,
+                        SEED,
+                        Shape.of(0, SEED, 2 * ITEMS, LEASE_MILLIS),
+                        FaultSchedule.of(SEED, 0, kinds.size()),
+                        folder.resolve("run")));
+    assertThat(outcome.faults())
+        .containsKeys("running item cancelled", "run scaled down", "run scaled up");
   }
 
   private void holds(int run, int items) {
     System.err.println("FaultIT: seed " + SEED + ", run " + run);
-    RunOutcome unused = holds((gleaner, backend) -> new Soak(gleaner, backend, SEED, items, LEASE_MILLIS, folder, () -> false).run(run));
+    RunOutcome unused =
+        holds(
+            (gleaner, backend) ->
+                new Soak(gleaner, backend, SEED, items, LEASE_MILLIS, folder, () -> false)
+                    .run(run));
   }
 
   private static RunOutcome holds(BiFunction<Path, Backend, RunOutcome> job) {
