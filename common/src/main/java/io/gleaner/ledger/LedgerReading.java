@@ -39,16 +39,8 @@ public interface LedgerReading {
    */
   List<WorkItem> toRepublish();
 
-  /**
-   * Returns, in ascending order, the indexes of all retried dead letters that still have to be
-   * published.
-   */
-  List<Long> indexesToRepublish();
-
-  /**
-   * Returns, in ascending order, the indexes of the cancelled items that are not dead letters yet.
-   */
-  List<Long> indexesToCancel();
+  /** Returns, in ascending order, the indexes of the items that wait for this step. */
+  List<Long> indexesAwaiting(PendingStep step);
 
   /**
    * Returns the first unfinished found items with an index from {@code from} up to, but not
@@ -62,6 +54,14 @@ public interface LedgerReading {
    * dead letters, or are about to be republished by a retry.
    */
   BitSet settled();
+
+  /** What remains to be done after a user has retried or cancelled an item. */
+  enum PendingStep {
+    /** The retried dead letter has to be published. */
+    REPUBLISH,
+    /** The cancelled item has to become a dead letter. */
+    CANCEL
+  }
 
   /** A dead letter and its item's index. */
   record NumberedDeadLetter(long index, DeadLetter letter) {}

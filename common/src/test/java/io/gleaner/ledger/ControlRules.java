@@ -10,6 +10,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.retry.RetryPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ abstract class ControlRules extends EndingRules {
     assertThat(letters).extracting(DeadLetter::error).containsOnly(DeadLetter.CANCELLED);
     assertThat(letters).extracting(DeadLetter::attempts).containsExactly(0, 1);
     assertThat(summary(ledger).cancelled()).isEqualTo(2);
-    assertThat(reading(ledger).indexesToCancel()).isEmpty();
+    assertThat(reading(ledger).indexesAwaiting(PendingStep.CANCEL)).isEmpty();
   }
 
   @Test
@@ -74,7 +75,7 @@ abstract class ControlRules extends EndingRules {
     cancel(ledger, 0L);
     committed(ledger, "a", commit(grant));
     assertThat(cancel(ledger, 0L)).containsExactly(ItemState.DONE);
-    assertThat(reading(ledger).indexesToCancel()).isEmpty();
+    assertThat(reading(ledger).indexesAwaiting(PendingStep.CANCEL)).isEmpty();
   }
 
   @Test

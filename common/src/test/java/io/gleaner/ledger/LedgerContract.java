@@ -10,6 +10,7 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ClaimOutcome.Granted;
 import io.gleaner.ledger.ClaimOutcome.HeldByAnother;
 import io.gleaner.ledger.ClaimOutcome.NotYet;
+import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.ledger.LedgerReply.Absent;
 import io.gleaner.ledger.LedgerReply.Busy;
 import io.gleaner.ledger.LedgerReply.Opened;
@@ -155,7 +156,7 @@ public abstract class LedgerContract extends ControlRules {
     assertThat(ask(ledger, new LedgerRequest.Retry(0, List.of())))
         .isEqualTo(new Retrying(List.of(1L), true));
     assertThat(reading(ledger).toRepublish()).containsExactly(new WorkItem(1, failed.item()));
-    assertThat(reading(ledger).indexesToRepublish()).containsExactly(1L);
+    assertThat(reading(ledger).indexesAwaiting(PendingStep.REPUBLISH)).containsExactly(1L);
     assertThat(summary(ledger).generation()).isEqualTo(2);
     assertThat(summary(ledger).view().epoch()).isEqualTo(2);
     ask(ledger, new LedgerRequest.Republished(0, List.of(1L)));

@@ -162,13 +162,8 @@ public final class MemoryLedger implements Ledger, LedgerReading {
   }
 
   @Override
-  public List<Long> indexesToRepublish() {
-    return List.copyOf(read().republish.keySet());
-  }
-
-  @Override
-  public List<Long> indexesToCancel() {
-    return List.copyOf(read().cancelling);
+  public List<Long> indexesAwaiting(PendingStep step) {
+    return List.copyOf(step == PendingStep.CANCEL ? read().cancelling : read().republish.keySet());
   }
 
   @Override

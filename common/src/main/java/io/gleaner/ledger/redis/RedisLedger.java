@@ -207,19 +207,14 @@ public final class RedisLedger implements Ledger, LedgerReading {
 
   @Override
   public List<WorkItem> toRepublish() {
-    List<Long> all = indexesToRepublish();
+    List<Long> all = indexesAwaiting(PendingStep.REPUBLISH);
     return bodies(
         "r", all, MAX_DEAD_LETTER_BYTES, (index, body) -> new WorkItem(index, Bytes.wrap(body)));
   }
 
   @Override
-  public List<Long> indexesToRepublish() {
-    return indexes("republish").sorted().toList();
-  }
-
-  @Override
-  public List<Long> indexesToCancel() {
-    return indexes("cancelling").sorted().toList();
+  public List<Long> indexesAwaiting(PendingStep step) {
+    return indexes(step == PendingStep.CANCEL ? "cancelling" : "republish").sorted().toList();
   }
 
   @Override

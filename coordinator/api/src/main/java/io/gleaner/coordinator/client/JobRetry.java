@@ -9,7 +9,7 @@ import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.Phase;
 import io.gleaner.queue.amqp.QueueType;
@@ -49,7 +49,7 @@ public record JobRetry(JobServers servers, QueueType type) {
         return "job %s is complete, and no item has failed.".formatted(servers.job());
       }
       long withdrawn =
-          session.read(LedgerReading::indexesToCancel).stream()
+          session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL)).stream()
               .filter(index -> indexes.isEmpty() || indexes.contains(index))
               .count();
       String also =
@@ -81,7 +81,7 @@ public record JobRetry(JobServers servers, QueueType type) {
       return Optional.empty();
     }
     StopSignal timeout = new StopSignal(LEADER_TIMEOUT);
-    while (!session.read(LedgerReading::indexesToRepublish).isEmpty()) {
+    while (!session.read(ledger -> ledger.indexesAwaiting(PendingStep.REPUBLISH)).isEmpty()) {
       if (!timeout.pause(LEADER_POLL_INTERVAL)) {
         return Optional.empty();
       }
@@ -129,8 +129,9 @@ public record JobRetry(JobServers servers, QueueType type) {
    */
   private void requireFailed(List<Long> indexes) {
     try (JobSession session = servers.attach("retry")) {
-      Set<Long> failed = new HashSet<>(session.read(LedgerReading::indexesToRepublish));
-      failed.addAll(session.read(LedgerReading::indexesToCancel));
+      Set<Long> failed =
+          new HashSet<>(session.read(ledger -> ledger.indexesAwaiting(PendingStep.REPUBLISH)));
+      failed.addAll(session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL)));
       for (long index : indexes.stream().sorted().toList()) {
         if (!failed.contains(index)) {
           session.read(it -> it.deadLetters(index, PAGE)).forEach(dead -> failed.add(dead.index()));

@@ -12,6 +12,7 @@ import io.gleaner.ledger.ByteStreams.State;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
+import io.gleaner.ledger.LedgerReading.PendingStep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -108,7 +109,7 @@ final class AttemptOutputs {
       return List.copyOf(names);
     }
     // The ledger also counts a retried item as settled for a while, although it may be running.
-    List<Long> retried = session.read(LedgerReading::indexesToRepublish);
+    List<Long> retried = session.read(ledger -> ledger.indexesAwaiting(PendingStep.REPUBLISH));
     BitSet ended = session.read(LedgerReading::settled);
     retried.forEach(index -> ended.clear(Math.toIntExact(index)));
     Map<Long, Long> leasedSince = new HashMap<>();

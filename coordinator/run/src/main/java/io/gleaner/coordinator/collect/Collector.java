@@ -8,6 +8,7 @@ import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ResultPage;
 import java.time.Duration;
@@ -146,7 +147,7 @@ public final class Collector {
     if (results.hasFailures() && !session.summary().ended()) {
       BitSet ended = session.read(LedgerReading::settled);
       session
-          .read(LedgerReading::indexesToRepublish)
+          .read(ledger -> ledger.indexesAwaiting(PendingStep.REPUBLISH))
           .forEach(index -> ended.clear(Math.toIntExact(index)));
       results.putBack(index -> !ended.get(Math.toIntExact(index)));
     }

@@ -6,7 +6,7 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.ledger.LedgerRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class CancelledItems {
 
   /** Handles the items that were cancelled since the last call. */
   void bury(JobSummary job, StopToken stop) {
-    List<Long> marked = session.read(LedgerReading::indexesToCancel);
+    List<Long> marked = session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL));
     NavigableSet<Long> fresh = new TreeSet<>(marked);
     fresh.removeAll(offered);
     readFromInput(fresh.headSet(job.mark(), false), stop);
