@@ -48,6 +48,8 @@ class ExamplesE2E {
       gleaner logs train: seq 7 | gleaner run --job train -- echo
       gleaner logs wqj/thumbs: free; gleaner apply -f thumbs.yaml
       gleaner suspend thumbs: unapplied; gleaner fill --job thumbs -a names.txt
+      gleaner suspend scans: seq 5 | gleaner fill --job scans
+      gleaner cancel tiles: gleaner delete tiles --force; seq 50 | gleaner fill --job tiles
       gleaner suspend job/pi: gleaner delete job/pi; gleaner wait job/pi --for=delete; sed 's/print bpi(2000)/sleep 1200/' pi.yaml | gleaner apply -f -
       """;
 

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
       "Fail a Job, or single items of it, and stop what is running.",
       "Finished results are kept, and gleaner retry undoes a cancellation."
     },
-    footer = {"  gleaner cancel thumbs", "  gleaner cancel frames --item 17 42"})
+    footer = {"  gleaner cancel tiles", "  gleaner cancel tiles --item 17 42"})
 public final class CancelCommand extends CommonOptions implements Callable<Integer> {
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "  gleaner suspend thumbs",
-      "  gleaner suspend thumbs --finish",
+      "  gleaner suspend scans --finish",
       "  gleaner suspend job/pi"
     })
 public final class SuspendCommand extends Suspension implements Runnable {
