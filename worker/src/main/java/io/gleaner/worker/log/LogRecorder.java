@@ -36,7 +36,7 @@ final class LogRecorder {
   private final Runnable whenFilling;
   private final Map<Integer, Slot> slots = new ConcurrentHashMap<>();
   private final AtomicLong pendingBytes = new AtomicLong();
-  private volatile boolean hasEndings;
+  private final AtomicLong endings = new AtomicLong();
 
   /**
    * Creates an empty recorder.
@@ -62,14 +62,13 @@ final class LogRecorder {
     slot(assignment).end(outcome, stopped);
   }
 
-  /** Returns true if the record of an attempt that has ended is waiting. */
-  boolean hasEndings() {
-    return hasEndings;
+  /** Returns how many endings have been recorded. A later {@link #take} includes all of them. */
+  long endings() {
+    return endings.get();
   }
 
   /** Removes and returns the waiting records. {@code now} is a value of {@link System#nanoTime}. */
   List<LogRecord> take(long now) {
-    hasEndings = false;
     pendingBytes.set(0);
     List<LogRecord> records = new ArrayList<>();
     slots.values().forEach(slot -> slot.moveTo(records, now));
@@ -145,7 +144,7 @@ final class LogRecorder {
                 last.written(LogStream.STDOUT),
                 last.written(LogStream.STDERR));
         ended.add(new LogRecord(attempt, last.take(), ending));
-        hasEndings = true;
+        endings.incrementAndGet();
       }
     }
 

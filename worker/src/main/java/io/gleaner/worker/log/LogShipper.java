@@ -33,8 +33,8 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
   /** Opens when the next round, which has not taken its records yet, has stored them. */
   private volatile CountDownLatch nextRound = new CountDownLatch(1);
 
-  /** True while records are neither in the recorder nor in the sink. */
-  private volatile boolean shipping;
+  /** How many of the recorder's endings have been given to the sink. */
+  private volatile long storedEndings;
 
   private volatile boolean closed;
 
@@ -71,7 +71,7 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
 
   @Override
   public void flush() {
-    if (!(recorder.hasEndings() || shipping) || overdue.getCount() > 0) {
+    if (recorder.endings() == storedEndings || overdue.getCount() > 0) {
       return;
     }
     CountDownLatch round = nextRound;
@@ -98,12 +98,12 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
   private void ship() {
     CountDownLatch round = nextRound;
     nextRound = new CountDownLatch(1);
-    shipping = true;
+    long endings = recorder.endings();
     List<LogRecord> records = recorder.take(System.nanoTime());
     if (!records.isEmpty()) {
       sink.append(records);
     }
-    shipping = false;
+    storedEndings = endings;
     round.countDown();
   }
 

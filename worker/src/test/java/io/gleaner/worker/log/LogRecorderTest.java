@@ -16,6 +16,7 @@ import io.gleaner.log.LogRecord.Status;
 import io.gleaner.log.LogSink;
 import io.gleaner.log.LogStream;
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.worker.handler.Stopwatch;
 import java.util.Arrays;
 import java.util.List;
@@ -39,7 +40,7 @@ class LogRecorderTest {
     assertThat(recorder.take(0)).isEmpty();
     recorder.ended(first, DONE, false);
 
-    assertThat(recorder.hasEndings()).isFalse();
+    assertThat(recorder.endings()).isZero();
     assertThat(recorder.take(0)).isEmpty();
   }
 
@@ -131,6 +132,10 @@ class LogRecorderTest {
       shipper.write(first, STDOUT, new byte[1], 1);
       assertThat(entered.join()).hasSize(1);
 
+      shipper.began(assignment(1), WATCH);
+      shipper.ended(assignment(1), WATCH.failed("failed"), new Unstopped());
+      shipper.began(first, WATCH);
+
       // If each round waited for the sink, even briefly, the test would time out.
       for (int i = 0; i < 10_000; i++) {
         shipper.write(first, STDOUT, new byte[10_000], 10_000);
@@ -138,6 +143,14 @@ class LogRecorderTest {
       }
       released.complete(true);
     }
+  }
+
+  private static final class Unstopped implements RunningAttempt {
+    @Override
+    public void terminate() {}
+
+    @Override
+    public void kill() {}
   }
 
   private void write(Assignment assignment, LogStream stream, String text) {
