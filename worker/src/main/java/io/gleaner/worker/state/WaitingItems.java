@@ -31,7 +31,7 @@ final class WaitingItems {
     if (!draft.draining() || !draft.working()) {
       return;
     }
-    if (draft.items.count(Step.RUNNING) > draft.settings.slots()) {
+    if (draft.items.count(Step.RUNNING) > draft.slots()) {
       draft.effect(new WorkerEffect.WithdrawHandlers());
     }
     for (InFlightItem item : draft.items.inStep(Step.RUNNING)) {
