@@ -233,7 +233,10 @@ class RepeatedRunE2E extends ShellLines {
     assertThat(exit(shell("gleaner retry again 2 3 2>said"))).isEqualTo(2);
     assertThat(lines("said")).singleElement().asString().contains("Item 3 is not a failed item");
     assertThat(exit(shell("gleaner retry again 2 2>said"))).isZero();
-    assertThat(lines("said")).singleElement().asString().contains("1 item put back", "resume again --run");
+    assertThat(lines("said"))
+        .singleElement()
+        .asString()
+        .contains("1 item put back", "resume again --run");
     assertThat(exit(shell("gleaner status again >shown 2>said"))).isZero();
     assertThat(lines("shown")).anyMatch(line -> line.matches("phase +Active .interrupted."));
     assertThat(exit(shell(run))).isEqualTo(3);

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.ledger.JobSummary;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -44,7 +45,12 @@ public final class ResumeCommand extends Suspension implements Callable<Integer>
         }
         // This is checked last, because the Job may have ended while it was suspended, and the
         // cluster must be resumed anyway.
-        requireActive(session.summary(), "resume");
+        JobSummary job = session.summary();
+        if (job.ended() && restart.isWanted()) {
+          // Its run may have stopped before it had delivered everything.
+          return;
+        }
+        requireActive(job, "resume");
       }
     }
     context.say("job %s is resumed.%s".formatted(servers.job(), restart.hint(servers)));

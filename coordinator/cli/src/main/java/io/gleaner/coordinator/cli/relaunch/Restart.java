@@ -54,7 +54,7 @@ final class Restart {
     this.detach = detach;
   }
 
-  /** Makes a change to the Job, runs it if it has unfinished items, and returns the exit code. */
+  /** Makes a change to the Job, runs it, and returns the exit code. */
   int after(Consumer<JobServers> change) {
     Optional<Endpoints> servers = common.endpoints().or(this::storedServers);
     new JobLocator(common.context, servers, common.awaitServers())
@@ -65,10 +65,25 @@ final class Restart {
               job = found.summary("run", new StopSignal()).orElse(null);
               running = found.haveApplied() || (job != null && found.hasRun(job));
             });
-    if (job != null && job.ended()) {
+    if (job == null || running) {
+      return attach(servers);
+    }
+    if (job.ended() && !canDeliverEnd(job)) {
+      common.context.say(Verdict.sentence(job));
       return Verdict.exitCode(job).code();
     }
-    return job == null || running ? attach(servers) : run(new JobFiles(folder, job.uid()), servers);
+    return run(new JobFiles(folder, job.uid()), job.ended(), servers);
+  }
+
+  /**
+   * Returns whether the stored run may be repeated for a Job that has ended, to deliver its last
+   * results and its --on-end notification. With --update it would begin a new Job instead.
+   */
+  private boolean canDeliverEnd(JobSummary ended) {
+    return StoredRun.read(folder, ended.uid())
+        .filter(
+            run -> run.obstacle().isEmpty() && !run.arguments().contains(Bytes.utf8("--update")))
+        .isPresent();
   }
 
   private Optional<Endpoints> storedServers() {
@@ -93,7 +108,7 @@ final class Restart {
     return await(attach.start(new ProcessBuilder().inheritIO(), folder.create().path(), false));
   }
 
-  private int run(JobFiles files, Optional<Endpoints> servers) {
+  private int run(JobFiles files, boolean ended, Optional<Endpoints> servers) {
     String repeat =
         "Repeat its original gleaner run command with --job %s.".formatted(folder.job());
     StoredRun stored =
@@ -116,7 +131,7 @@ final class Restart {
     builder.environment().put("PWD", stored.folder());
     List<Bytes> arguments = new ArrayList<>(stored.arguments());
     arguments.add(0, Bytes.utf8("--restarted"));
-    if (!stored.input().isEmpty() && Spool.hasEnd(files.items())) {
+    if (!stored.input().isEmpty() && (ended || Spool.hasEnd(files.items()))) {
       arguments.add(0, Bytes.utf8("--kept-input"));
     } else if (!stored.input().isEmpty()) {
       builder.redirectInput(input(stored));

@@ -20,6 +20,11 @@ public final class RestartOptions {
   @Option(names = "--detach", description = "With --run, continue in the background.")
   private boolean detach;
 
+  /** Returns whether the run is to be started again. */
+  public boolean isWanted() {
+    return run;
+  }
+
   /** Refuses these options for anything but the Job of a run. */
   public void refuseForObjects() {
     require(
