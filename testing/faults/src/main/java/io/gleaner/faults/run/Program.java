@@ -82,12 +82,13 @@ final class Program {
 
   /** Starts {@code gleaner cancel} for one item. */
   Process cancel(int index, Wires wires) {
-    return start("cancel", wires, List.of("cancel", job, "--item", Integer.toString(index + 1)));
+    return startAsUser(
+        "cancel", wires, List.of("cancel", job, "--item", Integer.toString(index + 1)));
   }
 
   /** Starts {@code gleaner scale}. */
   Process scale(int workers, Wires wires) {
-    return start("scale", wires, List.of("scale", job, "-p", Integer.toString(workers)));
+    return startAsUser("scale", wires, List.of("scale", job, "-p", Integer.toString(workers)));
   }
 
   /** {@code gleaner delete}, when all is over. */
@@ -95,8 +96,20 @@ final class Program {
     return start("delete", wires, List.of("delete", job, "--force"));
   }
 
+  /**
+   * Starts a command in a session of its own, as from another terminal. Linux shares processors
+   * among sessions, and every handler has one, so the command would otherwise hardly run.
+   */
+  private Process startAsUser(String id, Wires wires, List<String> words) {
+    return start(id, wires, List.of("setsid", "--wait", gleaner.toString()), words);
+  }
+
   private Process start(String id, Wires wires, List<String> words) {
-    List<String> command = new ArrayList<>(List.of(gleaner.toString()));
+    return start(id, wires, List.of(gleaner.toString()), words);
+  }
+
+  private Process start(String id, Wires wires, List<String> program, List<String> words) {
+    List<String> command = new ArrayList<>(program);
     command.addAll(words);
     ProcessBuilder builder =
         new ProcessBuilder(command)

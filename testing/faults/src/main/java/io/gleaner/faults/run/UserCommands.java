@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 record UserCommands(
     Program program, Wires wires, Journal journal, Shape shape, LongSupplier lastToken)
     implements JobUser {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   @Override
   public List<Integer> cancellableItems() {
@@ -30,6 +30,7 @@ record UserCommands(
 
   @Override
   public List<Integer> runningItems() {
+    awaitFirstItem();
     Set<Integer> running = new TreeSet<>();
     for (JournalEvent event : RunFiles.journal(journal.file())) {
       if (event.kind() == EventKind.START) {
@@ -43,6 +44,7 @@ record UserCommands(
 
   @Override
   public boolean cancel(int index) {
+    awaitFirstItem();
     journal.note(EventKind.CANCEL, "-", index, "-");
     if (!succeeds(program.cancel(index, wires))) {
       return false;
@@ -57,9 +59,18 @@ record UserCommands(
 
   @Override
   public boolean scaleBy(int workers) {
+    awaitFirstItem();
     int wanted = shape.launched() + workers;
     journal.note(EventKind.SCALE, "-", Integer.toString(wanted));
     return succeeds(program.scale(wanted, wires));
+  }
+
+  /** Waits until an item has started, because the commands refuse a Job that does not exist yet. */
+  private void awaitFirstItem() {
+    boolean unused =
+        Polling.until(
+            TIMEOUT,
+            () -> RunFiles.journal(journal.file()).stream().anyMatch(JournalEvent::byHandler));
   }
 
   private static boolean succeeds(Process command) {
