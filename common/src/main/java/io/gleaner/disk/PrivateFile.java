@@ -102,7 +102,8 @@ public record PrivateFile(Path path) {
     }
   }
 
-  private Path attemptFolder() {
+  /** Returns the folder that holds this file, and remains after the file has been moved. */
+  public Path attemptFolder() {
     return Objects.requireNonNull(path.getParent());
   }
 

@@ -28,6 +28,15 @@ public final class RawPath {
     return Path.of(URI.create("file:///" + ESCAPED.formatHex(rest.array())));
   }
 
+  /**
+   * Returns the path for a file name without NUL. A relative name is resolved against the folder.
+   */
+  public static Path of(Path folder, Bytes name) {
+    return name.latin1().startsWith("/")
+        ? of(name)
+        : of(Bytes.latin1(name(folder).latin1() + "/" + name.latin1()));
+  }
+
   /** Returns a file's absolute path as bytes. The path of a folder has no trailing slash. */
   public static Bytes name(Path file) {
     String escaped = file.toUri().getRawPath().replace("+", "%2B");

@@ -169,6 +169,8 @@ public class HandlerOptions {
 
   @Mixin private final ResourceOptions resources = new ResourceOptions();
 
+  @Mixin private final SendOptions send = new SendOptions();
+
   @Parameters(
       paramLabel = "COMMAND",
       arity = "0..*",
@@ -255,7 +257,8 @@ public class HandlerOptions {
         style(),
         Set.copyOf(keys),
         linger,
-        resources.setup());
+        resources.setup(),
+        send.settings(columns));
   }
 
   /**

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *     the command uses
  * @param linger how long background processes may keep running after the command has exited
  * @param setup the resources and environment variables of each item
+ * @param send the files that are copied to workers on other machines
  */
 public record HandlerSettings(
     int concurrency,
@@ -52,7 +54,8 @@ public record HandlerSettings(
     CommandStyle style,
     Set<String> keys,
     Duration linger,
-    ItemSetup setup) {
+    ItemSetup setup,
+    SendSettings send) {
   /**
    * The {@link #handler} value for a stream handler: a command that is started once per slot and
    * then receives one item after another.
@@ -127,7 +130,8 @@ public record HandlerSettings(
         style,
         keys,
         linger,
-        ItemSetup.NONE);
+        ItemSetup.NONE,
+        SendSettings.NONE);
   }
 
   /**
@@ -148,6 +152,7 @@ public record HandlerSettings(
       problems.accept(Setting.CLASSPATH, "names a Java handler: give that or a command, not both.");
     }
     setup.check(classpath != null, problems);
+    send.check(problems);
     boolean longRunning = classpath != null || handler != null;
     String forEach = "is for a command that is started for each item: a stream or Java handler ";
     if (longRunning && stdin) {
@@ -224,6 +229,7 @@ public record HandlerSettings(
     if (output != null) {
       output.check(item, keys);
     }
+    send.checkFirst(item, keys);
     // Placeholders are not expanded in a stream handler's command, so the warnings do not apply.
     return isStream() ? List.of() : warnings;
   }
@@ -286,18 +292,63 @@ public record HandlerSettings(
             output == null ? null : output.file(),
             output == null ? null : output.whenNewer());
     return CommandWords.namesIn(
-        Stream.of(command.stream(), paths.filter(Objects::nonNull).map(Bytes::utf8), setup.values())
+        Stream.of(
+                command.stream(),
+                paths.filter(Objects::nonNull).map(Bytes::utf8),
+                setup.values(),
+                send.inputs().stream().map(Bytes::utf8))
             .flatMap(some -> some)
             .toList());
   }
 
   /**
-   * Returns a copy that sends each output file with its result, for workers that share no file
-   * system with the collector. Throws a configuration error if the output settings do not allow
-   * that.
+   * Returns a copy for workers that do not share the run's folder: they fetch the files that are
+   * sent, and send each output file with its result. Throws a configuration error if the output
+   * settings do not allow that.
    */
   public HandlerSettings sendingOutput() {
-    return with(concurrency, output == null ? null : output.asSent(), keys, setup);
+    return with(concurrency, output == null ? null : output.asSent(), keys, setup)
+        .withSend(send.withoutSharedFolder());
+  }
+
+  /** Returns a copy that sends other files to the workers. */
+  public HandlerSettings withSend(SendSettings files) {
+    return new HandlerSettings(
+        concurrency,
+        stdin,
+        columns,
+        itemTimeout,
+        grace,
+        drain,
+        maxResult,
+        classpath,
+        handler,
+        output,
+        style,
+        keys,
+        linger,
+        setup,
+        files);
+  }
+
+  /** Returns a copy whose class path has been rewritten, because its files were copied. */
+  public HandlerSettings withPaths(UnaryOperator<String> relocation) {
+    return new HandlerSettings(
+        concurrency,
+        stdin,
+        columns,
+        itemTimeout,
+        grace,
+        drain,
+        maxResult,
+        classpath == null ? null : relocation.apply(classpath),
+        handler,
+        output,
+        style,
+        keys,
+        linger,
+        setup,
+        send);
   }
 
   private HandlerSettings with(
@@ -316,7 +367,8 @@ public record HandlerSettings(
         style,
         known,
         linger,
-        itemSetup);
+        itemSetup,
+        send);
   }
 
   /**
@@ -348,6 +400,7 @@ public record HandlerSettings(
             output == null ? Stream.<String>empty() : output.workerOptions(),
             style.workerOptions().stream(),
             setup.workerOptions(),
+            send.workerOptions(),
             keys.stream().sorted().map(key -> "--known-key=" + key))
         .flatMap(some -> some)
         .filter(option -> !option.isEmpty())

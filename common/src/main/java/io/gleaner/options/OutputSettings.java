@@ -3,12 +3,11 @@ package io.gleaner.options;
 import static io.gleaner.failure.GleanerException.refuseIf;
 
 import io.gleaner.item.Bytes;
-import io.gleaner.item.CommandWords;
 import io.gleaner.item.CommandWords.ReplacementValues;
+import io.gleaner.item.PathTemplate;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +28,6 @@ public record OutputSettings(
   /** The placeholder in a command for the temporary path to which it must write its output file. */
   public static final String PLACE = "{output}";
 
-  private static final Pattern BRACES = Pattern.compile("\\{[^{} ]*}");
-  private static final Pattern WHOLE_ITEM_PLACEHOLDER = Pattern.compile("\\{1?(|\\.|/|//|/\\.|#)}");
-
   /**
    * Validates the file name. Returns the error text, to be printed after the option's name, or
    * empty if the name is valid.
@@ -46,7 +42,7 @@ public record OutputSettings(
     if (file.endsWith("/")) {
       return Optional.of("must name a file, not a folder: " + file);
     }
-    return (columns ? BRACES : WHOLE_ITEM_PLACEHOLDER).matcher(file).find()
+    return new PathTemplate(file, columns).hasPlaceholder()
         ? Optional.empty()
         : Optional.of(
             "must contain a placeholder for the item, as in {.}.out or"
@@ -58,11 +54,7 @@ public record OutputSettings(
    * column that no item is known to have.
    */
   public void check(Bytes first, Set<String> keys) {
-    String names = file + (whenNewer == null ? "" : whenNewer);
-    BRACES
-        .matcher(names)
-        .results()
-        .forEach(column -> words(column.group()).withKeys(keys).check(first));
+    new PathTemplate(file + (whenNewer == null ? "" : whenNewer), columns).check(first, keys);
   }
 
   /**
@@ -78,7 +70,7 @@ public record OutputSettings(
    * it does not fail if a column is missing.
    */
   public Bytes line(ReplacementValues values) {
-    return joined(words(file).readable(values));
+    return joined(new PathTemplate(file, columns).readable(values));
   }
 
   /** Returns the path of an item's {@code --when-newer} file, or null if that option is not set. */
@@ -87,25 +79,11 @@ public record OutputSettings(
   }
 
   private Bytes path(String name, ReplacementValues values) {
-    if (columns) {
-      // Expand each placeholder on its own, which fails for an unknown column. Inside the path it
-      // would stay as literal text, and all items would write the same file.
-      BRACES.matcher(name).results().forEach(column -> words(column.group()).expand(values));
-    }
-    return joined(words(name).expand(values));
+    return joined(new PathTemplate(name, columns).expand(values));
   }
 
   private static Bytes joined(List<Bytes> words) {
     return Bytes.latin1(words.stream().map(Bytes::latin1).collect(Collectors.joining(" ")));
-  }
-
-  /**
-   * Wraps a path as a one-word command, so that its placeholders can be expanded. For items without
-   * columns, {@code {1}} means the whole item.
-   */
-  private CommandWords words(String name) {
-    String whole = columns ? name : WHOLE_ITEM_PLACEHOLDER.matcher(name).replaceAll("{$1}");
-    return CommandWords.of(List.of(Bytes.utf8(whole)), true, columns);
   }
 
   /**
@@ -116,12 +94,12 @@ public record OutputSettings(
     refuseIf(
         whenNewer != null,
         "--when-newer cannot be used when output files are sent back with the results"
-            + " (--send-output, or on Kubernetes), because workers cannot see the files of"
+            + " (--send-output, or by workers that do not share this folder), because workers cannot see the files of"
             + " earlier runs. Leave it out.");
     refuseIf(
         file.startsWith("/"),
         "--output must not begin with a slash when output files are sent back with the"
-            + " results (--send-output, or on Kubernetes). Give a path relative to the folder in"
+            + " results (--send-output, or by workers that do not share this folder). Give a path relative to the folder in"
             + " which results are collected.");
     return new OutputSettings(file, null, columns, true);
   }

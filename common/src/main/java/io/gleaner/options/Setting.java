@@ -15,6 +15,8 @@ public enum Setting {
   ITEM_GPUS("--item-gpus", "handler.itemGpus", "itemGpus"),
   GPU_DEVICES("--gpu-devices", "handler.gpuDevices", "gpuDevices"),
   ENV("--env", "handler.env", "env"),
+  SEND("--send", "handler.send", "send"),
+  SEND_INPUT("--send-input", "handler.sendInput", "sendInput"),
   LEASE("--lease", "lease", "lease"),
   MAX_ATTEMPTS("--max-attempts", "maxAttempts", "maxAttempts"),
   RETRY_DELAY("--retry-delay", "retryDelay", "retryDelay"),

@@ -18,6 +18,8 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.ItemSetup;
+import io.gleaner.options.OutputSettings;
+import io.gleaner.options.SendSettings;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.worker.handler.WorkHandler;
 import java.net.URI;
@@ -52,6 +54,9 @@ public final class JobBuilder {
   private List<String> command = List.of();
   private @Nullable Class<? extends WorkHandler> handler;
   private boolean itemsOnStandardInput;
+  private final List<String> sentFiles = new ArrayList<>();
+  private final List<String> sentInputs = new ArrayList<>();
+  private @Nullable String output;
   private int parallelism = Runtime.getRuntime().availableProcessors();
   private boolean parallelismGiven;
   private @Nullable Integer concurrency;
@@ -147,6 +152,42 @@ public final class JobBuilder {
    */
   public JobBuilder itemsOnStandardInput() {
     itemsOnStandardInput = true;
+    return this;
+  }
+
+  /**
+   * Copies a file or a folder, such as a script, to each worker on another machine that does not
+   * already see it. It can be called several times.
+   *
+   * @param path a path; if it is relative, the copy has the same name
+   * @return this builder
+   */
+  public JobBuilder send(Path path) {
+    sentFiles.add(path.toString());
+    return this;
+  }
+
+  /**
+   * Copies each item's input file or folder to the worker that runs the item, unless the worker
+   * sees it already. It can be called several times.
+   *
+   * @param path a path with placeholders, usually <code>{}</code>
+   * @return this builder
+   */
+  public JobBuilder sendInput(String path) {
+    sentInputs.add(Objects.requireNonNull(path));
+    return this;
+  }
+
+  /**
+   * Names the file that the command creates for each item. The command writes to <code>{output}
+   * </code>, and the file gets its name on this machine when the item has succeeded.
+   *
+   * @param path a path with placeholders, such as <code>{.}.jpg</code>
+   * @return this builder
+   */
+  public JobBuilder output(String path) {
+    this.output = Objects.requireNonNull(path);
     return this;
   }
 
@@ -486,7 +527,15 @@ public final class JobBuilder {
                 maxResultBytes,
                 handler == null ? null : WorkerJvm.locationOf(handler).toString(),
                 handler == null ? null : handler.getName(),
-                /* output= */ null)
+                output == null
+                    ? null
+                    : new OutputSettings(output, null, format == ItemFormat.CSV, false))
+            .withSend(
+                new SendSettings(
+                    List.copyOf(sentFiles),
+                    List.copyOf(sentInputs),
+                    format == ItemFormat.CSV,
+                    true))
             .withSetup(
                 new ItemSetup(
                     new ItemResources(itemCpus, itemMemory, itemGpus, gpuDevices),

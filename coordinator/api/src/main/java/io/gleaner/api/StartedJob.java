@@ -19,6 +19,7 @@ import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.coordinator.runner.RunListener;
 import io.gleaner.coordinator.runner.ScaleClient;
+import io.gleaner.coordinator.send.FileSender;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ErrorKind;
@@ -108,6 +109,7 @@ final class StartedJob implements Job, ResultIterator.Source {
                     .handler()
                     .checkFirst(description.command(), first)
                     .forEach(caller::say));
+    FileSender.check(description.handler().send());
     JobName name = given != null ? given : JobName.generate();
     StateFolder folder = locator.folder(name);
     GleanerException.refuseIf(
@@ -132,6 +134,7 @@ final class StartedJob implements Job, ResultIterator.Source {
               stop,
               earlier -> description.ledgerSpec(earlier.inputRule(new InputRule(true, 0, false))));
       resources.add(run::close);
+      run.send(description.handler().send());
       JobSession session = run.session();
       discard.compareAndSet(true, session.opened().created());
       resources.add(() -> leave(run, discard.get()));

@@ -16,6 +16,7 @@ import io.gleaner.worker.handler.exec.ItemStderr;
 import io.gleaner.worker.handler.exec.OutputFiles;
 import io.gleaner.worker.handler.exec.Provisions;
 import io.gleaner.worker.handler.exec.StreamHandler;
+import io.gleaner.worker.handler.files.InputFiles;
 import io.gleaner.worker.handler.java.JavaHandler;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Environment;
@@ -26,6 +27,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A handler that has been selected from the user's options but has not been opened yet. */
 public interface HandlerChoice {
@@ -41,12 +43,22 @@ public interface HandlerChoice {
    * a configuration error if the command's program cannot be found.
    */
   static HandlerChoice of(HandlerSettings settings, List<Bytes> command) {
+    return of(settings, command, null);
+  }
+
+  /** Selects a handler that fetches each item's files from {@code inputs}, unless that is null. */
+  static HandlerChoice of(
+      HandlerSettings settings, List<Bytes> command, @Nullable InputFiles inputs) {
     String classpath = settings.classpath();
     if (classpath != null) {
       List<Path> path = Stream.of(classpath.split(File.pathSeparator, -1)).map(Path::of).toList();
       return (worker, guard, err, streams, outputs) ->
           JavaHandler.load(
-              path, settings.handler(), exec(settings, worker, outputs), HandlerChoice::halt);
+              path,
+              settings.handler(),
+              exec(settings, worker, outputs),
+              HandlerChoice::halt,
+              inputs);
     }
     if (settings.isStream()) {
       List<Bytes> words = CommandLine.ofStream(command, settings.style(), System.getenv());
@@ -56,7 +68,7 @@ public interface HandlerChoice {
               file,
               words,
               exec(settings, worker, outputs),
-              provisions(settings),
+              provisions(settings).with(inputs),
               guard,
               printing(err));
     }
@@ -67,7 +79,7 @@ public interface HandlerChoice {
         new CommandHandler(
             line,
             exec(settings, worker, outputs),
-            provisions(settings),
+            provisions(settings).with(inputs),
             output == null ? null : new OutputFiles(output, outputs),
             guard,
             printing(err),

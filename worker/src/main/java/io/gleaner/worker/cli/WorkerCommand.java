@@ -9,6 +9,7 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.metrics.MetricsServer;
 import io.gleaner.options.Converters;
 import io.gleaner.options.HandlerOptions;
@@ -170,6 +171,9 @@ final class WorkerCommand implements Callable<Integer> {
         id != null ? id : ThisHost.name() + "-" + UUID.randomUUID().toString().substring(0, 8);
     HandlerSettings given = handlerOptions.settings(drain);
     GleanerException.refuseIf(
+        id == null && !given.send().isEmpty(),
+        "--send and --send-input are options of gleaner run, for the workers that it starts on other machines.");
+    GleanerException.refuseIf(
         sendOutput && given.output() == null,
         "--send-output needs --output, which names the file to send.");
     if (handlerOptions.mayShare() && given.resources().isStated()) {
@@ -179,7 +183,16 @@ final class WorkerCommand implements Callable<Integer> {
         (sendOutput ? given.sendingOutput() : given)
             .fittedToThisMachine(
                 env, sentence -> System.err.println("gleaner worker: " + sentence));
-    HandlerChoice choice = HandlerChoice.of(handling, command);
+    // A worker that writes to the coordinator's disk sees all its files.
+    HandlerChoice choice =
+        handling.send().isEmpty() || attempts != null
+            ? HandlerChoice.of(handling, command)
+            : new FetchingChoice(
+                handling,
+                command,
+                () ->
+                    RedisLedgers.connect(
+                        endpoints(name).ledger(), name.value(), "gleaner-files-" + worker));
     long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();
     Endpoints endpoints = endpoints(name);
     StateFolder joined = servers.endpoints(env).isEmpty() ? StateFolder.of(name, env) : null;

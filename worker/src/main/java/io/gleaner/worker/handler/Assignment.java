@@ -46,4 +46,11 @@ public record Assignment(
   public WorkItem workItem() {
     return new WorkItem(index, item);
   }
+
+  /**
+   * Returns this attempt with another text as its item, and without further items for pipelining.
+   */
+  public Assignment alone(Bytes otherItem) {
+    return new Assignment(job, index, attempt, token, slot, otherItem, List::of, outOfMemory);
+  }
 }

@@ -87,6 +87,9 @@ final class OutputFileMover {
       boolean overwrites = wasWrittenDuringJob(target);
       if (result.file().isSent()) {
         receive(result.file(), temporary);
+      } else if (!Files.exists(temporary.attemptFolder()) && LateFiles.isOnNetwork(target)) {
+        LateFiles.await(
+            temporary.attemptFolder(), session.calls().retry().stopToken(), session::tell);
       }
       if (DiskSpace.insist(target, temporary::moveToTarget) && overwrites && ++replaced == 1) {
         session.tell(

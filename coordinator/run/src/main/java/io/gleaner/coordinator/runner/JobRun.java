@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.runner;
 
 import io.gleaner.coordinator.collect.LogCollector;
+import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
@@ -11,10 +12,13 @@ import io.gleaner.coordinator.launch.OpenJob;
 import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.send.FileSender;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.options.SendSettings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -38,6 +42,7 @@ public final class JobRun implements AutoCloseable {
   private final boolean ownsServers;
   private final StopSignal stop;
   private final LiveScaling scaling = new LiveScaling();
+  private SendSettings send = SendSettings.NONE;
   private volatile JobSession session;
   private volatile @Nullable Filler filler;
   private volatile @Nullable JobRunner runner;
@@ -89,6 +94,11 @@ public final class JobRun implements AutoCloseable {
     return job.files();
   }
 
+  /** Makes {@link #execute} send these files to the workers that ask for them. */
+  public void send(SendSettings files) {
+    send = files;
+  }
+
   /** Returns a filler for a caller that only publishes the items, or only compares them. */
   public Filler filler(ItemSource input, Consumer<String> notices) {
     return new Filler(session, queue, input, job.files(), stop, notices);
@@ -102,11 +112,27 @@ public final class JobRun implements AutoCloseable {
       ItemSource input, Results results, WorkerBackend backend, RunListener listener) {
     StopSignal over = new StopSignal();
     StopToken whileRunning = time -> !over.requested() && stop.pause(time) && !over.requested();
-    Filler items = new Filler(session, queue, input, job.files(), whileRunning, listener::notice);
+    FileSender sender =
+        send.isEmpty() ? null : new FileSender(send, Path.of(""), session.calls(), input);
+    Filler items =
+        new Filler(
+            session,
+            queue,
+            sender == null ? input : sender.input(),
+            job.files(),
+            whileRunning,
+            listener::notice);
     filler = items;
-    try {
+    try (sender) {
       return withWorkers(
-          backend, listener, (running, workers) -> running.run(items, results, workers));
+          backend,
+          listener,
+          (running, workers) -> {
+            if (sender != null) {
+              Thread unused = Background.run("file-sender", sender::serve, running::failed);
+            }
+            return running.run(items, results, workers);
+          });
     } finally {
       over.request();
     }

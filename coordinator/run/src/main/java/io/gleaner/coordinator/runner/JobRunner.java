@@ -311,7 +311,7 @@ public final class JobRunner implements WorkerListener {
   }
 
   /** Stops the run because a background thread has failed. May be called from any thread. */
-  private void failed(RuntimeException error) {
+  void failed(RuntimeException error) {
     if (error instanceof OutputClosedException) {
       if (!stop.requested()) {
         notices.accept("standard output was closed by its reader: stopping.");

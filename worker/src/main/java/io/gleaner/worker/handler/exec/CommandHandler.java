@@ -8,6 +8,7 @@ import io.gleaner.log.LogStream;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
+import io.gleaner.worker.handler.files.InputFiles;
 import io.gleaner.worker.handler.output.OutputBuffer;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
@@ -92,14 +93,30 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       Stopwatch running = Stopwatch.start();
       AttemptOutcome outcome =
           files == null
-              ? run(attempt, assignment, allocation, null, running)
+              ? runWithInput(attempt, assignment, allocation, null, running)
               : files.run(
                   assignment,
                   running,
                   attempt::stopRequested,
-                  output -> run(attempt, assignment, allocation, output, running));
+                  output -> runWithInput(attempt, assignment, allocation, output, running));
       return outcome.using(allocation.usage());
     }
+  }
+
+  private AttemptOutcome runWithInput(
+      ProcessAttempt attempt,
+      Assignment assignment,
+      Allocation allocation,
+      @Nullable Bytes output,
+      Stopwatch watch) {
+    InputFiles inputs = provisions.inputs();
+    return inputs == null
+        ? run(attempt, assignment, allocation, output, watch)
+        : inputs.run(
+            assignment,
+            watch,
+            attempt::stopRequested,
+            here -> run(attempt, here, allocation, output, watch));
   }
 
   private AttemptOutcome run(

@@ -3,14 +3,19 @@ package io.gleaner.worker.handler.exec;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.resources.ItemResources;
+import io.gleaner.worker.handler.files.InputFiles;
 import io.gleaner.worker.resources.Allocator;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a handler gives each program that it starts: resources and environment variables. The
- * handler closes the allocator.
+ * What a handler gives each program that it starts: resources, environment variables and input
+ * files. The handler closes the allocator.
+ *
+ * @param inputs fetches each item's files, or is null if none are sent to this worker
  */
-public record Provisions(Allocator allocator, ItemVariables variables) {
+public record Provisions(
+    Allocator allocator, ItemVariables variables, @Nullable InputFiles inputs) {
   /**
    * Returns the provisions of a worker with this environment. Throws a configuration error if not
    * even one item fits on this machine.
@@ -18,12 +23,17 @@ public record Provisions(Allocator allocator, ItemVariables variables) {
   public static Provisions of(
       HandlerSettings settings, Map<String, String> env, ControlGroups groups) {
     Allocator allocator = new Allocator(settings.resources(), env, groups);
-    return new Provisions(allocator, ItemVariables.of(settings, env));
+    return new Provisions(allocator, ItemVariables.of(settings, env), null);
   }
 
   /** Returns the provisions for items that need nothing in particular. */
   public static Provisions none() {
     return new Provisions(
-        new Allocator(ItemResources.NONE, Map.of(), ControlGroups.OWN), ItemVariables.NONE);
+        new Allocator(ItemResources.NONE, Map.of(), ControlGroups.OWN), ItemVariables.NONE, null);
+  }
+
+  /** Returns these provisions with another source of input files. */
+  public Provisions with(@Nullable InputFiles files) {
+    return new Provisions(allocator, variables, files);
   }
 }

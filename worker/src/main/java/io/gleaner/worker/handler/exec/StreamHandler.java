@@ -8,6 +8,7 @@ import io.gleaner.ledger.ResourceUsage;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
+import io.gleaner.worker.handler.files.InputFiles;
 import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.handler.posix.Pipes;
 import io.gleaner.worker.handler.posix.ProcessGuard;
@@ -113,7 +114,10 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   /** Sends an item to its slot's program and converts the reply into an outcome. */
   @Override
   protected AttemptOutcome run(ProcessAttempt run, Assignment assignment, Stopwatch watch) {
-    return run(run, assignment, watch, 1);
+    InputFiles inputs = provisions.inputs();
+    return inputs == null
+        ? run(run, assignment, watch, 1)
+        : inputs.run(assignment, watch, run::stopRequested, here -> run(run, here, watch, 1));
   }
 
   private AttemptOutcome run(

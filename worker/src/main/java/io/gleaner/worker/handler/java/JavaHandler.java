@@ -10,6 +10,7 @@ import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
 import io.gleaner.worker.handler.WorkHandler;
 import io.gleaner.worker.handler.exec.ExecSettings;
+import io.gleaner.worker.handler.files.InputFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,13 +34,15 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   private final Consumer<String> unstoppable;
   private final HandlerClassPath classPath;
   private final WorkHandler handler;
+  private final @Nullable InputFiles inputs;
   private final ScheduledThreadPoolExecutor timer;
 
   private JavaHandler(
       ExecSettings settings,
       Consumer<String> unstoppable,
       HandlerClassPath classPath,
-      WorkHandler handler) {
+      WorkHandler handler,
+      @Nullable InputFiles inputs) {
     super(
         "handler",
         thread -> {
@@ -51,6 +54,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     this.unstoppable = unstoppable;
     this.classPath = classPath;
     this.handler = handler;
+    this.inputs = inputs;
     this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("handler-timer"));
     timer.setRemoveOnCancelPolicy(true);
   }
@@ -61,6 +65,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
    * @param name the handler's name, or null if the class path contains only one
    * @param unstoppable receives a message for the user when a handler ignores an interrupt; it must
    *     not block, and must halt the process before the item's lease expires
+   * @param inputs fetches each item's files, or is null if none are sent to this worker
    * @throws io.gleaner.failure.GleanerException a configuration error if the handler cannot be
    *     found or loaded
    */
@@ -68,10 +73,11 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       List<Path> entries,
       @Nullable String name,
       ExecSettings settings,
-      Consumer<String> unstoppable) {
+      Consumer<String> unstoppable,
+      @Nullable InputFiles inputs) {
     HandlerClassPath classPath = HandlerClassPath.open(entries);
     try {
-      return new JavaHandler(settings, unstoppable, classPath, classPath.find(name));
+      return new JavaHandler(settings, unstoppable, classPath, classPath.find(name), inputs);
     } catch (RuntimeException e) {
       classPath.close();
       throw e;
@@ -97,6 +103,12 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
 
   @Override
   protected AttemptOutcome run(JavaAttempt run, Assignment assignment, Stopwatch watch) {
+    return inputs == null
+        ? runInTime(run, assignment.item(), watch)
+        : inputs.run(assignment, watch, run::cancelled, here -> runInTime(run, here.item(), watch));
+  }
+
+  private AttemptOutcome runInTime(JavaAttempt run, Bytes item, Stopwatch watch) {
     Duration timeout = settings.timeout();
     @Nullable Future<?> alarm =
         timeout == null
@@ -104,7 +116,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
             : timer.schedule(
                 () -> run.timeOut(settings.timedOut()), timeout.toNanos(), TimeUnit.NANOSECONDS);
     try {
-      return call(run, watch);
+      return call(run, item, watch);
     } catch (Throwable e) {
       // The exception's own getMessage() or toString() is user code too, and may throw.
       return failed(watch, Kind.FAILED, "the handler threw " + e.getClass().getName(), null);
@@ -116,13 +128,13 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   /** Calls the user's handler and converts its result or exception into an outcome. */
-  private AttemptOutcome call(JavaAttempt run, Stopwatch watch) {
+  private AttemptOutcome call(JavaAttempt run, Bytes item, Stopwatch watch) {
     Bytes result = null;
     Throwable thrown = null;
     boolean began = run.begin();
     try {
       if (began) {
-        result = handler.handle(run, run.assignment.item());
+        result = handler.handle(run, item);
       }
     } catch (Throwable e) {
       // User code may throw anything, including an Error, and that must not end the worker.

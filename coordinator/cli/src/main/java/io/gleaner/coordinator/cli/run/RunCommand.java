@@ -25,6 +25,7 @@ import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.runner.JobRun;
+import io.gleaner.coordinator.send.FileSender;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
@@ -127,6 +128,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     if (items.update) {
       ListUpdate.check(job != null, dryRun, work);
     }
+    FileSender.check(work.settings().send());
     if (detach && !dryRun) {
       return new Detachment(this, self, items, job).start();
     }
@@ -200,6 +202,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     try (JobRun open =
         new ListUpdate(options, servers, context, interruption)
             .open("run", description.ledgerSpec(InputRule.RAW), newCommand)) {
+      open.send(description.handler().send());
       ForegroundRun run = new ForegroundRun(options, context, open, interruption);
       StateFolder folder = run.files.folder();
       if (!open.session().summary().ended()) {

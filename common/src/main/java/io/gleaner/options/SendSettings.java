@@ -1,0 +1,81 @@
+package io.gleaner.options;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.item.CommandWords.ReplacementValues;
+import io.gleaner.item.PathTemplate;
+import io.gleaner.item.WorkItem;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * The files that are copied to workers which cannot see them.
+ *
+ * @param files the files and folders that each worker needs before it starts ({@code --send})
+ * @param inputs the paths, with placeholders, of each item's files ({@code --send-input})
+ * @param columns whether items are read as {@link io.gleaner.item.Columns}
+ * @param sharedFolder whether the worker runs in the run's own folder, so that nothing inside that
+ *     folder is copied
+ */
+public record SendSettings(
+    List<String> files, List<String> inputs, boolean columns, boolean sharedFolder) {
+  /** The settings of a Job that sends nothing. */
+  public static final SendSettings NONE = new SendSettings(List.of(), List.of(), false, true);
+
+  /** Returns whether nothing is sent. */
+  public boolean isEmpty() {
+    return files.isEmpty() && inputs.isEmpty();
+  }
+
+  /** Reports each invalid setting, with a phrase that completes a sentence about it. */
+  void check(BiConsumer<Setting, String> problems) {
+    for (String file : files) {
+      if (file.isEmpty() || file.indexOf('\0') >= 0) {
+        problems.accept(Setting.SEND, "must name a file or a folder.");
+      }
+    }
+    for (String input : inputs) {
+      if (input.contains("{%}")) {
+        problems.accept(Setting.SEND_INPUT, "must not have {%}: an item may run in any slot.");
+      } else if (!new PathTemplate(input, columns).hasPlaceholder()) {
+        problems.accept(
+            Setting.SEND_INPUT,
+            "must contain a placeholder for the item, such as '{}'. Use --send for a file that all items need.");
+      }
+    }
+  }
+
+  /** Throws a configuration error if a path refers to a column that no item is known to have. */
+  void checkFirst(Bytes item, Set<String> keys) {
+    inputs.forEach(input -> new PathTemplate(input, columns).check(item, keys));
+  }
+
+  /**
+   * Returns the paths of an item's files. Throws a configuration error if the item lacks a column.
+   */
+  public List<Bytes> inputsOf(WorkItem item) {
+    ReplacementValues values = new ReplacementValues(item.body(), item.index(), 1);
+    return inputs.stream()
+        .flatMap(input -> new PathTemplate(input, columns).expand(values).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** Returns a copy for a worker that runs in a scratch folder of its own. */
+  public SendSettings withoutSharedFolder() {
+    return isEmpty() ? this : new SendSettings(files, inputs, columns, false);
+  }
+
+  /**
+   * Returns the options that pass these settings to {@code gleaner worker}, except {@code
+   * --columns}.
+   */
+  Stream<String> workerOptions() {
+    return Stream.of(
+            files.stream().map(file -> "--send=" + file),
+            inputs.stream().map(input -> "--send-input=" + input),
+            sharedFolder ? Stream.<String>empty() : Stream.of("--scratch-folder"))
+        .flatMap(options -> options);
+  }
+}

@@ -1,0 +1,50 @@
+package io.gleaner.worker.cli;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.options.HandlerSettings;
+import io.gleaner.worker.handler.AttemptStreams;
+import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.handler.files.FileFetcher;
+import io.gleaner.worker.handler.files.InputFiles;
+import io.gleaner.worker.handler.output.Outputs;
+import io.gleaner.worker.handler.posix.HandlerGuard;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * The handler of a worker to which files are sent. The command or the class path may be among those
+ * files, so the handler is selected only after they have arrived.
+ *
+ * @param connection connects to the Job's ledger, for the time it takes to fetch the files
+ */
+record FetchingChoice(
+    HandlerSettings settings, List<Bytes> command, Supplier<RedisLedger> connection)
+    implements HandlerChoice {
+  @Override
+  public Handler open(
+      String worker, HandlerGuard guard, PrintStream err, AttemptStreams streams, Outputs outputs) {
+    FileFetcher fetcher =
+        new FileFetcher(settings.send(), Path.of("").toAbsolutePath(), HandlerGuard.folder(worker));
+    UnaryOperator<Bytes> relocation = fetchCommonFiles(fetcher);
+    InputFiles inputs =
+        settings.send().inputs().isEmpty() ? null : new InputFiles(fetcher, streams.ledger());
+    return HandlerChoice.of(
+            settings.withPaths(path -> relocation.apply(Bytes.utf8(path)).text()),
+            command.stream().map(relocation).toList(),
+            inputs)
+        .open(worker, guard, err, streams, outputs);
+  }
+
+  private UnaryOperator<Bytes> fetchCommonFiles(FileFetcher fetcher) {
+    if (settings.send().files().isEmpty()) {
+      return UnaryOperator.identity();
+    }
+    try (RedisLedger ledger = connection.get()) {
+      return fetcher.fetchCommonFiles(ledger.streams());
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.gleaner.worker.handler.files;
+
+import io.gleaner.disk.RawPath;
+import io.gleaner.item.Bytes;
+import io.gleaner.transfer.FileRecord;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the files of an answer. Each gets its name only when it is complete, so a command never
+ * sees part of one.
+ */
+final class CopyWriter implements Download.Receiver {
+  private static final int PERMISSION_BITS = 0777;
+  private static final int OWNER_READ_WRITE = 0600;
+
+  private final Path root;
+  private final Consumer<Path> beforePlacing;
+  private @Nullable Unfinished current;
+
+  /**
+   * Creates a writer.
+   *
+   * @param root the copy's path
+   * @param beforePlacing is given the path of each file just before the file appears there
+   */
+  CopyWriter(Path root, Consumer<Path> beforePlacing) {
+    this.root = root;
+    this.beforePlacing = beforePlacing;
+  }
+
+  @Override
+  public void accept(FileRecord record) throws IOException {
+    if (record.kind() == FileRecord.Kind.DATA) {
+      if (current == null) {
+        throw new IOException("the coordinator's answer has data outside a file");
+      }
+      current.out().write(record.bytes().array());
+      return;
+    }
+    finishFile();
+    if (record.kind() == FileRecord.Kind.FOLDER) {
+      Files.createDirectories(resolve(record.bytes()));
+    } else if (record.kind() == FileRecord.Kind.FILE) {
+      Path target = resolve(record.bytes());
+      Path temporary =
+          Files.createDirectories(target.getParent()).resolve(".gleaner-" + UUID.randomUUID());
+      current =
+          new Unfinished(
+              record,
+              target,
+              temporary,
+              Files.newOutputStream(temporary, StandardOpenOption.CREATE_NEW));
+    }
+  }
+
+  private Path resolve(Bytes name) throws IOException {
+    if (name.size() == 0) {
+      return root;
+    }
+    if (!new SentPath(name).isInside()) {
+      throw new IOException("the coordinator's answer names a file outside the copy: " + name);
+    }
+    return RawPath.of(root, name);
+  }
+
+  private void finishFile() throws IOException {
+    Unfinished file = current;
+    if (file != null) {
+      file.out().close();
+      Files.setAttribute(
+          file.temporary(),
+          "unix:mode",
+          (file.header().mode() & PERMISSION_BITS) | OWNER_READ_WRITE);
+      Files.setLastModifiedTime(file.temporary(), FileTime.fromMillis(file.header().modified()));
+      beforePlacing.accept(file.target());
+      Files.move(file.temporary(), file.target(), StandardCopyOption.ATOMIC_MOVE);
+      current = null;
+    }
+  }
+
+  @Override
+  public void reset() {
+    Unfinished file = current;
+    current = null;
+    if (file != null) {
+      try (OutputStream out = file.out()) {
+        Files.deleteIfExists(file.temporary());
+      } catch (IOException e) {
+        // The file is removed with the worker's folder.
+      }
+    }
+  }
+
+  private record Unfinished(FileRecord header, Path target, Path temporary, OutputStream out) {}
+}
