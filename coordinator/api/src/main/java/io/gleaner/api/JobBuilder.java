@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,7 @@ public final class JobBuilder {
   private @Nullable String output;
   private int parallelism = Runtime.getRuntime().availableProcessors();
   private boolean parallelismGiven;
+  private @Nullable Workers place;
   private @Nullable Integer concurrency;
   private double itemCpus;
   private long itemMemory;
@@ -214,6 +216,17 @@ public final class JobBuilder {
   public JobBuilder parallelism(int count) {
     this.parallelism = count;
     this.parallelismGiven = true;
+    return this;
+  }
+
+  /**
+   * Runs the workers on other machines instead of this one.
+   *
+   * @param workers where they run
+   * @return this builder
+   */
+  public JobBuilder on(Workers workers) {
+    this.place = Objects.requireNonNull(workers);
     return this;
   }
 
@@ -471,22 +484,7 @@ public final class JobBuilder {
           "The Job has no items: call items, itemsFromLines or itemsFromCsv.");
     }
     JobDescription description = describe(given.format());
-    boolean countsItems = handler == null && concurrency == null;
-    SlotPlan wanted =
-        countsItems
-            ? SlotPlan.ofSlots(parallelism, description.handler(), /* onDemand= */ false)
-            : SlotPlan.ofWorkers(parallelism, description.handler());
-    SlotPlan plan =
-        JobException.translating(
-            () ->
-                ResourceBudget.fit(
-                    wanted, parallelismGiven, countsItems, description.handler(), env, onNotice));
-    if (handler == null) {
-      plan = ProcessBudget.fit(plan, onNotice);
-    }
-    WorkerJvm jvm = new WorkerJvm(handler, workerJavaOptions);
-    WorkerBackend backend =
-        new LocalBackend(description, plan, JobSpec.DEFAULT_BACKOFF_LIMIT, jvm::program);
+    WorkerBackend backend = backend(description);
     Consumer<JobSummary> progress = onProgress;
     return JobException.translating(
         () -> StartedJob.start(locator(), name, description, given, backend, progress));
@@ -506,6 +504,29 @@ public final class JobBuilder {
     require(known != null, "Only a Job with a name can be attached to: use Gleaner.job(name).");
     return JobException.translating(
         () -> AttachedJob.find(locator(), Objects.requireNonNull(known)));
+  }
+
+  private WorkerBackend backend(JobDescription description) {
+    WorkerJvm jvm = new WorkerJvm(handler, workerJavaOptions);
+    boolean countsItems = handler == null && concurrency == null;
+    if (place != null) {
+      OptionalInt count = parallelismGiven ? OptionalInt.of(parallelism) : OptionalInt.empty();
+      return place.backend(
+          new Workers.Request(description, count, !countsItems, jvm, Map.copyOf(env), onNotice));
+    }
+    SlotPlan wanted =
+        countsItems
+            ? SlotPlan.ofSlots(parallelism, description.handler(), /* onDemand= */ false)
+            : SlotPlan.ofWorkers(parallelism, description.handler());
+    SlotPlan plan =
+        JobException.translating(
+            () ->
+                ResourceBudget.fit(
+                    wanted, parallelismGiven, countsItems, description.handler(), env, onNotice));
+    if (handler == null) {
+      plan = ProcessBudget.fit(plan, onNotice);
+    }
+    return new LocalBackend(description, plan, JobSpec.DEFAULT_BACKOFF_LIMIT, jvm::program);
   }
 
   private JobDescription describe(ItemFormat format) {

@@ -36,28 +36,38 @@ record WorkerJvm(@Nullable Class<?> handler, List<String> options) {
 
   /** Returns the command line of a worker. The class path goes into a file, as it may be long. */
   WorkerProgram program(OpenJob job) {
-    String quoted = classPath().replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+    String joined = String.join(File.pathSeparator, classPath());
+    String quoted = joined.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     job.files().folder().write("class-path", "-cp \"" + quoted + "\"\n");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(DEFAULT_OPTIONS);
-    if (handler == null) {
-      // A worker that only starts commands gains nothing from the optimising compiler.
-      command.add("-XX:TieredStopAtLevel=1");
-    }
-    command.addAll(options);
+    command.addAll(javaOptions());
     command.addAll(
         List.of("@" + job.files().folder().file("class-path"), WorkerMain.class.getName()));
     return new WorkerProgram(command);
   }
 
-  /** Build tools and plug-in systems load classes from places that the JVM's class path lacks. */
-  private String classPath() {
+  /** Returns the options of a worker's JVM, without its class path. */
+  List<String> javaOptions() {
+    List<String> command = new ArrayList<>(DEFAULT_OPTIONS);
+    if (handler == null) {
+      // A worker that only starts commands gains nothing from the optimising compiler.
+      command.add("-XX:TieredStopAtLevel=1");
+    }
+    command.addAll(options);
+    return command;
+  }
+
+  /**
+   * Returns the entries of the class path. Build tools and plug-in systems load classes from places
+   * that the JVM's own class path lacks.
+   */
+  List<String> classPath() {
     Set<String> entries = new LinkedHashSet<>();
     addEntries(Objects.requireNonNullElse(handler, WorkerMain.class).getClassLoader(), entries);
     addEntries(WorkerMain.class.getClassLoader(), entries);
     entries.add(locationOf(WorkerMain.class).toString());
-    return String.join(File.pathSeparator, entries);
+    return List.copyOf(entries);
   }
 
   private static void addEntries(@Nullable ClassLoader loader, Set<String> entries) {

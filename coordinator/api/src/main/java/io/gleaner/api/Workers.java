@@ -1,0 +1,29 @@
+package io.gleaner.api;
+
+import io.gleaner.coordinator.description.JobDescription;
+import io.gleaner.coordinator.launch.WorkerBackend;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+
+/** A place other than this machine where a Job's workers run. See {@link JobBuilder#on}. */
+public abstract class Workers {
+  Workers() {}
+
+  /** Creates the backend, which has not connected yet. */
+  abstract WorkerBackend backend(Request request);
+
+  /**
+   * What the builder knows about a Job.
+   *
+   * @param parallelism the value of {@link JobBuilder#parallelism}, if it was called
+   * @param fixedConcurrency whether a worker may run no more than the handler's number of items
+   */
+  record Request(
+      JobDescription job,
+      OptionalInt parallelism,
+      boolean fixedConcurrency,
+      WorkerJvm jvm,
+      Map<String, String> env,
+      Consumer<String> notices) {}
+}
