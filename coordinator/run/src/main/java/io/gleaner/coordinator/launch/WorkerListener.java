@@ -6,6 +6,14 @@ package io.gleaner.coordinator.launch;
  */
 public interface WorkerListener {
   /**
+   * Reports that a new worker runs where it may be stopped or lost through no fault of its items.
+   * The attempts that it releases, or whose leases expire, are then refunded.
+   *
+   * @param reason the error to record for such an attempt, such as "its host was lost"
+   */
+  default void mayVanish(String workerId, String reason) {}
+
+  /**
    * Reports that a worker has exited, and that all commands it had started are gone too. Only this
    * report allows the worker's leases to be revoked early. It is the last report about the worker.
    *

@@ -249,6 +249,11 @@ public final class JobRunner implements WorkerListener {
   }
 
   @Override
+  public void mayVanish(String workerId, String reason) {
+    events.add(() -> session.asLeader(token -> new LedgerRequest.Excuse(token, workerId, reason)));
+  }
+
+  @Override
   public void exited(String workerId, int exitCode) {
     events.add(() -> workerEnded(workerId, exitCode));
   }

@@ -22,6 +22,7 @@ import io.gleaner.coordinator.client.LastSeen;
 import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.launch.NoWorkersLeftException;
 import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.runner.JobRun;
@@ -159,6 +160,10 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       return interruption
           .runWithExitMessage(() -> connectAndRun(name, description, backend, interruption))
           .code();
+    } catch (NoWorkersLeftException e) {
+      context.say(String.valueOf(e.getMessage()));
+      context.sayVerbatim("what is done is kept. " + options.items.toGoOn(folder) + resume(name));
+      return ExitCode.STOPPED.code();
     } catch (GleanerException e) {
       if (opened == null
           || e.kind() != ErrorKind.PERMANENT
