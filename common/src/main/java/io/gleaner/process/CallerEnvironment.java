@@ -56,6 +56,18 @@ public final class CallerEnvironment {
   }
 
   /**
+   * Sets a variable in a worker's environment, or only for its commands if it was changed for the
+   * JVM.
+   */
+  public static void setForCommands(Map<String, String> env, String name, String value) {
+    if (env.containsKey(SAVED + name)) {
+      env.put(SAVED + name, "=" + value);
+    } else {
+      env.put(name, value);
+    }
+  }
+
+  /**
    * Adjusts the environment of a worker that is started without {@code bin/gleaner}, in the way
    * that script would.
    *

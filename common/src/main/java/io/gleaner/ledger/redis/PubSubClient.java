@@ -1,5 +1,7 @@
 package io.gleaner.ledger.redis;
 
+import io.lettuce.core.ConnectionBuilder;
+import io.lettuce.core.ConnectionEvents;
 import io.lettuce.core.RedisChannelWriter;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -11,11 +13,18 @@ import io.lettuce.core.pubsub.RedisPubSubReactiveCommandsImpl;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnectionImpl;
 import io.lettuce.core.pubsub.api.sync.RedisPubSubCommands;
 import io.lettuce.core.resource.ClientResources;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * A Redis client whose connections offer only the asynchronous API. Lettuce normally also builds a
@@ -38,8 +47,28 @@ final class PubSubClient extends RedisClient {
         public void publish(Event event) {}
       };
 
-  PubSubClient(ClientResources resources) {
+  private final @Nullable Path socket;
+
+  /** Creates a client that connects through this Unix socket, or by TCP if it is null. */
+  PubSubClient(ClientResources resources, @Nullable Path socket) {
     super(resources, new RedisURI());
+    this.socket = socket;
+  }
+
+  /** Lettuce's own support for Unix sockets needs a native library, while Netty's needs none. */
+  @Override
+  protected void connectionBuilder(
+      Mono<SocketAddress> address,
+      ConnectionBuilder builder,
+      ConnectionEvents events,
+      RedisURI uri) {
+    super.connectionBuilder(address, builder, events, uri);
+    if (socket != null) {
+      EventLoopGroup threads = builder.bootstrap().config().group();
+      builder
+          .socketAddressSupplier(Mono.just(UnixDomainSocketAddress.of(socket)))
+          .bootstrap(new Bootstrap().group(threads).channel(NioDomainSocketChannel.class));
+    }
   }
 
   @Override

@@ -45,7 +45,7 @@ public final class RedisLedgers implements AutoCloseable {
             .commandLatencyRecorder(CommandLatencyRecorder.disabled())
             .eventBus(PubSubClient.NO_EVENTS)
             .build();
-    nodes = new NodeFinder(new PubSubClient(resources), options);
+    nodes = new NodeFinder(new PubSubClient(resources, options.socket()), options);
     nodes.client().setOptions(clientOptions(options));
   }
 

@@ -6,6 +6,7 @@ import io.gleaner.failure.GleanerException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.StaticCredentialsProvider;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param user the user name, or null for the default user of Redis
  * @param password the password, or null for none
  * @param primary the name under which the sentinels know the primary
+ * @param socket a Unix socket to connect to in place of the hosts, or null. Workers on SSH hosts
+ *     reach the embedded Redis that way.
  * @param clientName the name of the connections in CLIENT LIST
  * @param timeout how long a reply may take before the connection counts as broken
  */
@@ -37,11 +40,13 @@ public record RedisOptions(
     String primary,
     DurabilityPolicy durability,
     TlsFiles files,
+    @Nullable Path socket,
     String clientName,
     Duration timeout) {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
   private static final String PRIMARY = "sentinelMasterId=";
   private static final String DURABILITY = "durability=";
+  private static final String SOCKET = "socket=";
 
   /** The primary's name in the sample Sentinel configuration that ships with Redis. */
   private static final String DEFAULT_PRIMARY = "mymaster";
@@ -64,6 +69,7 @@ public record RedisOptions(
     boolean tls = scheme.startsWith("rediss");
     String primary = Objects.requireNonNullElse(uri.getFragment(), DEFAULT_PRIMARY);
     DurabilityPolicy durability = DurabilityPolicy.DEFAULT;
+    Path socket = null;
     List<String> others = new ArrayList<>();
     for (String parameter : Objects.requireNonNullElse(uri.getRawQuery(), "").split("&", -1)) {
       if (sentinels && parameter.startsWith(PRIMARY)) {
@@ -71,6 +77,8 @@ public record RedisOptions(
       } else if (parameter.startsWith(DURABILITY)) {
         durability =
             DurabilityPolicy.parse(Authority.decoded(parameter.substring(DURABILITY.length())));
+      } else if (parameter.startsWith(SOCKET)) {
+        socket = Path.of(Authority.decoded(parameter.substring(SOCKET.length())));
       } else {
         others.add(parameter);
       }
@@ -88,6 +96,7 @@ public record RedisOptions(
         primary,
         durability,
         TlsFiles.parse("The ledger", String.join("&", others), tls),
+        socket,
         clientName,
         timeout);
   }

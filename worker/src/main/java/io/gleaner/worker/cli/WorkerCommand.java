@@ -123,6 +123,12 @@ final class WorkerCommand implements Callable<Integer> {
           "The coordinator's folder for the streams of attempts, if it is on this machine.")
   private @Nullable Path attempts;
 
+  @Option(
+      names = "--check-script",
+      hidden = true,
+      description = "Exit with 2 if the first program of a shell command is missing.")
+  private boolean checkScript;
+
   @Mixin private final ShareOptions share = new ShareOptions();
 
   @Mixin private final MetricsOptions metrics = new MetricsOptions();
@@ -205,7 +211,7 @@ final class WorkerCommand implements Callable<Integer> {
             worker,
             endpoints,
             handling,
-            choice,
+            checkScript ? ScriptCheck.after(choice, handling, command) : choice,
             share.maxItems(),
             batch,
             firstSlot,

@@ -105,7 +105,10 @@ final class OptionSections {
         String heading =
             Character.toUpperCase(name.charAt(prefix.length()))
                 + name.substring(prefix.length() + 1);
-        text.append(take(heading, option -> owner(option).getPackageName().equals(name)));
+        text.append(
+            take(
+                heading.equals("Ssh") ? "SSH" : heading,
+                option -> owner(option).getPackageName().equals(name)));
       }
     }
     return text.toString();

@@ -13,11 +13,15 @@ final class UnsupportedOptions {
               "--latest-line --latestline --ll",
               "On a terminal, run shows each running item's last line. --line-buffer prints all lines."),
           new Group(
-              "-S --sshlogin --sshloginfile --slf --ssh --ssh-delay --sshdelay -M --controlmaster"
-                  + " --onall --nonall --filter-hosts --transfer --transferfile --transfer-file --tf"
-                  + " --return --trc --cleanup --basefile --bf --rsync-opts --hostgroups --hgrp"
-                  + " --sql --sqlmaster --sqlworker --sqlandworker",
-              "To use other machines, start gleaner worker on them, or add --on kubernetes."),
+              "--ssh-delay --sshdelay --filter-hosts",
+              "Leave it out: hosts are connected a few at a time, and those that are down are skipped."),
+          new Group(
+              "--transfer --transferfile --transfer-file --tf --return --trc --cleanup --basefile"
+                  + " --bf --rsync-opts",
+              "Use --send for a script, --send-input for an item's input, and --output for its result."),
+          new Group(
+              "--onall --nonall --hostgroups --hgrp --sql --sqlmaster --sqlworker --sqlandworker",
+              "With --ssh, each item runs on any one of the hosts."),
           new Group(
               "--plus --rpl --parens --extensionreplace --er --basenamereplace --bnr"
                   + " --dirnamereplace --dnr --basenameextensionreplace --bner --seqreplace"

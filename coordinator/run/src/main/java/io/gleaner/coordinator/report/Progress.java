@@ -2,6 +2,7 @@ package io.gleaner.coordinator.report;
 
 import io.gleaner.coordinator.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.picture.RateMeter;
+import io.gleaner.coordinator.terminal.TerminalPrompt;
 import io.gleaner.item.TerminalText;
 import io.gleaner.ledger.JobSummary;
 import java.io.IOException;
@@ -148,7 +149,7 @@ public final class Progress implements Screen {
     if (json) {
       pendingJson = changed ? line.apply(perSecond, PLAIN_WIDTH) : null;
     }
-    if (ended || now < nextAtMillis || !(terminal || changed)) {
+    if (ended || now < nextAtMillis || !(terminal || changed) || isPrompting()) {
       return;
     }
     if (terminal) {
@@ -225,7 +226,14 @@ public final class Progress implements Screen {
     }
   }
 
+  private boolean isPrompting() {
+    return terminal && TerminalPrompt.isOpen();
+  }
+
   private void restore() {
+    if (isPrompting()) {
+      drawn = "";
+    }
     if (!drawn.isEmpty()) {
       startLine();
       err.print(below + drawn);

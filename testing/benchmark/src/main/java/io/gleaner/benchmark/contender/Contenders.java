@@ -49,6 +49,7 @@ public final class Contenders {
       }
       case RUN -> new LinePrograms(site).runs();
       case OUTPUT -> new LargeOutputs(site).all();
+      case SSH -> new SshRuns(site).all();
       case STREAM -> {
         List<Contender> all = new ArrayList<>(List.of(rates.streamAhead(), rates.stream()));
         Optional<Path> other = site.before();

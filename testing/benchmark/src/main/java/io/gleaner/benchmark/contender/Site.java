@@ -51,6 +51,13 @@ public final class Site {
               + " one over the time that items take, and with stream handlers.")
   private @Nullable Path against;
 
+  @Option(
+      names = "--ssh-hosts",
+      split = ",",
+      paramLabel = "HOST",
+      description = "Two hosts for the measure ssh, the first without Java and the second with it.")
+  private List<String> sshHosts = List.of();
+
   @Option(names = "--python", defaultValue = "/usr/bin/python3", hidden = true)
   private String python = "";
 
@@ -85,6 +92,11 @@ public final class Site {
   /** The most items of the curve over their number. */
   int largest() {
     return some(largest);
+  }
+
+  /** Returns the hosts that were given for the measure of SSH. */
+  List<String> sshHosts() {
+    return sshHosts;
   }
 
   /** The server processes: RabbitMQ's and Redis'. */

@@ -29,6 +29,8 @@ public enum Column {
   RUN("elapsed ms", "%,.0f"),
   /** Its processor time in milliseconds, with all that it has started. */
   RUN_CPU("CPU ms", "%,.0f"),
+  /** Milliseconds from a program's start until it prints a result. */
+  FIRST_RESULT("ms to the first result", "%,.0f"),
   /** Resident memory of one process with its children. */
   MEMORY("MB each", "%.1f"),
   /** Processor time of all, in milliseconds a second. */

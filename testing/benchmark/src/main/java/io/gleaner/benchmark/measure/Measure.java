@@ -27,6 +27,10 @@ public enum Measure {
   STREAM(
       "One program for many items",
       "A Python echo program, two at once. Gleaner tracks every item; the peers track only whole batches."),
+  /** Other machines. */
+  SSH(
+      "SSH hosts",
+      "The program `true` runs 1,000 times on two hosts, two at once on each, timed from program start to exit on the embedded servers. The last rows run one item on one host; a new host does not have Gleaner's files yet."),
   /** A disk that is waited for. */
   SYNC(
       "A Redis that syncs once a second",

@@ -28,8 +28,13 @@ public final class TcpProxy implements AutoCloseable {
 
   /** Listens on a free port of loopback, for the server at a port of loopback. */
   public static TcpProxy to(int target) {
+    return to(target, InetAddress.getLoopbackAddress());
+  }
+
+  /** Starts a proxy that listens on another address of this machine, for clients on test hosts. */
+  public static TcpProxy to(int target, InetAddress address) {
     try {
-      ServerSocket listener = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
+      ServerSocket listener = new ServerSocket(0, 64, address);
       TcpProxy proxy = new TcpProxy(listener, target);
       Thread thread = new Thread(proxy::accept, "proxy to " + target);
       thread.setDaemon(true);

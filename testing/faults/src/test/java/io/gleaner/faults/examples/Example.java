@@ -29,6 +29,7 @@ record Example(String where, String line) {
           Pattern.compile("\\bkubectl |--on kubernetes"), "a cluster: PagesE2E, LauncherE2E",
           Pattern.compile("^mvn |^\\./mvnw |^\\.ci/|^testing/"), "the build itself",
           Pattern.compile("^packaging/distribution/|^sh install "), "a release: ReleaseE2E",
+          Pattern.compile(" --ssh(-file)? | -S "), "SSH hosts: SshE2E",
           Pattern.compile("^rabbitmqctl "), "an administrator's");
 
   /** The lines of the shell blocks of a page, block by block. */

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.cli.backend;
 
 import io.gleaner.coordinator.cli.backend.kubernetes.KubernetesOptions;
 import io.gleaner.coordinator.cli.backend.local.LocalOptions;
+import io.gleaner.coordinator.cli.backend.ssh.SshOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.options.BackendOptions;
 import java.util.List;
@@ -17,13 +18,14 @@ public final class Backends {
       names = "--on",
       paramLabel = "PLACE",
       description =
-          "Where the workers run: processes (on this machine) or kubernetes. Default: processes.")
-  private String place = "processes";
+          "Where the workers run: processes (on this machine), ssh or kubernetes. Default: ssh if hosts are given, and otherwise processes.")
+  private @Nullable String place;
 
+  @Mixin private final SshOptions ssh = new SshOptions();
   @Mixin private final KubernetesOptions kubernetes = new KubernetesOptions();
 
   private List<BackendOptions> all() {
-    return List.of(new LocalOptions(), kubernetes);
+    return List.of(new LocalOptions(), ssh, kubernetes);
   }
 
   /** Returns the options of the backend that {@code --on} names. */
@@ -58,6 +60,7 @@ public final class Backends {
   }
 
   private boolean isChosen(BackendOptions options) {
-    return options.name().equalsIgnoreCase(place);
+    String implied = ssh.hasHosts() ? ssh.name() : "processes";
+    return options.name().equalsIgnoreCase(place == null ? implied : place);
   }
 }

@@ -7,6 +7,8 @@ import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.options.HandlerSettings;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -73,6 +75,18 @@ public final class ParallelismOptions {
   /** Returns whether -p or -j was given. */
   public boolean isGiven() {
     return parallelism != null || jobsOption().isPresent();
+  }
+
+  /** Returns the value of -p, as opposed to that of -j. */
+  public OptionalInt total() {
+    return parallelism == null ? OptionalInt.empty() : OptionalInt.of(parallelism);
+  }
+
+  /** Returns what -j makes of a host's number of processors, as it does in GNU parallel. */
+  public IntUnaryOperator perHost() {
+    return jobsOption()
+        .<IntUnaryOperator>map(it -> it::resolve)
+        .orElse(IntUnaryOperator.identity());
   }
 
   /** Returns whether a number was given that does not depend on this machine's processors. */

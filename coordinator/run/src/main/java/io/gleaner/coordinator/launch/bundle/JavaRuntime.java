@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +27,19 @@ public final class JavaRuntime {
   /** The modules that a worker needs, as in packaging/images/small-java. */
   private static final String MODULES =
       "java.logging,java.naming,java.security.sasl,jdk.crypto.ec,jdk.httpserver,jdk.unsupported";
+
+  /**
+   * Makes a runtime with jlink ($1) that appears whole or not at all ($2). It is a script so that
+   * it also finishes and cleans up when the run ends first.
+   */
+  private static final String LINK =
+      """
+      mkdir -p "${2%/*}" && work=$(mktemp -d "${2%/*}/.jlink-XXXXXX") || exit
+      trap 'rm -rf "$work"' EXIT
+      trap 'exit 1' HUP INT TERM
+      "$1" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --add-modules "$3" --output "$work/${2##*/}" \\
+        --strip-java-debug-attributes --no-header-files --no-man-pages && mv "$work/${2##*/}" "${2%/*}/"
+      """;
 
   /** Large files that only a compiler, a debugger or a very large heap needs. */
   private static final List<String> NOT_NEEDED = List.of("src.zip", "ct.sym", "_nocoops.jsa");
@@ -97,41 +108,23 @@ public final class JavaRuntime {
     return Optional.of(linked).filter(folder -> Files.isExecutable(folder.resolve("bin/java")));
   }
 
-  /** Makes a small runtime, which appears at {@code target} whole or not at all. */
   private static void link(Path jlink, Path target) {
-    Path staging = target.resolveSibling(".jlink-" + UUID.randomUUID());
     try {
-      Files.createDirectories(target.resolveSibling("."));
       Process process =
           new ProcessBuilder(
+                  "/bin/sh",
+                  "-c",
+                  LINK,
+                  "gleaner-jlink",
                   jlink.toString(),
-                  "-J-XX:TieredStopAtLevel=1",
-                  "--add-modules=" + MODULES,
-                  "--strip-java-debug-attributes",
-                  "--no-header-files",
-                  "--no-man-pages",
-                  "--output=" + staging)
+                  target.toString(),
+                  MODULES)
               .redirectErrorStream(true)
               .start();
       String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-      if (process.onExit().join().exitValue() != 0) {
-        throw new IOException(output);
-      }
-      Files.move(staging, target, StandardCopyOption.ATOMIC_MOVE);
+      LOG.debug("jlink ended with exit code {}: {}", process.onExit().join().exitValue(), output);
     } catch (IOException e) {
-      // Another run may have made it at the same time.
-      LOG.debug("jlink did not make {}", target, e);
-      delete(staging);
-    }
-  }
-
-  private static void delete(Path folder) {
-    try (Stream<Path> paths = Files.walk(folder)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    } catch (IOException e) {
-      LOG.debug("{} was not removed", folder, e);
+      LOG.debug("jlink could not be started", e);
     }
   }
 }

@@ -62,6 +62,11 @@ public final class ProgramBundle {
     return files;
   }
 
+  /** Returns the names in the bundle of the class path's entries, in order. None needs quoting. */
+  public List<String> names() {
+    return List.copyOf(names.values());
+  }
+
   /** Returns the value of {@code -cp} on a machine that has unpacked the files in a folder. */
   public String classPath(String folder) {
     return names.values().stream()

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -32,7 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs workers on this machine, each with a log in {@code <id>.log}. */
+/** Runs and watches workers, each with a log in {@code <id>.log} on this machine. */
 public final class ProcessLauncher implements WorkerLauncher {
   private static final int MAX_HOST_LENGTH = 40;
   private static final long SECONDS_AFTER_KILL = 15;
@@ -65,7 +66,7 @@ public final class ProcessLauncher implements WorkerLauncher {
   }
 
   /** Returns a generator of readable, unique worker ids, such as {@code host-1234-1-a0f3}. */
-  static Supplier<String> ids(String host, long pid) {
+  public static Supplier<String> ids(String host, long pid) {
     // Replace characters that are unsafe in a file name or a Redis key.
     String label = host.strip().split("\\.", 2)[0].replaceAll("[^A-Za-z0-9_-]", "_");
     String bounded = label.substring(0, Math.min(label.length(), MAX_HOST_LENGTH));
@@ -86,11 +87,16 @@ public final class ProcessLauncher implements WorkerLauncher {
   @Override
   public String launch(WorkerOrder order) {
     String id = ids.get();
+    launch(id, order, program);
+    return id;
+  }
+
+  /** Starts a worker under a given id, and in another way than this launcher's usual one. */
+  public void launch(String id, WorkerOrder order, StartedWorker.Starter starter) {
     try {
-      WorkerProcess worker = new WorkerProcess(id, order);
+      WorkerProcess worker = new WorkerProcess(id, order, starter);
       workers.put(id, worker);
       worker.watch();
-      return id;
     } catch (IOException e) {
       throw GleanerException.unreachable(
           "The worker %s could not be started: %s".formatted(id, e.getMessage()), e);
@@ -155,14 +161,14 @@ public final class ProcessLauncher implements WorkerLauncher {
     private boolean logHasGap;
     private boolean ended;
 
-    WorkerProcess(String id, WorkerOrder order) throws IOException {
+    WorkerProcess(String id, WorkerOrder order, StartedWorker.Starter starter) throws IOException {
       this.id = id;
       file = logs.resolve(id + ".log");
       // Both this process and the worker open the log in append mode, so neither overwrites the
       // other.
       log = DiskSpace.insist(file, () -> Files.newOutputStream(file, CREATE, APPEND));
       try {
-        process = program.start(id, order, file);
+        process = starter.start(id, order, file);
       } catch (IOException e) {
         log.close();
         throw e;
@@ -177,15 +183,20 @@ public final class ProcessLauncher implements WorkerLauncher {
     private void awaitEnd(Thread reader) {
       try {
         int exitCode = process.waitFor();
+        Optional<String> lost = process.lostContact();
         // Kill the worker's commands before reporting its exit, because that report allows its
         // leases to be revoked.
-        killOrphans();
+        if (lost.isEmpty()) {
+          killOrphans();
+        }
         reader.join(DRAIN_TIMEOUT.toMillis());
         synchronized (this) {
           ended = true;
         }
-        logEnd(exitCode);
-        listener.exited(id, exitCode);
+        logEnd(
+            lost.map(why -> "was lost (" + why + ")").orElse("ended with exit code " + exitCode));
+        lost.ifPresentOrElse(
+            why -> listener.contactLost(id, why), () -> listener.exited(id, exitCode));
       } catch (InterruptedException e) {
         throw new IllegalStateException("this private thread must never be interrupted", e);
       } finally {
@@ -194,11 +205,10 @@ public final class ProcessLauncher implements WorkerLauncher {
       }
     }
 
-    /** Appends the exit code to the worker's log, because a killed worker cannot do that itself. */
-    private void logEnd(int exitCode) {
+    /** Appends the worker's end to its log, because a killed worker cannot do that itself. */
+    private void logEnd(String how) {
       // Start with a newline, because the worker's last line may be incomplete.
-      String sentence =
-          "%ngleaner: %s ended with exit code %s at %s.%n".formatted(id, exitCode, Instant.now());
+      String sentence = "%ngleaner: %s %s at %s.%n".formatted(id, how, Instant.now());
       try {
         Files.writeString(file, sentence, CREATE, APPEND);
       } catch (IOException e) {

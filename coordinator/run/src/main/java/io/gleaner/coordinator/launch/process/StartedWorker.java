@@ -4,14 +4,22 @@ import io.gleaner.coordinator.launch.WorkerOrder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.Optional;
 
-/** A worker that runs on this machine, as a separate process or inside this one. */
+/** A running worker: a separate process, a thread of this one, or a process on an SSH host. */
 public interface StartedWorker {
   /** Returns the stream of the worker's messages, which for a process is its standard error. */
   InputStream output();
 
   /** Waits for the worker to exit, and returns its exit code. */
   int waitFor() throws InterruptedException;
+
+  /**
+   * Returns why contact was lost, if that ended {@link #waitFor}. The worker may then be running.
+   */
+  default Optional<String> lostContact() {
+    return Optional.empty();
+  }
 
   /** Asks the worker to stop gracefully. */
   void stop();

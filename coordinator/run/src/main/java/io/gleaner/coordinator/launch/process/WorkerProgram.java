@@ -2,9 +2,9 @@ package io.gleaner.coordinator.launch.process;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.launch.WorkerOrder;
+import io.gleaner.coordinator.launch.bundle.ProgramBundle;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.Executables;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -21,7 +21,6 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
   /** The environment variable that names Gleaner's installation folder. bin/gleaner sets it. */
   public static final String HOME_VARIABLE = "GLEANER_HOME";
 
-  private static final String MAIN = "io.gleaner.worker.cli.WorkerMain";
   private static final String PERL =
       "use POSIX (); POSIX::setsid(); exec { $ARGV[0] } @ARGV or exit 127";
 
@@ -37,14 +36,32 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
    * installation is unknown or incomplete.
    */
   public static WorkerProgram ofDistribution(Map<String, String> env) {
+    List<String> command = java(env, "worker");
+    command.addAll(List.of("-cp", jar(env).toString(), ProgramBundle.WORKER_MAIN));
+    return new WorkerProgram(command);
+  }
+
+  /**
+   * Returns the worker's jar in the current installation, and throws as {@link #ofDistribution}
+   * does.
+   */
+  public static Path jar(Map<String, String> env) {
     String home = env.getOrDefault(HOME_VARIABLE, "");
     GleanerException.refuseIf(
         home.isEmpty(),
         "Gleaner cannot find its worker program, because %s is not set. Start Gleaner with bin/gleaner."
             .formatted(HOME_VARIABLE));
-    List<String> command = java(env, "worker");
-    command.addAll(List.of("-cp", jar(Path.of(home)).toString(), MAIN));
-    return new WorkerProgram(command);
+    return ProgramBundle.workerJar(Path.of(home));
+  }
+
+  /**
+   * Returns the installation's JVM flags and the user's options, for a worker on another machine.
+   */
+  public static List<String> portableOptions(Map<String, String> env) {
+    return words(
+        env.getOrDefault("GLEANER_JAVA_FLAGS", "")
+            + " "
+            + env.getOrDefault("GLEANER_JAVA_OPTS", ""));
   }
 
   /**
@@ -121,20 +138,6 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
     public void kill() {
       process.toHandle().destroyForcibly();
     }
-  }
-
-  private static Path jar(Path home) {
-    // The jar's manifest names the rest of the class path.
-    File[] jars =
-        home.resolve("lib")
-            .toFile()
-            .listFiles((lib, name) -> name.matches("gleaner-worker-[0-9].*\\.jar"));
-    if (jars != null && jars.length > 0) {
-      return jars[0].toPath();
-    }
-    throw GleanerException.configuration(
-        "'%s' is not a whole distribution: lib/gleaner-worker-*.jar is missing. Install it again."
-            .formatted(home));
   }
 
   private static List<String> words(String text) {

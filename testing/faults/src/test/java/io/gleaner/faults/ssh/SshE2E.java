@@ -1,0 +1,275 @@
+package io.gleaner.faults.ssh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.gleaner.faults.proxy.TcpProxy;
+import io.gleaner.faults.terminal.PseudoTerminal;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The assembled program with real ssh and sshd. */
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+class SshE2E {
+  private static final List<String> THREE = List.of("host1", "host2", "host3");
+  private static final List<String> AWKWARD =
+      List.of(
+          "a b",
+          "it's",
+          "\"q\"",
+          "$(x)",
+          "-n",
+          "naïve 日本",
+          "*",
+          "a;b&c",
+          "back\\slash",
+          "two\nlines");
+
+  /**
+   * Runs until the file /tmp/go exists on its host, copies its input, and prints the item's number.
+   */
+  private static final String WAITING_COPY =
+      "#!/bin/sh\nuntil [ -e /tmp/go ]; do sleep 0.2; done; sleep 1; cat \"$1\" >\"$2\"; echo $3\n";
+
+  @TempDir Path folder;
+
+  @Test
+  void theExamplesOfTheManualRunOnDifficultHosts() throws IOException {
+    try (TestHosts hosts = TestHosts.start(3, folder)) {
+      Workspace here = hosts.here;
+      makeDifficult(hosts);
+      hosts.asRoot("host1", "mount -t tmpfs -o size=5m,uid=2000 none /home/tester");
+      hosts.asRoot("host2", "echo 'module() { :; }' >/home/tester/.bashrc");
+      here.write("process", "#!/bin/sh\necho processed $1\n");
+      here.write("photos/a b.png", "a");
+      here.write("files.txt", "photos/a b.png\n");
+      here.write("ids.txt", "1\n2\n3\n");
+      here.write("hosts.txt", "host2\n");
+      here.write("thumbnail", "#!/bin/sh\ncat \"$1\" >\"$2\"\n");
+
+      List<String> examples = examples();
+      for (String line : examples) {
+        here.sh(line.replace("./gleaner ", "gleaner ").replaceAll("lab(?=[123])", "host"));
+      }
+
+      assertThat(examples).hasSizeGreaterThan(2);
+      assertThat(here.text("photos/a b.jpg")).isEqualTo("a");
+      assertNothingIsLeft(hosts, THREE);
+    }
+  }
+
+  private static List<String> examples() throws IOException {
+    String pages =
+        Files.readString(Path.of("../../README.md"))
+            + Files.readString(Path.of("../../docs/ssh.md"));
+    return Pattern.compile("(?ms)^```sh\n(.*?)^```$")
+        .matcher(pages)
+        .results()
+        .flatMap(block -> block.group(1).lines())
+        .filter(line -> line.contains(" --ssh"))
+        .distinct()
+        .toList();
+  }
+
+  @Test
+  void nothingIsOpenToOthersAndNothingSurvivesCtrlCOrAKill() {
+    try (TestHosts hosts = TestHosts.start(2, folder)) {
+      Workspace here = hosts.here;
+      here.write(
+          "wait",
+          "#!/bin/sh\nsetsid sleep 600 &\nuntil [ -e /tmp/go$1 ]; do sleep 0.2; done; kill $!; echo $1\n");
+      String line =
+          "--job j --ssh 1/host2 --send wait --max-attempts 1 --drain 2m -k -- ./wait ::: 1 2";
+
+      Process interrupted = here.begin(line);
+      awaitItemOn(hosts, "host2", "sleep 600");
+      assertThat(hosts.asRoot("host2", "ss -Hltun").lines()).allMatch(it -> it.contains(":22 "));
+      assertThat(hosts.asRoot("host2", "stat -c %a /home/tester/.cache/gleaner")).isEqualTo("700");
+      assertThat(hosts.processes("host2")).noneMatch(it -> it.contains("redis://"));
+      // A terminal sends Ctrl-C to the whole process group, which includes ssh.
+      here.sh("kill -INT -" + interrupted.pid());
+      here.await(() -> here.text("err").contains("stopping"));
+      hosts.asRoot("host2", "touch /tmp/go1");
+      here.awaitExit(interrupted, 130);
+      assertThat(here.lines("out")).containsExactly("1");
+      assertNothingIsLeft(hosts, List.of("host2"));
+
+      Process killed = here.begin(line);
+      awaitItemOn(hosts, "host2", "sleep 600");
+      killed.destroyForcibly();
+      assertNothingIsLeft(hosts, List.of("host2"));
+
+      hosts.asRoot("host2", "touch /tmp/go2");
+      here.run(0, line);
+      assertThat(here.lines("out")).containsExactly("1", "2");
+    }
+  }
+
+  @Test
+  void aPasswordIsAskedForOnTheTerminal() {
+    try (TestHosts hosts = TestHosts.start(2, folder)) {
+      Workspace here = hosts.here;
+      hosts.asRoot(
+          "host2", "sed -i \"s|^tester:[*]|tester:$(openssl passwd -6 sesame)|\" /etc/shadow");
+      hosts.configureSshd("host2", "PasswordAuthentication yes\nPubkeyAuthentication no");
+
+      try (PseudoTerminal terminal = PseudoTerminal.open(folder, 1, here.variables())) {
+        terminal.type("gleaner run --ssh host2 -- echo ::: hello >out");
+        here.await(() -> terminal.screen().since(0).endsWith("password: "));
+        "sesame\r".chars().forEach(key -> terminal.press((char) key));
+        here.await(() -> terminal.last().orElseThrow().over());
+
+        assertThat(terminal.last().orElseThrow().codes())
+            .as("%s", terminal.screen().transcript())
+            .containsExactly(0);
+      }
+      assertThat(here.lines("out")).containsExactly("hello");
+    }
+  }
+
+  @Test
+  void workersUseConfiguredServersDirectly() throws IOException {
+    String broker = System.getenv().getOrDefault("GLEANER_TEST_BROKER", "");
+    String ledger = System.getenv().getOrDefault("GLEANER_TEST_LEDGER", "");
+    assumeTrue(
+        !broker.isEmpty() && !ledger.isEmpty(),
+        "GLEANER_TEST_BROKER and GLEANER_TEST_LEDGER are not both set");
+    try (TestHosts hosts = TestHosts.start(2, folder)) {
+      Workspace here = hosts.here;
+      String thisMachine = here.sh("ssh host2 'echo ${SSH_CLIENT%% *}'");
+      InetAddress address = InetAddress.getByName(thisMachine);
+      try (TcpProxy toBroker = TcpProxy.to(URI.create(broker).getPort(), address);
+          TcpProxy toLedger = TcpProxy.to(URI.create(ledger).getPort(), address)) {
+        here.write(
+            "broker", broker.replaceFirst("@[^/?]*", "@" + thisMachine + ":" + toBroker.port()));
+        here.write(
+            "ledger", ledger.replaceFirst("@[^/?]*", "@" + thisMachine + ":" + toLedger.port()));
+        writeFiles(here, AWKWARD.size());
+        hosts.asRoot("host2", "touch /tmp/go");
+
+        here.run(0, "--ssh 10/host2 --broker-file broker --ledger-file ledger " + copying());
+      }
+      assertEveryFileCameBackOnce(here, AWKWARD.size());
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void filesAreProcessedWhileOneHostCrashesAndAnotherIsCutForAMinute() {
+    try (TestHosts hosts = TestHosts.start(3, folder)) {
+      Workspace here = hosts.here;
+      makeDifficult(hosts);
+      writeFiles(here, 40);
+      Process run = here.begin("--ssh 2/host1,2/host2,1/host3 --max-attempts 1 " + copying());
+      THREE.forEach(host -> awaitItemOn(hosts, host, "sleep 0.2"));
+
+      hosts.control("crash host1");
+      hosts.control("cut host2");
+      Awaitility.await()
+          .during(Duration.ofMinutes(1))
+          .atMost(Duration.ofMinutes(2))
+          .until(run::isAlive);
+      assertThat(hosts.processes("host2")).as("what outlived the cut").isEmpty();
+      for (String host : List.of("host1", "host2")) {
+        hosts.control("heal " + host);
+        awaitItemOn(hosts, host, "sleep 0.2");
+      }
+      THREE.forEach(host -> hosts.asRoot(host, "touch /tmp/go"));
+      here.awaitExit(run, 0);
+
+      assertEveryFileCameBackOnce(here, 40);
+      assertThat(here.text("err"))
+          .contains("lost contact with worker host1-", "host1 is back", "host2 is back");
+      assertNothingIsLeft(hosts, THREE);
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void twentyHostsWork() {
+    try (TestHosts hosts = TestHosts.start(20, folder)) {
+      Workspace here = hosts.here;
+      List<String> names = IntStream.rangeClosed(1, 20).mapToObj(at -> "host" + at).toList();
+      here.write(
+          "hosts", names.stream().map(name -> "1/" + name).collect(Collectors.joining("\n")));
+      here.write("items", String.join("\n", Workspace.numbers(200)));
+
+      Process run =
+          here.begin(
+              "--ssh-file hosts -a items -- 'until [ -e /tmp/go ]; do sleep 2; done; echo {} $(hostname)'");
+      names.forEach(host -> awaitItemOn(hosts, host, "sleep 2"));
+      names.forEach(host -> hosts.asRoot(host, "touch /tmp/go"));
+      here.awaitExit(run, 0);
+
+      assertThat(here.lines("out"))
+          .map(it -> it.split(" ", 2)[0])
+          .containsExactlyInAnyOrderElementsOf(Workspace.numbers(200));
+      assertThat(here.lines("out")).map(it -> it.split(" ", 2)[1]).containsAll(names);
+      assertNothingIsLeft(hosts, names);
+    }
+  }
+
+  /** Gives host3, which has no Java, a noisy .bashrc, a noexec home and no forwarding. */
+  private static void makeDifficult(TestHosts hosts) {
+    hosts.configureSshd("host3", "AllowTcpForwarding no\nAllowStreamLocalForwarding no");
+    hosts.asRoot("host3", "echo 'echo Welcome; printf again; echo oops >&2' >/home/tester/.bashrc");
+    hosts.asRoot("host3", "mount --bind -o noexec /home /home");
+  }
+
+  private static String copying() {
+    return "-0 -a list --send copy --send-input {} --output {}.out -- ./copy {} {output} {#}";
+  }
+
+  private static String fileName(int index) {
+    return "in/" + AWKWARD.get(index % AWKWARD.size()) + index;
+  }
+
+  private static void writeFiles(Workspace here, int count) {
+    here.write("copy", WAITING_COPY);
+    StringBuilder list = new StringBuilder();
+    for (int index = 0; index < count; index++) {
+      // The shell makes the file, because this JVM's locale may be unable to spell its name.
+      here.write("name", fileName(index));
+      here.sh("mkdir -p in; seq %s 50000 >\"$(cat name)\"".formatted(index));
+      list.append(fileName(index)).append('\0');
+    }
+    here.write("list", list.toString());
+  }
+
+  private static void assertEveryFileCameBackOnce(Workspace here, int count) {
+    assertThat(here.lines("out")).containsExactlyInAnyOrderElementsOf(Workspace.numbers(count));
+    here.sh("xargs -0 -n 1 sh -c 'cmp \"$0\" \"$0.out\"' <list");
+    assertThat(here.sh("find in -type f -printf x")).hasSize(2 * count);
+  }
+
+  private static void awaitItemOn(TestHosts hosts, String host, String process) {
+    hosts.here.await(() -> hosts.processes(host).contains(process));
+  }
+
+  private static void assertNothingIsLeft(TestHosts hosts, List<String> names) {
+    Awaitility.await()
+        .pollInSameThread()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(
+            () -> {
+              for (String host : names) {
+                assertThat(hosts.processes(host)).as("processes on %s", host).isEmpty();
+                assertThat(hosts.sessionFolders(host)).isEmpty();
+              }
+            });
+  }
+}

@@ -1,0 +1,130 @@
+package io.gleaner.faults.ssh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs through a stand-in for ssh, whose hosts are this machine with another home and name. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class StandInSshIT {
+  /** A file HOST.error makes the login fail with its text. HOST.rc stands for its .bashrc. */
+  private static final String SSH =
+      """
+      #!/bin/sh
+      [ "$1" != -G ] || exit 0
+      for word; do THERE=$command; command=$word; done
+      here=${0%%/bin/ssh}
+      [ ! -e "$here/$THERE.error" ] || { cat "$here/$THERE.error" >&2; exit 255; }
+      export THERE HOME="$here/home" XDG_CACHE_HOME= JAVA_HOME='%s'
+      unset EXPORTED
+      cd "$HOME"
+      [ ! -e "$here/$THERE.rc" ] || . "$here/$THERE.rc"
+      exec sh -c "$command"
+      """
+          .formatted(System.getProperty("java.home"));
+
+  private static final String REFUSED = "ssh: connect to host down port 22: Connection refused";
+
+  @TempDir Path folder;
+  private Workspace here;
+
+  @BeforeEach
+  void writeTheStandIn() {
+    here = new Workspace(folder, folder.resolve("bin"));
+    here.write("bin/ssh", SSH);
+    here.write("home/.profile", "");
+  }
+
+  @AfterEach
+  void close() {
+    here.close();
+  }
+
+  @Test
+  void hostsThatCannotWorkAreNamedAndCostNoAttempt() {
+    here.write("down.error", REFUSED);
+    here.write("locked.error", "me@locked: Permission denied (publickey).");
+    here.write("good.rc", "printf Welcome; PATH=$here/tools:$PATH");
+    here.write("arm.rc", "unset JAVA_HOME; PATH=$here/arm:$PATH");
+    here.write("arm/java", "#!/bin/sh\necho 'openjdk version \"11.0.2\"' >&2");
+    here.write("arm/uname", "#!/bin/sh\n[ $1 = -s ] && echo Linux || echo riscv32");
+    here.write(
+        "tools/tool",
+        "#!/bin/sh\nuntil [ -e go ]; do sleep 0.1; done; echo $1 $THERE $GLEANER_ATTEMPT $A $EXPORTED");
+    here.variables().put("EXPORTED", "named");
+
+    Process run =
+        here.begin(
+            "--ssh down,locked,bare,arm,good --max-attempts 1 -k --env EXPORTED"
+                + " --setup \"export A='b c'\" -- 'tool {} | cat' ::: 1 2");
+    here.await(() -> here.lines("err").stream().filter(it -> it.contains("left out")).count() == 3);
+    here.write("go", "");
+    here.awaitExit(run, 0);
+
+    assertThat(here.lines("out")).containsExactly("1 good 1 b c named", "2 good 1 b c named");
+    assertThat(here.text("err"))
+        .containsOnlyOnce("down is not available, and will be tried again: " + REFUSED)
+        .contains("locked is left out of this run: me@locked: Permission denied (publickey).")
+        .contains("bare is left out of this run: there is no command tool in PATH")
+        .containsPattern(
+            "arm is left out of this run: it has no Java 17 .* Linux-riscv32. Install");
+    assertThat(here.sh("ls -A home/.cache/gleaner")).matches("program-[0-9a-f]{16}");
+    assertThat(here.sh("ls -A")).doesNotContain("probe");
+  }
+
+  @Test
+  void aRunWithoutHostsEndsAndResumesWithADamagedCacheRepaired() {
+    String line = "--job j --ssh down --ssh-wait 1s --remote-dir '~/my files' -k -- echo ::: 1 2";
+    here.write("down.error", REFUSED);
+    here.run(75, line);
+    assertThat(here.text("err")).contains("within 1 s", "No host has been available", "--job j");
+
+    String base = "home/my*/gleaner-*";
+    here.sh("rm down.error");
+    here.run(0, line);
+    assertThat(here.lines("out")).containsExactly("1", "2");
+
+    here.sh(
+        "cd %s; rm program-*/jna-*; mkdir program-new program-old; touch -d '2 days ago' *-old"
+            .formatted(base));
+    here.run(0, line.replace("--job j", ""));
+    assertThat(here.sh("cd %s; ls -d program-??? program-*/jna-*".formatted(base)))
+        .contains("program-new", "/jna-")
+        .doesNotContain("program-old");
+  }
+
+  @Test
+  void aFailedSetupEndsTheRunAtOnce() {
+    here.run(2, "--ssh one,two --setup 'echo no such module >&2; false' -- echo ::: 1");
+
+    assertThat(here.text("err"))
+        .contains("one, two: the --setup command ended with exit code 1: no such module.");
+  }
+
+  @Test
+  void theTotalIsDividedAmongTheHostsAndCanBeScaled() {
+    here.write("items", String.join("\n", Workspace.numbers(9)));
+    Process run =
+        here.begin(
+            "--job j --ssh 1/one,: -p 3 -a items"
+                + " -- 'echo ${THERE:-here} {%} >>started; until [ -e go ]; do sleep 0.1; done'");
+    here.await(() -> here.lines("started").size() >= 3);
+    List<String> first = here.lines("started");
+    here.sh("gleaner scale j -p 5");
+    here.await(() -> here.lines("started").size() >= 5);
+    List<String> scaled = here.lines("started");
+    here.write("go", "");
+    here.awaitExit(run, 0);
+
+    assertThat(first).containsExactlyInAnyOrder("one 1", "here 1001", "here 1002");
+    assertThat(scaled.subList(3, scaled.size()))
+        .containsExactlyInAnyOrder("here 1003", "here 1004");
+  }
+}

@@ -1,0 +1,79 @@
+package io.gleaner.worker.cli;
+
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.options.HandlerSettings;
+import io.gleaner.process.UserShell;
+import io.gleaner.worker.handler.Handler;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Refuses a script whose first program is missing on this machine. One such machine among several
+ * would otherwise fail items faster than the others can run them, and use up their attempts.
+ */
+final class ScriptCheck {
+  /** Matches a script's first word if it is a plain name and does not define a function. */
+  private static final Pattern FIRST_WORD =
+      Pattern.compile("\\s*([\\w./][\\w./+-]*)\\s+(?![\\s(])");
+
+  private ScriptCheck() {}
+
+  /** Returns a choice that checks the script last, when any files sent for it have arrived. */
+  static HandlerChoice after(HandlerChoice choice, HandlerSettings settings, List<Bytes> command) {
+    return (worker, guard, err, streams, outputs) -> {
+      Handler handler = choice.open(worker, guard, err, streams, outputs);
+      try {
+        check(settings, command.stream().map(Bytes::text).collect(Collectors.joining(" ")));
+        return handler;
+      } catch (GleanerException e) {
+        handler.close();
+        throw e;
+      }
+    };
+  }
+
+  private static void check(HandlerSettings settings, String script) {
+    Matcher start = FIRST_WORD.matcher(script + " ");
+    // A script with || may expect its first program to be missing.
+    if (!settings.style().shell() || !start.lookingAt() || script.contains("||")) {
+      return;
+    }
+    String program = start.group(1);
+    boolean mayBeElsewhere =
+        program.contains("/")
+            && (settings.style().workdir() != null
+                || (!settings.send().isEmpty()
+                    && (program.startsWith("/") || program.contains(".."))));
+    if (!mayBeElsewhere
+        && !program.contains(settings.style().item())
+        && !isKnown(program, script)) {
+      throw GleanerException.configuration(
+          program.contains("/")
+              ? "the command %s does not exist or is not executable".formatted(program)
+              : "there is no command %s in PATH (%s)".formatted(program, System.getenv("PATH")));
+    }
+  }
+
+  /** Asks the shell itself, which also knows its builtins, reserved words and functions. */
+  private static boolean isKnown(String program, String script) {
+    String shell = UserShell.choose(script, System.getenv());
+    try {
+      Process lookUp =
+          new ProcessBuilder(shell, "-c", "command -v " + program)
+              .redirectInput(Path.of("/dev/null").toFile())
+              .redirectOutput(Redirect.DISCARD)
+              .redirectError(Redirect.DISCARD)
+              .start();
+      return lookUp.onExit().join().exitValue() == 0;
+    } catch (IOException e) {
+      // The first item will show what is wrong with the shell.
+      return true;
+    }
+  }
+}
