@@ -111,6 +111,20 @@ public record AttemptOutcome(
         usage);
   }
 
+  /** Returns a copy of this failed outcome that is not retried, with another error. */
+  public AttemptOutcome failedForGood(String why) {
+    return new AttemptOutcome(
+        Kind.FAILED_FOR_GOOD,
+        exitCode,
+        output,
+        why,
+        errorTail,
+        startedAt,
+        durationMillis,
+        found,
+        file);
+  }
+
   /**
    * Returns this outcome as that of a cancelled attempt. A handler that exits with code 0 when it
    * is stopped has not finished its item, so that code is not reported.

@@ -19,6 +19,9 @@ public record FailedAttempt(
   /** The error text that the Lua scripts record for an attempt whose worker was lost. */
   public static final String LOST = "lost with its worker";
 
+  /** Appears in the error of an attempt, and the exit message of a worker, that ran out of time. */
+  public static final String TIME_LIMIT = "the time limit of the allocation";
+
   /**
    * How the error text of an attempt that ran out of memory begins. The ledger counts such
    * attempts, so that the next one can be given more memory.

@@ -24,4 +24,7 @@ public record WorkerInfo(
     SortedMap<Long, String> items) {
   /** The state of a worker that holds nothing: no delivery and no grant. */
   public static final String IDLE = "idle";
+
+  /** The state of a worker that takes no more items, and exits before its Job has ended. */
+  public static final String STOPPING = "stopping";
 }

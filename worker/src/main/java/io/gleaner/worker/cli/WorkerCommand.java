@@ -131,6 +131,8 @@ final class WorkerCommand implements Callable<Integer> {
 
   @Mixin private final ShareOptions share = new ShareOptions();
 
+  @Mixin private final AllocationOptions allocation = new AllocationOptions();
+
   @Mixin private final MetricsOptions metrics = new MetricsOptions();
 
   @Mixin private final HandlerOptions handlerOptions = new HandlerOptions();
@@ -169,6 +171,7 @@ final class WorkerCommand implements Callable<Integer> {
         command.stream().map(Bytes::text).toList(),
         "Give a command after --, or --handler-classpath.");
     share.check();
+    allocation.check();
     GleanerException.refuseIf(firstSlot < 1, "--first-slot must be at least 1.");
     GleanerException.refuseIf(
         orphanTimeout != null && orphanTimeout.toSeconds() < 1,
@@ -247,6 +250,7 @@ final class WorkerCommand implements Callable<Integer> {
       Optional<RunWatch> watch)
       throws InterruptedException {
     CompletableFuture<ExitCode> ended = new CompletableFuture<>();
+    allocation.applyTo(running);
     StopSignals signals = new StopSignals(running, handler, handling, terminationLog, ended);
     signals.listen(launched);
     watch.ifPresent(run -> signals.watch(run, ledger));

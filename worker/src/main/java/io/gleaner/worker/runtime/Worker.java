@@ -9,6 +9,7 @@ import io.gleaner.queue.Lanes;
 import io.gleaner.worker.handler.AttemptLogs;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.output.ResultMemory;
+import io.gleaner.worker.state.AllocationLimits;
 import io.gleaner.worker.state.WorkerEffect;
 import io.gleaner.worker.state.WorkerEvent;
 import io.gleaner.worker.state.WorkerMachine;
@@ -102,6 +103,11 @@ public final class Worker {
    */
   public void limitSlots(IntUnaryOperator limit) {
     slotLimit = limit;
+  }
+
+  /** Makes the worker keep the limits of its allocation. Call it before {@link #run}. */
+  public void limit(AllocationLimits limits) {
+    mailbox.post(new WorkerEvent.Limited(limits));
   }
 
   /**

@@ -78,6 +78,9 @@ final class Exchanges {
     List<Commit> commits = new ArrayList<>();
     long bytes = 0;
     for (InFlightItem item : draft.items.inStep(Step.ENDED)) {
+      if (item.due != 0 && !draft.due(item.due)) {
+        continue;
+      }
       Commit next = commit(draft, item);
       bytes += next.item().size() + next.outcome().size();
       if (bytes > MAX_REQUEST_BYTES && !commits.isEmpty()) {

@@ -81,8 +81,11 @@ final class Shutdown {
    */
   static void handlerEnded(WorkerDraft draft, InFlightItem item, AttemptOutcome outcome) {
     boolean stopped = item.stop != Stop.NO && outcome.kind() != AttemptOutcome.Kind.DONE;
+    AttemptOutcome overlong = stopped ? AllocationRules.failIfOverlong(draft, item, outcome) : null;
     if (item.stop == Stop.CANCELLED && !draft.ended()) {
       draft.items.put(item.ended(outcome.cancelled()));
+    } else if (overlong != null && !draft.ended()) {
+      draft.items.put(item.ended(overlong));
     } else if (draft.ended() || stopped) {
       release(draft, item, true);
     } else {
@@ -116,7 +119,9 @@ final class Shutdown {
   static void sendReleases(WorkerDraft draft) {
     String worker = draft.settings.id();
     if (!draft.unfinished.isEmpty()) {
-      draft.send(new LedgerRequest.Release(worker, List.copyOf(draft.unfinished), true));
+      draft.send(
+          new LedgerRequest.Release(
+              worker, List.copyOf(draft.unfinished), true, AllocationRules.excuse(draft)));
     }
     if (!draft.unstarted.isEmpty()) {
       draft.send(new LedgerRequest.Release(worker, List.copyOf(draft.unstarted), false));
@@ -205,7 +210,7 @@ final class Shutdown {
   private static void stopped(WorkerDraft draft, String sentence) {
     String refusal = draft.state.refusal;
     if (refusal == null) {
-      exit(draft, ExitCode.STOPPED, sentence);
+      exit(draft, ExitCode.STOPPED, AllocationRules.exitSentence(draft, sentence));
     } else {
       exit(draft, ExitCode.USAGE, refusal);
     }

@@ -197,7 +197,7 @@ final class WorkerDraft {
   WorkerInfo info() {
     String status =
         stopping()
-            ? "stopping"
+            ? WorkerInfo.STOPPING
             : ended()
                 ? "ending"
                 : items.isEmpty() && state.aside.isEmpty() ? WorkerInfo.IDLE : "working";

@@ -51,6 +51,7 @@ public record WorkerMachine(WorkerSettings settings) {
     WaitingItems.wakeParked(draft);
     Acknowledgements.detectSlowBarrier(draft);
     Resizing.settle(draft);
+    AllocationRules.enforce(draft);
     Shutdown.windDown(draft);
     Cancellation.killAfterGrace(draft);
     WaitingItems.holdBackWhileDraining(draft);
@@ -88,6 +89,7 @@ public record WorkerMachine(WorkerSettings settings) {
       if (item != null) {
         long bytes = item.work.body().size() + ended.outcome().size();
         draft.ran(1, ended.tookMicros(), bytes);
+        AllocationRules.handlerEnded(draft, ended.outcome());
         Shutdown.handlerEnded(draft, item, ended.outcome());
       }
     } else if (event instanceof WorkerEvent.ChunkEnded ended) {
@@ -121,7 +123,11 @@ public record WorkerMachine(WorkerSettings settings) {
       draft.state.renewDue = draft.now;
     } else if (event instanceof WorkerEvent.Resized resized) {
       Resizing.resize(draft, resized.slots());
+    } else if (event instanceof WorkerEvent.Limited limited) {
+      draft.state.allocation =
+          AllocationState.begin(limited.limits(), draft.settings.graceMillis(), draft.now);
     } else if (event instanceof WorkerEvent.StopAsked stop) {
+      AllocationRules.stopAsked(draft);
       draft.state.stopBy = Math.min(draft.state.stopBy, draft.now + stop.drainMillis());
     }
   }

@@ -112,6 +112,9 @@ public final class WorkerState implements Cloneable {
   /** How many slots are still in use since the worker was last resized, which may be too many. */
   int occupiedSlots;
 
+  /** Null unless the worker has {@link AllocationLimits}. */
+  @Nullable AllocationState allocation;
+
   Prefetch prefetch = Prefetch.UNKNOWN;
 
   // The numbers of items that this worker has committed as done and as dead letters.

@@ -1,0 +1,67 @@
+package io.gleaner.worker.cli;
+
+import static io.gleaner.failure.GleanerException.refuseIf;
+
+import io.gleaner.options.Converters;
+import io.gleaner.worker.runtime.Worker;
+import io.gleaner.worker.state.AllocationLimits;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of a worker that runs in an allocation of a batch system. */
+final class AllocationOptions {
+  private final long createdNanos = System.nanoTime();
+
+  @Option(
+      names = "--time-limit",
+      paramLabel = "D",
+      converter = Converters.OfDuration.class,
+      description =
+          "Exit with 75 within this duration, as in a batch job. The worker takes no item that would not finish in time, judging by earlier items, and returns those that are still running at the end. Default: no limit.")
+  private @Nullable Duration timeLimit;
+
+  @Option(
+      names = "--idle-timeout",
+      paramLabel = "D",
+      converter = Converters.OfDuration.class,
+      description =
+          "Exit with 75 after having had no item to run for this duration. Default: no limit.")
+  private @Nullable Duration idleTimeout;
+
+  @Option(
+      names = "--preemptible",
+      hidden = true,
+      description =
+          "Do not count the failure of a command that is signalled together with this worker.")
+  private boolean preemptible;
+
+  @Option(
+      names = "--fail-overlong-items",
+      hidden = true,
+      description = "Fail an item for good if it runs for all of --time-limit without finishing.")
+  private boolean failsOverlongItems;
+
+  void check() {
+    refuseIf(
+        timeLimit != null && timeLimit.isZero(),
+        "--time-limit must be more than 0; leave it out for no limit.");
+    refuseIf(
+        idleTimeout != null && idleTimeout.isZero(),
+        "--idle-timeout must be more than 0; leave it out for no limit.");
+  }
+
+  /** Gives the worker its limits, if there are any. The time spent on connecting counts. */
+  void applyTo(Worker worker) {
+    if (timeLimit != null || idleTimeout != null || preemptible) {
+      worker.limit(
+          new AllocationLimits(
+              timeLimit == null
+                  ? AllocationLimits.NONE
+                  : Math.max(0, timeLimit.minusNanos(System.nanoTime() - createdNanos).toMillis()),
+              idleTimeout == null ? AllocationLimits.NONE : idleTimeout.toMillis(),
+              preemptible,
+              failsOverlongItems));
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.gleaner.worker.state;
+
+import io.gleaner.failure.ExitCode;
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.FailedAttempt;
+import io.gleaner.worker.state.AllocationState.Departure;
+import io.gleaner.worker.state.InFlightItem.Step;
+import io.gleaner.worker.state.InFlightItem.Stop;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a worker with {@link AllocationLimits} leave before its time limit and when it is idle, and
+ * keeps the end of its allocation from counting against its items. Other workers are not affected.
+ */
+final class AllocationRules {
+  /**
+   * A batch system signals all processes at once, and a command may die before the worker has
+   * noticed its own signal. So a failure is committed only after this time.
+   */
+  private static final long FAILURE_DELAY_MILLIS = 250;
+
+  /** The same delay for a command that is known to have died of SIGTERM. */
+  private static final long SIGTERM_DELAY_MILLIS = 2_000;
+
+  /** An item that starts within this time of its worker has had the whole allocation. */
+  private static final long STARTUP_MILLIS = 10_000;
+
+  private AllocationRules() {}
+
+  /** Called in every step, before the worker winds down. */
+  static void enforce(WorkerDraft draft) {
+    AllocationState allocation = draft.state.allocation;
+    if (allocation == null) {
+      return;
+    }
+    if (allocation.limits().preemptible()) {
+      holdFailures(draft, allocation.departure() == Departure.SIGNAL);
+    }
+    // A worker whose items wait for a retry delay or a rate limit is not idle.
+    long idleSince =
+        draft.items.isEmpty() ? Math.min(allocation.idleSince(), draft.now) : WorkerState.NEVER;
+    draft.state.allocation = allocation.idleSince(idleSince);
+    long idleMillis = allocation.limits().idleMillis();
+    if (allocation.stopAt() != WorkerState.NEVER
+        && draft.due(allocation.stopAt() - allocation.expectedMillis())) {
+      leave(draft, Departure.TIME_LIMIT, allocation.stopAt());
+    } else if (idleMillis != AllocationLimits.NONE
+        && idleSince != WorkerState.NEVER
+        && draft.due(idleSince + idleMillis)) {
+      leave(draft, Departure.IDLE, draft.now);
+    }
+  }
+
+  private static void leave(WorkerDraft draft, Departure why, long stopBy) {
+    if (!draft.stopping()) {
+      draft.state.allocation = Objects.requireNonNull(draft.state.allocation).leaving(why);
+    }
+    draft.state.stopBy = Math.min(draft.state.stopBy, stopBy);
+  }
+
+  private static void holdFailures(WorkerDraft draft, boolean signalled) {
+    for (InFlightItem item : draft.items.inStep(Step.ENDED)) {
+      AttemptOutcome outcome = Objects.requireNonNull(item.outcome);
+      if (outcome.kind() == AttemptOutcome.Kind.DONE || item.stop != Stop.NO) {
+        continue;
+      }
+      if (signalled) {
+        Shutdown.release(draft, item, true);
+      } else if (item.due == 0) {
+        boolean terminated = outcome.exitCode() == ExitCode.TERMINATED.code();
+        long delay = terminated ? SIGTERM_DELAY_MILLIS : FAILURE_DELAY_MILLIS;
+        draft.items.put(item.moveTo(Step.ENDED, draft.now + delay));
+      }
+    }
+  }
+
+  /** Notes that the worker has been asked to stop. */
+  static void stopAsked(WorkerDraft draft) {
+    if (draft.state.allocation != null) {
+      draft.state.allocation = draft.state.allocation.leaving(Departure.SIGNAL);
+    }
+  }
+
+  /** Notes how long an item took. Failures are left out, because they are often quick. */
+  static void handlerEnded(WorkerDraft draft, AttemptOutcome outcome) {
+    if (draft.state.allocation != null && outcome.kind() == AttemptOutcome.Kind.DONE) {
+      draft.state.allocation = draft.state.allocation.after(outcome.durationMillis());
+    }
+  }
+
+  /**
+   * Returns the final outcome of an item that was stopped although it has had the whole allocation.
+   * Returns null for any other stopped item, which may still fit into another allocation.
+   */
+  static @Nullable AttemptOutcome failIfOverlong(
+      WorkerDraft draft, InFlightItem item, AttemptOutcome stopped) {
+    AllocationState allocation = draft.state.allocation;
+    if (allocation == null
+        || !allocation.limits().failsOverlongItems()
+        || item.stop != Stop.LEAVING
+        || item.terminatedAt < allocation.stopAt()) {
+      return null;
+    }
+    long usable = allocation.stopAt() - allocation.startedAt();
+    long lateBy = draft.now - stopped.durationMillis() - allocation.startedAt();
+    return lateBy > Math.min(Math.max(STARTUP_MILLIS, usable / 100), usable / 2)
+        ? null
+        : stopped.failedForGood(
+            "does not fit into %s (stopped after %s s)"
+                .formatted(FailedAttempt.TIME_LIMIT, stopped.durationMillis() / 1000));
+  }
+
+  /** Returns why the items that the worker releases now are not to blame, or an empty text. */
+  static String excuse(WorkerDraft draft) {
+    AllocationState allocation = draft.state.allocation;
+    return allocation != null && draft.now >= allocation.stopAt()
+        ? "stopped at " + FailedAttempt.TIME_LIMIT
+        : "";
+  }
+
+  /** Returns the sentence with which the worker exits because of a limit, or else {@code other}. */
+  static String exitSentence(WorkerDraft draft, String other) {
+    return switch (draft.state.allocation == null
+        ? Departure.NONE
+        : draft.state.allocation.departure()) {
+      case IDLE -> "Had no item to run for the time of --idle-timeout.";
+      case TIME_LIMIT ->
+          "No further item fits before %s. The rest are left for other workers."
+              .formatted(FailedAttempt.TIME_LIMIT);
+      case NONE, SIGNAL -> other;
+    };
+  }
+}

@@ -1,0 +1,66 @@
+package io.gleaner.worker.state;
+
+import org.pcollections.PVector;
+import org.pcollections.TreePVector;
+
+/**
+ * What a worker with {@link AllocationLimits} remembers.
+ *
+ * @param stopAt when running items must be stopped to keep the time limit, or {@link
+ *     WorkerState#NEVER}
+ * @param idleSince since when the worker has had nothing to run, or {@link WorkerState#NEVER}
+ * @param durations how long the latest items took, in milliseconds
+ * @param expectedMillis the time within which nine of ten of those items have finished
+ */
+record AllocationState(
+    AllocationLimits limits,
+    long startedAt,
+    long stopAt,
+    long idleSince,
+    PVector<Long> durations,
+    long expectedMillis,
+    Departure departure) {
+  private static final int DURATIONS_KEPT = 32;
+
+  /** The time for returning the items and exiting, after their grace period. */
+  private static final long EXIT_MILLIS = 5_000;
+
+  /** Why the worker leaves before its Job has ended. */
+  enum Departure {
+    NONE,
+    IDLE,
+    TIME_LIMIT,
+    SIGNAL
+  }
+
+  static AllocationState begin(AllocationLimits limits, long graceMillis, long now) {
+    long limit = limits.timeLimitMillis();
+    long stopAt =
+        limit == AllocationLimits.NONE
+            ? WorkerState.NEVER
+            : now + limit - Math.min(graceMillis + EXIT_MILLIS, limit / 4);
+    return new AllocationState(limits, now, stopAt, now, TreePVector.empty(), 0, Departure.NONE);
+  }
+
+  AllocationState idleSince(long time) {
+    return time == idleSince
+        ? this
+        : new AllocationState(
+            limits, startedAt, stopAt, time, durations, expectedMillis, departure);
+  }
+
+  AllocationState leaving(Departure why) {
+    return new AllocationState(
+        limits, startedAt, stopAt, idleSince, durations, expectedMillis, why);
+  }
+
+  /** Returns a copy that knows of one more finished item. */
+  AllocationState after(long millis) {
+    PVector<Long> latest =
+        (durations.size() < DURATIONS_KEPT ? durations : durations.minus(0)).plus(millis);
+    // One very slow item among many must not make the worker give up most of its time.
+    long[] sorted = latest.stream().mapToLong(Long::longValue).sorted().toArray();
+    long expected = sorted[sorted.length - 1 - sorted.length / 10];
+    return new AllocationState(limits, startedAt, stopAt, idleSince, latest, expected, departure);
+  }
+}

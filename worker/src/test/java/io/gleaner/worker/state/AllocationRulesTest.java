@@ -1,0 +1,219 @@
+package io.gleaner.worker.state;
+
+import static io.gleaner.worker.state.AllocationLimits.NONE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.failure.ExitCode;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.OutputFile;
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.ledger.CommitOutcome;
+import io.gleaner.ledger.Grant;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** A worker with one slot and a grace period of 2 s, in an allocation of a batch system. */
+class AllocationRulesTest extends MachineCase {
+  private static final long LIMIT = 120_000;
+
+  /** When running items are stopped: 7 s before the limit, for a worker that starts at 1. */
+  private static final long STOP_AT = 1 + LIMIT - 7_000;
+
+  private LedgerRequest.@Nullable Renew heartbeat;
+  private long tag;
+
+  @Test
+  void anIdleWorkerLeavesWith75() {
+    begin(new AllocationLimits(NONE, 30_000, false, false));
+
+    passUntil(this::isLeaving);
+
+    assertThat(now).isEqualTo(30_001);
+    assertThat(exit().code()).isEqualTo(ExitCode.STOPPED);
+  }
+
+  @Test
+  void theIdleTimeBeginsWhenTheLastItemHasEnded() {
+    begin(new AllocationLimits(NONE, 30_000, false, false));
+
+    finish(0, 50_000);
+    passUntil(this::isLeaving);
+
+    assertThat(now).isEqualTo(80_001);
+  }
+
+  @Test
+  void aWorkerLeavesOnceItsItemsWouldNoLongerFit() {
+    begin(new AllocationLimits(LIMIT, NONE, false, false));
+
+    finish(0, 40_000);
+    passUntil(this::isLeaving);
+
+    assertThat(now).isEqualTo(STOP_AT - 40_000);
+    assertThat(exit().sentence()).contains("time limit");
+  }
+
+  @Test
+  void oneSlowItemAmongManyDoesNotSendTheWorkerAway() {
+    begin(new AllocationLimits(LIMIT, NONE, false, false));
+
+    for (int index = 0; index < 9; index++) {
+      finish(index, 1_000);
+    }
+    finish(9, 60_000);
+    passUntil(this::isLeaving);
+
+    assertThat(now).isEqualTo(STOP_AT - 1_000);
+  }
+
+  @Test
+  void anItemThatStartedLateRunsUntilTheLimitAndIsThenReleasedWithAnExcuse() {
+    begin(new AllocationLimits(LIMIT, NONE, true, true));
+    finish(0, 40_000);
+    start(1);
+
+    passUntil(this::isStoppingHandler);
+    assertThat(now).isEqualTo(STOP_AT);
+    end(1, Kind.FAILED, 143, STOP_AT - 40_001);
+
+    assertThat(only(LedgerRequest.Release.class).excuse())
+        .isEqualTo("stopped at the time limit of the allocation");
+  }
+
+  @Test
+  void anItemThatHadTheWholeAllocationFailsForGood() {
+    begin(new AllocationLimits(LIMIT, NONE, true, true));
+    start(0);
+
+    passUntil(this::isStoppingHandler);
+    end(0, Kind.FAILED, 143, now - 1);
+    passUntil(() -> sent(LedgerRequest.Exchange.class).findAny().isPresent());
+
+    AttemptOutcome outcome = exchange().commits().get(0).outcome();
+    assertThat(outcome.kind()).isEqualTo(Kind.FAILED_FOR_GOOD);
+    assertThat(outcome.error()).contains("113 s", "time limit");
+  }
+
+  @Test
+  void thatItemIsReleasedIfAnotherAllocationMayBeLonger() {
+    begin(new AllocationLimits(LIMIT, NONE, true, false));
+    start(0);
+
+    passUntil(this::isStoppingHandler);
+    end(0, Kind.FAILED, 143, now - 1);
+
+    assertThat(only(LedgerRequest.Release.class).grants()).containsExactly(grant(0));
+  }
+
+  @Test
+  void aCommandThatDiesJustBeforeItsWorkerIsSignalledIsReleased() {
+    begin(new AllocationLimits(NONE, NONE, true, false));
+    start(0);
+
+    end(0, Kind.FAILED, 143, 5);
+    assertThat(sent(LedgerRequest.Exchange.class)).isEmpty();
+    now += 1_000;
+    step(new WorkerEvent.StopAsked(5_000));
+
+    assertThat(only(LedgerRequest.Release.class).grants()).containsExactly(grant(0));
+  }
+
+  @Test
+  void anOrdinaryFailureIsCommittedAfterAMoment() {
+    begin(new AllocationLimits(NONE, NONE, true, false));
+    start(0);
+
+    end(0, Kind.FAILED, 1, 5);
+    passUntil(() -> sent(LedgerRequest.Exchange.class).findAny().isPresent());
+
+    assertThat(now).isEqualTo(251);
+    assertThat(exchange().commits().get(0).outcome().kind()).isEqualTo(Kind.FAILED);
+  }
+
+  private void begin(AllocationLimits limits) {
+    register();
+    step(new WorkerEvent.Limited(limits));
+  }
+
+  private void start(int index) {
+    advance(delivered(index, ++tag));
+    step(new WorkerEvent.Answered(exchange(), granted(grant(index).token()), now));
+    assertThat(starts()).containsExactly(grant(index));
+  }
+
+  /** Runs an item successfully for this long, and lets the worker commit and acknowledge it. */
+  private void finish(int index, long millis) {
+    start(index);
+    long until = now + millis;
+    passUntil(() -> heartbeat == null && wakeAt() > until);
+    now = until;
+    end(index, Kind.DONE, 0, millis);
+    answer(
+        exchange(),
+        new LedgerReply.Exchanged(List.of(new CommitOutcome.Committed()), List.of(), ACTIVE));
+    for (WorkerEffect effect : effects()) {
+      if (effect instanceof WorkerEffect.Barrier barrier) {
+        step(new WorkerEvent.BarrierPassed(barrier.number()));
+      }
+    }
+  }
+
+  private void end(int index, Kind kind, int exitCode, long millis) {
+    AttemptOutcome outcome =
+        new AttemptOutcome(
+            kind, exitCode, Bytes.EMPTY, "", "", 0, millis, List.of(), OutputFile.NONE);
+    advance(new WorkerEvent.HandlerEnded(grant(index), outcome, millis * 1_000));
+  }
+
+  private static Grant grant(int index) {
+    return new Grant(index, 100 + index);
+  }
+
+  /** Lets time pass, until the last step meets the condition. */
+  private void passUntil(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      assertThat(now).isLessThan(2 * LIMIT);
+      if (heartbeat == null) {
+        now = wakeAt();
+      }
+      advance(new WorkerEvent.Tick());
+    }
+  }
+
+  /** Takes a step, which also brings the answer to the heartbeat of the step before. */
+  private void advance(WorkerEvent event) {
+    if (heartbeat == null) {
+      step(event);
+    } else {
+      List<Boolean> renewed = Collections.nCopies(heartbeat.held().size(), true);
+      step(
+          new WorkerEvent.Answered(
+              heartbeat, new LedgerReply.Renewed(renewed, List.of(), ACTIVE), now),
+          event);
+    }
+    heartbeat = sent(LedgerRequest.Renew.class).findFirst().orElse(null);
+  }
+
+  private boolean isLeaving() {
+    return sent(LedgerRequest.Leave.class).findAny().isPresent();
+  }
+
+  private boolean isStoppingHandler() {
+    return effects().stream().anyMatch(WorkerEffect.StopHandler.class::isInstance);
+  }
+
+  private WorkerEffect.Exit exit() {
+    answer(only(LedgerRequest.Leave.class), new LedgerReply.Left(ACTIVE));
+    return effects().stream()
+        .filter(WorkerEffect.Exit.class::isInstance)
+        .map(WorkerEffect.Exit.class::cast)
+        .findFirst()
+        .orElseThrow();
+  }
+}
