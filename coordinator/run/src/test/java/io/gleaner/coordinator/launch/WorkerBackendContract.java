@@ -150,7 +150,7 @@ public abstract class WorkerBackendContract {
     assertThat(running()).isEmpty();
   }
 
-  private Set<String> startWorkers() throws IOException {
+  protected final Set<String> startWorkers() throws IOException {
     tickUntil(false, () -> running().size() == WORKERS && pool.status().atWork() == WORKERS);
     return running();
   }

@@ -27,6 +27,7 @@ record Example(String where, String line) {
           Pattern.compile("\\bdocker |^packaging/images/build|^compose/|^exit "),
               "containers: ComposeE2E",
           Pattern.compile("\\bkubectl |--on kubernetes"), "a cluster: PagesE2E, LauncherE2E",
+          Pattern.compile("--on slurm"), "a Slurm cluster: SlurmE2E",
           Pattern.compile("^mvn |^\\./mvnw |^\\.ci/|^testing/"), "the build itself",
           Pattern.compile("^packaging/distribution/|^sh install "), "a release: ReleaseE2E",
           Pattern.compile(" --ssh(-file)? | -S "), "SSH hosts: SshE2E",

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.cli.backend;
 
 import io.gleaner.coordinator.cli.backend.kubernetes.KubernetesOptions;
 import io.gleaner.coordinator.cli.backend.local.LocalOptions;
+import io.gleaner.coordinator.cli.backend.slurm.SlurmOptions;
 import io.gleaner.coordinator.cli.backend.ssh.SshOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.options.BackendOptions;
@@ -18,14 +19,15 @@ public final class Backends {
       names = "--on",
       paramLabel = "PLACE",
       description =
-          "Where the workers run: processes (on this machine), ssh or kubernetes. Default: ssh if hosts are given, and otherwise processes.")
+          "Where the workers run: processes (on this machine), ssh, slurm or kubernetes. Default: ssh if hosts are given, and otherwise processes.")
   private @Nullable String place;
 
   @Mixin private final SshOptions ssh = new SshOptions();
+  @Mixin private final SlurmOptions slurm = new SlurmOptions();
   @Mixin private final KubernetesOptions kubernetes = new KubernetesOptions();
 
   private List<BackendOptions> all() {
-    return List.of(new LocalOptions(), ssh, kubernetes);
+    return List.of(new LocalOptions(), ssh, slurm, kubernetes);
   }
 
   /** Returns the options of the backend that {@code --on} names. */

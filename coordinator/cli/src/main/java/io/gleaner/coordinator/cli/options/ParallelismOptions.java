@@ -22,7 +22,7 @@ public final class ParallelismOptions {
       paramLabel = "N",
       converter = PlainNumber.class,
       description =
-          "Number of items to run at once. With -c K or in a cluster, this is the number of workers instead, and each runs K items at once. Default: the number of processors, or as many items as --item-cpus, --item-memory and --item-gpus let fit.")
+          "Number of items to run at once. With -c K or on Kubernetes, this is the number of workers instead, and each runs K items at once. Default: the number of processors, or as many items as --item-cpus, --item-memory and --item-gpus let fit.")
   private @Nullable Integer parallelism;
 
   @Option(

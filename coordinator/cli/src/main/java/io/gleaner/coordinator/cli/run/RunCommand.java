@@ -54,6 +54,7 @@ import picocli.CommandLine.Spec;
       "  gleaner run --job index -a ids.txt -p 4 --results out.jsonl -- ./process {}",
       "  gleaner run --job nightly --update -a ids.txt -- ./process {}",
       "  gleaner run --ssh lab1,lab2,8/lab3 -a files.txt -- ./process {}",
+      "  gleaner run --on slurm -p 200 --slurm '-p long' -a ids.txt -- ./process {}",
       "  gleaner run --on kubernetes --image me/worker:1 -p 8 -a ids.txt -- ./make {}",
       "",
       "Exit codes: 0 complete, 1 internal, 2 usage, 3 the job failed, 130 interrupted, 75 by"

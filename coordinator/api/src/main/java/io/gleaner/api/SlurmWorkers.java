@@ -1,0 +1,153 @@
+package io.gleaner.api;
+
+import io.gleaner.coordinator.job.JobSpec;
+import io.gleaner.coordinator.launch.WorkerBackend;
+import io.gleaner.coordinator.launch.gateway.GatewayAddress;
+import io.gleaner.coordinator.launch.slurm.SbatchOptions;
+import io.gleaner.coordinator.launch.slurm.SlurmBackend;
+import io.gleaner.coordinator.launch.slurm.SlurmSettings;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.worker.cli.WorkerMain;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * Runs a Job's workers on a Slurm cluster, as {@code gleaner run --on slurm} does. The nodes must
+ * see this program's Java, class path and working directory under the same paths. Instances are
+ * immutable.
+ *
+ * <pre>{@code
+ * builder.parallelism(200).on(SlurmWorkers.of("--partition=long", "--time=4:00:00"));
+ * }</pre>
+ */
+public final class SlurmWorkers extends Workers {
+  private final SlurmSettings settings;
+
+  private SlurmWorkers(SlurmSettings settings) {
+    this.settings = settings;
+  }
+
+  /**
+   * Submits allocations with these options. Without any, a program that is itself inside an
+   * allocation uses that allocation's nodes.
+   *
+   * @param sbatchOptions arguments for {@code sbatch}, such as {@code --partition=long}
+   * @return the workers
+   * @throws IllegalArgumentException if an option cannot be used, such as {@code --array}
+   */
+  public static SlurmWorkers of(String... sbatchOptions) {
+    return checked(
+        () ->
+            new SlurmSettings(
+                SbatchOptions.of(List.of(sbatchOptions)),
+                GatewayAddress.ANY,
+                /* folder= */ null,
+                SlurmSettings.IDLE_TIMEOUT,
+                SlurmSettings.MAX_PENDING));
+  }
+
+  /**
+   * Sets how nodes reach this machine. By default they try each of its addresses, on a free port.
+   *
+   * @param address {@code HOST}, {@code HOST:PORT} or {@code :PORT}
+   * @return a copy with this address
+   * @throws IllegalArgumentException if the address has another form
+   */
+  public SlurmWorkers address(String address) {
+    return checked(
+        () ->
+            new SlurmSettings(
+                settings.options(),
+                GatewayAddress.parse(address),
+                settings.folder(),
+                settings.idleTimeout(),
+                settings.maxPending()));
+  }
+
+  /**
+   * Sets where the run keeps its secret and the workers' logs. The default is the Job's state
+   * folder.
+   *
+   * @param folder a folder that the nodes share with this machine
+   * @return a copy with this folder
+   */
+  public SlurmWorkers sharedFolder(Path folder) {
+    return checked(
+        () ->
+            new SlurmSettings(
+                settings.options(),
+                settings.address(),
+                Objects.requireNonNull(folder),
+                settings.idleTimeout(),
+                settings.maxPending()));
+  }
+
+  /**
+   * Sets how long an allocation is kept while it has no item to run. The default is 30 seconds.
+   *
+   * @param timeout at least one second
+   * @return a copy with this timeout
+   * @throws IllegalArgumentException if the timeout is shorter
+   */
+  public SlurmWorkers idleTimeout(Duration timeout) {
+    return checked(
+        () ->
+            new SlurmSettings(
+                settings.options(),
+                settings.address(),
+                settings.folder(),
+                timeout,
+                settings.maxPending()));
+  }
+
+  /**
+   * Sets how many allocations may wait in Slurm's queue at once. The default is 4.
+   *
+   * @param count at least 1
+   * @return a copy with this limit
+   * @throws IllegalArgumentException if the count is less
+   */
+  public SlurmWorkers maxPending(int count) {
+    return checked(
+        () ->
+            new SlurmSettings(
+                settings.options(),
+                settings.address(),
+                settings.folder(),
+                settings.idleTimeout(),
+                count));
+  }
+
+  private static SlurmWorkers checked(Supplier<SlurmSettings> settings) {
+    try {
+      return new SlurmWorkers(settings.get());
+    } catch (GleanerException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  WorkerBackend backend(Request request) {
+    List<String> classPath =
+        request.jvm().classPath().stream().filter(entry -> new File(entry).exists()).toList();
+    List<String> program = new ArrayList<>();
+    program.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    program.addAll(request.jvm().javaOptions());
+    program.addAll(
+        List.of("-cp", String.join(File.pathSeparator, classPath), WorkerMain.class.getName()));
+    return new SlurmBackend(
+        new SlurmBackend.Request(
+            request.job(),
+            request.parallelism(),
+            request.fixedConcurrency(),
+            JobSpec.DEFAULT_BACKOFF_LIMIT,
+            program),
+        settings,
+        request.env());
+  }
+}

@@ -1,0 +1,139 @@
+package io.gleaner.coordinator.cli.backend.slurm;
+
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.options.BackendOptions;
+import io.gleaner.coordinator.cli.options.ParallelismOptions;
+import io.gleaner.coordinator.cli.options.WorkOptions;
+import io.gleaner.coordinator.description.JobDescription;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.launch.WorkerBackend;
+import io.gleaner.coordinator.launch.gateway.GatewayAddress;
+import io.gleaner.coordinator.launch.process.WorkerProgram;
+import io.gleaner.coordinator.launch.slurm.SbatchOptions;
+import io.gleaner.coordinator.launch.slurm.SlurmBackend;
+import io.gleaner.coordinator.launch.slurm.SlurmSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Stack;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The options of {@code run --on slurm}. */
+public final class SlurmOptions implements BackendOptions {
+  @Option(
+      names = "--slurm",
+      paramLabel = "OPTIONS",
+      parameterConsumer = Verbatim.class,
+      description =
+          "Options for sbatch, such as '--partition=long --time=4:00:00'. Without any, a run inside an allocation uses that allocation's nodes. Can be repeated.")
+  private final List<String> sbatch = new ArrayList<>();
+
+  @Option(
+      names = "--slurm-address",
+      paramLabel = "HOST[:PORT]",
+      description =
+          "The address at which nodes reach this machine, or only :PORT. Default: each of its addresses, and a free port.")
+  private @Nullable String address;
+
+  @Option(
+      names = "--slurm-dir",
+      paramLabel = "DIR",
+      description =
+          "A folder that the nodes share with this machine, for the run's secret and the workers' logs. Default: the Job's state folder.")
+  private @Nullable Path folder;
+
+  @Option(
+      names = "--slurm-idle",
+      paramLabel = "D",
+      description = "Give an allocation back after it has had no item for this long. Default: 30s.")
+  private @Nullable Duration idleTimeout;
+
+  @Option(
+      names = "--slurm-pending",
+      paramLabel = "N",
+      description =
+          "Keep at most N allocations waiting in Slurm's queue. Default: "
+              + SlurmSettings.MAX_PENDING
+              + ".")
+  private @Nullable Integer maxPending;
+
+  private boolean parallelismGiven;
+
+  /** Takes the next argument even if it begins like one of Gleaner's own options, as -p does. */
+  private static final class Verbatim implements IParameterConsumer {
+    @Override
+    @SuppressWarnings("JdkObsolete") // The type is picocli's choice.
+    public void consumeParameters(Stack<String> arguments, ArgSpec option, CommandSpec command) {
+      if (arguments.isEmpty() || arguments.peek().equals("--")) {
+        throw new ParameterException(
+            command.commandLine(),
+            "--slurm needs options for sbatch, as in --slurm '--time=1:00:00'.");
+      }
+      option.<List<String>>getValue().add(arguments.pop());
+    }
+  }
+
+  @Override
+  public String name() {
+    return "slurm";
+  }
+
+  @Override
+  public void refuseIfGiven() {
+    CommonOptions.require(
+        sbatch.isEmpty()
+            && Stream.of(address, folder, idleTimeout, maxPending).allMatch(Objects::isNull),
+        "The --slurm options are for workers on a Slurm cluster: add --on slurm.");
+  }
+
+  @Override
+  public void check(WorkOptions work, ParallelismOptions parallelism, Map<String, String> env) {
+    work.checkWords();
+    SlurmSettings unused = settings();
+    CommonOptions.require(
+        parallelism.isExplicit() || !parallelism.isGiven(),
+        "On Slurm, -j cannot depend on the processors of this machine: give a number.");
+    parallelismGiven = parallelism.isExplicit();
+  }
+
+  private SlurmSettings settings() {
+    return new SlurmSettings(
+        SbatchOptions.of(
+            sbatch.stream().flatMap(line -> SbatchOptions.split(line).stream()).toList()),
+        address == null ? GatewayAddress.ANY : GatewayAddress.parse(address),
+        folder,
+        Objects.requireNonNullElse(idleTimeout, SlurmSettings.IDLE_TIMEOUT),
+        Objects.requireNonNullElse(maxPending, SlurmSettings.MAX_PENDING));
+  }
+
+  @Override
+  public boolean parallelismCountsItems() {
+    return true;
+  }
+
+  @Override
+  public WorkerBackend create(
+      JobDescription job, SlotPlan plan, int backoffLimit, CommonOptions common) {
+    Map<String, String> env = common.context.env();
+    boolean countsWorkers = plan.maxPerWorker() == SlotPlan.COUNTS_WORKERS;
+    OptionalInt parallelism =
+        parallelismGiven
+            ? OptionalInt.of(countsWorkers ? plan.workers() : plan.slots())
+            : OptionalInt.empty();
+    List<String> program = WorkerProgram.ofDistribution(env).command();
+    return new SlurmBackend(
+        new SlurmBackend.Request(job, parallelism, countsWorkers, backoffLimit, program),
+        settings(),
+        env);
+  }
+}

@@ -1,0 +1,92 @@
+package io.gleaner.coordinator.launch.slurm;
+
+import io.gleaner.failure.GleanerException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Decides when to ask Slurm about its jobs, and tells the user why allocations are pending. */
+final class QueueWatch {
+  private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(3);
+  private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(30);
+
+  private final Consumer<String> notices;
+  private final Set<String> toldReasons = new HashSet<>();
+  private Instant askedAt = Instant.MIN;
+  private boolean failing;
+
+  QueueWatch(Consumer<String> notices) {
+    this.notices = notices;
+  }
+
+  /**
+   * Returns true if it is time to ask. The interval is short after something has happened that only
+   * Slurm can explain, and doubles from then on.
+   */
+  boolean isDue(List<Allocation> allocations, Instant now) {
+    return allocations.stream().anyMatch(allocation -> isDue(allocation, now));
+  }
+
+  private boolean isDue(Allocation allocation, Instant now) {
+    return (hasPassed(askedAt, LONGEST_INTERVAL, now)
+            && hasPassed(allocation.submittedAt, LONGEST_INTERVAL, now))
+        || Stream.of(allocation.uncertainSince, allocation.silentSince)
+            .anyMatch(since -> since != null && isDueAfter(since, now));
+  }
+
+  private boolean isDueAfter(Instant event, Instant now) {
+    return askedAt.isBefore(event)
+        ? hasPassed(event, SHORTEST_INTERVAL, now)
+        : hasPassed(askedAt, Duration.between(event, askedAt), now);
+  }
+
+  /** Returns false while the last question is too recent for another, whatever has happened. */
+  boolean mayAsk(Instant now) {
+    return hasPassed(askedAt, failing ? LONGEST_INTERVAL : SHORTEST_INTERVAL, now);
+  }
+
+  private static boolean hasPassed(Instant start, Duration time, Instant now) {
+    return !now.isBefore(start.plus(time));
+  }
+
+  void asked(Instant now) {
+    askedAt = now;
+  }
+
+  void answered() {
+    failing = false;
+  }
+
+  void failed(GleanerException error) {
+    if (!failing) {
+      notices.accept(
+          "%s. The workers go on, and Slurm is asked again.".formatted(error.getMessage()));
+    }
+    failing = true;
+  }
+
+  /**
+   * Takes note of what Slurm says about an allocation that has not ended. Throws a configuration
+   * error if it says for the second time that the allocation can never start.
+   */
+  void update(Allocation allocation, SlurmJob job) {
+    SlurmJob before = allocation.listed;
+    allocation.listed = job;
+    GleanerException.refuseIf(
+        job.canNeverStart() && before != null && before.reason().equals(job.reason()),
+        "%s can never start in partition %s. Slurm's reason is: %s. Change the options for sbatch, or what an item needs."
+            .formatted(allocation.describe(), job.partitions(), job.reason()));
+    if (job.isPending() && !job.reason().equals("None") && toldReasons.add(job.reason())) {
+      notices.accept("%s is pending: %s.".formatted(allocation.describe(), job.reason()));
+    }
+  }
+
+  /** Notes that no allocation is pending, so that the next wait is explained again. */
+  void nonePending() {
+    toldReasons.clear();
+  }
+}

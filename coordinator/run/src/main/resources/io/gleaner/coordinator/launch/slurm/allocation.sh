@@ -1,0 +1,107 @@
+#!/bin/bash
+# Runs one Gleaner worker in a Slurm allocation: allocation.sh FOLDER WORKER [step]
+#
+# The script and its arguments are visible to Slurm's administrators, so everything else is in the private FOLDER:
+#   broker, ledger   the URIs of the servers
+#   addresses        if the ledger is the run's own: a line "HOST PORT" for each address of the coordinator
+#   WORKER.command   the working folder and then the worker's command line, each word ending with a NUL byte
+#   WORKER.status    receives one line for each event: started NODE, unreachable, signalled, exit CODE
+#   WORKER.log       receives the worker's output
+#   WORKER.message   receives the worker's reason for exiting
+# With "step", srun runs the script, and the end of standard input stops the worker.
+folder=$1
+files=$1/$2
+mode=${3:-batch}
+
+report() { echo "$*" >>"$files.status"; }
+
+finish() {
+  report "exit $1"
+  # Stopping before the Job has ended is ordinary, so Slurm should record it as COMPLETED.
+  exit $(($1 == 75 ? 0 : $1))
+}
+
+refuse() {
+  echo "gleaner: $1" >&2
+  finish 2
+}
+
+# The run is over if its files are gone. A requeued job must not start a second worker with the same id.
+[[ -f $files.command && ! -s $files.status ]] || exit 0
+# Output that went through srun could reach the log after the exit is reported.
+[[ $mode == batch ]] || exec >>"$files.log" 2>&1
+
+worker=
+signalled=
+stop() {
+  [[ -n $signalled ]] || report signalled
+  signalled=yes
+  [[ -z $worker ]] || kill -TERM "$worker" 2>/dev/null
+}
+trap stop TERM INT HUP USR1 USR2
+
+node=${SLURMD_NODENAME:-$HOSTNAME}
+report "started $node"
+
+words=()
+while IFS= read -r -d '' word; do words+=("$word"); done <"$files.command"
+cd -- "${words[0]}" 2>/dev/null ||
+  refuse "the folder ${words[0]} does not exist on $node. Start the run in a folder that the nodes share."
+java=${words[1]}
+[[ -x $java ]] || java=$(command -v java) ||
+  refuse "${words[1]} does not exist on $node. Install a release of Gleaner, which includes Java, in a folder that the nodes share."
+words=("$java" "${words[@]:2}")
+for ((i = 1; i < ${#words[@]}; i++)); do
+  [[ ${words[i]} != -cp || -e ${words[i + 1]%%:*} ]] ||
+    refuse "${words[i + 1]} does not exist on $node. Install Gleaner in a folder that the nodes share."
+done
+
+GLEANER_BROKER=$(<"$folder/broker")
+GLEANER_LEDGER=$(<"$folder/ledger")
+if [[ -f $folder/addresses ]]; then
+  # Try all addresses at once, and put the first that answers at the front of the worker's list.
+  # shellcheck disable=SC2016 # the inner shell expands its arguments
+  read -r first < <(
+    while read -r host port; do
+      timeout 15 bash -c ': <>"/dev/tcp/$1/$2" && if [[ $1 == *:* ]]; then echo "[$1]:$2"; else echo "$1:$2"; fi' \
+        probe "$host" "$port" 2>/dev/null &
+    done <"$folder/addresses"
+  )
+  if [[ -z $first && -z $signalled ]]; then
+    report unreachable
+    finish 1
+  fi
+  GLEANER_LEDGER=${GLEANER_LEDGER/@/@$first,}
+  GLEANER_BROKER=$GLEANER_LEDGER
+fi
+export GLEANER_BROKER GLEANER_LEDGER GLEANER_TERMINATION_LOG=$files.message
+
+# Slurm sets this variable from version 23.02 on.
+end=${SLURM_JOB_END_TIME:-}
+if [[ -z $end && $(SLURM_TIME_FORMAT=%s timeout 20 scontrol show job "$SLURM_JOB_ID" 2>/dev/null) =~ \ EndTime=([0-9]+) ]]; then
+  end=${BASH_REMATCH[1]}
+fi
+left=$((${end:-0} - $(date +%s)))
+((left <= 0)) || words+=("--time-limit=${left}s")
+
+[[ -z $signalled ]] || finish 75
+# Without job control, the shell would make the worker and its commands ignore SIGINT and SIGQUIT.
+set -m
+"${words[@]}" </dev/null &
+worker=$!
+set +m
+[[ -z $signalled ]] || stop
+
+watcher=
+if [[ $mode == step ]]; then
+  { read -r; kill -TERM $$; } <&0 &
+  watcher=$!
+  disown "$watcher"
+fi
+
+# A signal interrupts the wait, so wait until the worker is really gone.
+while wait "$worker"; code=$?; kill -0 "$worker" 2>/dev/null; do :; done 2>/dev/null
+((code <= 128)) || { wait "$worker"; code=$?; } 2>/dev/null
+worker=
+[[ -z $watcher ]] || kill -KILL "$watcher" 2>/dev/null
+finish "$code"

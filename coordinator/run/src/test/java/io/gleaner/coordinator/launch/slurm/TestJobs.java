@@ -1,0 +1,31 @@
+package io.gleaner.coordinator.launch.slurm;
+
+import io.gleaner.coordinator.description.JobDescription;
+import io.gleaner.coordinator.description.JobPolicy;
+import io.gleaner.coordinator.input.ItemFormat;
+import io.gleaner.coordinator.launch.gateway.GatewayAddress;
+import io.gleaner.item.Bytes;
+import io.gleaner.options.HandlerSettings;
+import java.time.Duration;
+import java.util.List;
+
+/** The descriptions that the tests of this package share. */
+final class TestJobs {
+  static final SlurmSettings SETTINGS =
+      new SlurmSettings(
+          SbatchOptions.of(List.of()),
+          GatewayAddress.parse("127.0.0.1"),
+          null,
+          SlurmSettings.IDLE_TIMEOUT,
+          SlurmSettings.MAX_PENDING);
+
+  private TestJobs() {}
+
+  static JobDescription stoppingWithin(Duration grace) {
+    HandlerSettings handler =
+        new HandlerSettings(1, false, false, null, grace, Duration.ZERO, 1, null, null, null);
+    JobPolicy policy =
+        new JobPolicy(null, null, null, null, List.of(), 0, null, null, null, null, false, null);
+    return new JobDescription(ItemFormat.LINES, List.of(Bytes.utf8("true")), handler, policy);
+  }
+}

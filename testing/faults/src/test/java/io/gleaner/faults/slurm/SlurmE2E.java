@@ -1,0 +1,300 @@
+package io.gleaner.faults.slurm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.gleaner.faults.proxy.TcpProxy;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The assembled program on a real Slurm, whose default partition has a limit of two minutes. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class SlurmE2E {
+  /** Notes its Slurm job and node in the file "started", and then waits for the file "go". */
+  private static final String WAITING =
+      " -- sh -c 'echo $SLURM_JOB_ID $SLURMD_NODENAME >>started; until [ -e go ]; do sleep 0.2; done; echo $0'";
+
+  private static Path program;
+  private TestCluster cluster;
+
+  @BeforeAll
+  static void install() throws IOException {
+    program = TestCluster.install();
+  }
+
+  @BeforeEach
+  void enterFolder() {
+    cluster = TestCluster.inNewFolder(program);
+  }
+
+  @AfterEach
+  void clear() {
+    cluster.clear();
+  }
+
+  @Test
+  void theExamplesOfTheManualRun() throws IOException {
+    String page = Files.readString(Path.of("../../docs/slurm.md"));
+    List<String> examples =
+        Pattern.compile("(?ms)^```sh\n(.*?)^```$")
+            .matcher(page)
+            .results()
+            .map(it -> it.group(1))
+            .toList();
+    cluster.sh(
+        """
+        seq 3 >files.txt; seq 3 >configs.txt
+        printf '#!/bin/sh\\necho $1 $SLURM_JOB_PARTITION >>processed\\n' >process
+        printf '#!/bin/sh\\necho $SLURMD_NODENAME $CUDA_VISIBLE_DEVICES >>trained\\n' >train
+        chmod +x process train
+        """);
+
+    examples.forEach(cluster::sh);
+    cluster.until(() -> cluster.queue().isEmpty());
+
+    assertThat(cluster.lines("processed")).hasSize(6).containsOnly("1 long", "2 long", "3 long");
+    assertThat(cluster.lines("trained")).hasSize(3).isSubsetOf("node3 0", "node3 1");
+    assertThat(cluster.sh("cat slurm-*.out"))
+        .contains("using the 2 nodes of Slurm job", "3 items done")
+        .doesNotContain("allocation.sh");
+  }
+
+  @Test
+  void anAllocationThatIsCancelledCostsNoAttemptAndOrdinaryEndsAreCompleted() {
+    cluster.begin(4, "-p 4 --max-attempts 1 --backoff-limit 0" + WAITING);
+    String first = awaitStarts(4)[0];
+    String password = cluster.sh("sed 's/.*:\\(.*\\)@.*/\\1/' state/gleaner/jobs/*/redis.uri");
+    assertThat(
+            cluster.sh("scontrol show job %s; scontrol write batch_script %1$s -".formatted(first)))
+        .contains("#!/bin/bash")
+        .doesNotContain(password);
+
+    cluster.sh("scancel " + first);
+    String second = awaitStarts(8)[0];
+    cluster.sh("touch go");
+
+    cluster.awaitExit(0);
+    assertThat(cluster.lines("out")).containsExactlyInAnyOrderElementsOf(numbers(4));
+    assertThat(finalState(second)).isEqualTo("COMPLETED");
+  }
+
+  @Test
+  @Tag("soak")
+  void aTimeLimitThatThePartitionRefusesEndsTheRun() {
+    cluster.begin(2, "--slurm '-p short --time=10' -- echo");
+
+    cluster.awaitExit(2);
+    assertThat(cluster.read("err")).contains("can never start", "PartitionTimeLimit");
+  }
+
+  @Test
+  void workersUseConfiguredServersDirectly() throws IOException {
+    String broker = System.getenv("GLEANER_TEST_BROKER");
+    String ledger = System.getenv("GLEANER_TEST_LEDGER");
+    assumeTrue(
+        broker != null && ledger != null,
+        "GLEANER_TEST_BROKER and GLEANER_TEST_LEDGER are not set");
+    String thisMachine = cluster.sh("echo ${SSH_CLIENT%% *}");
+    InetAddress address = InetAddress.getByName(thisMachine);
+    try (TcpProxy toBroker = TcpProxy.to(URI.create(broker).getPort(), address);
+        TcpProxy toLedger = TcpProxy.to(URI.create(ledger).getPort(), address)) {
+      cluster.sh(
+          "echo '%s' >broker; echo '%s' >ledger"
+              .formatted(
+                  broker.replaceFirst("@[^/?]*", "@" + thisMachine + ":" + toBroker.port()),
+                  ledger.replaceFirst("@[^/?]*", "@" + thisMachine + ":" + toLedger.port())));
+
+      cluster.begin(50, "-p 8 --broker-file broker --ledger-file ledger -- echo");
+
+      cluster.awaitExit(0);
+    }
+    assertThat(cluster.lines("out")).containsExactlyInAnyOrderElementsOf(numbers(50));
+  }
+
+  @Test
+  void aJavaProgramRunsItsJobOnTheNodes() {
+    String printed =
+        cluster.sh(
+            """
+            cat >Main.java <<'END'
+            import io.gleaner.api.*;
+            public class Main {
+              public static void main(String[] args) throws Exception {
+                try (Job job = Gleaner.job("api").items(java.util.List.of("a", "b"))
+                    .command("sh", "-c", "echo $0 in $SLURM_JOB_PARTITION")
+                    .on(SlurmWorkers.of("--partition=long")).start()) {
+                  job.resultsInOrder().forEach(result -> System.out.print(result.output()));
+                  System.out.println(job.await().state());
+                }
+              }
+            }
+            END
+            java -XX:TieredStopAtLevel=1 -cp "$(dirname "$(command -v gleaner)")/../lib/*" Main.java
+            """);
+
+    assertThat(printed).contains("a in long", "b in long", "COMPLETE");
+    assertThat(cluster.queue()).isEmpty();
+  }
+
+  @Test
+  @Tag("soak")
+  void aRunInsideAnAllocationUsesItsGpusAndPausesBeforeItsTimeLimit() {
+    String submit =
+        "rm -f code; sbatch --time=1 -c 4 --gres=gpu:2 -o err --wrap 'gleaner run --on slurm --job inside --max-attempts 1 --item-gpus 1 -a items -- ./item >>out; echo $? >code'";
+    cluster.sh(
+        """
+        seq 4 >items
+        printf '#!/bin/sh\necho $CUDA_VISIBLE_DEVICES >>gpus; [ $1 -le 2 ] || [ -e go ] || sleep 600; echo $1\n' >item
+        chmod +x item
+        """);
+
+    for (String code : List.of("75", "0")) {
+      cluster.sh(submit);
+      cluster.until(() -> cluster.queue().isEmpty());
+      assertThat(cluster.read("code")).as(cluster.read("err")).isEqualTo(code);
+      cluster.sh("touch go");
+    }
+
+    assertThat(cluster.lines("out")).containsExactlyInAnyOrderElementsOf(numbers(4));
+    assertThat(cluster.lines("gpus")).containsOnly("0", "1");
+  }
+
+  @Test
+  @Tag("soak")
+  void aJobOutlastsThePartitionAndACrashedNodeWithTwoSubmittedJobs() {
+    limitSubmittedJobs(2);
+    String node = "";
+    try {
+      cluster.begin(
+          96,
+          "-p 12 --max-attempts 1 --backoff-limit 0 --"
+              + " sh -c 'echo $SLURM_JOB_ID $SLURMD_NODENAME >>started; sleep 15; echo $0'");
+      node = awaitStarts(12)[1];
+      TestCluster.hosts("crash", node);
+
+      cluster.awaitExit(0);
+    } finally {
+      limitSubmittedJobs(-1);
+      if (!node.isEmpty()) {
+        TestCluster.hosts("heal", node);
+      }
+    }
+
+    assertThat(cluster.lines("out")).containsExactlyInAnyOrderElementsOf(numbers(96));
+    assertThat(cluster.read("err"))
+        .contains("limit on submitted jobs", "NODE_FAIL", "time limit was near");
+    String jobs = cluster.sh("cut -d' ' -f1 started | sort -u | paste -sd,");
+    assertThat(cluster.sh("sacct -X -n -P -o state -j " + jobs).lines())
+        .hasSizeGreaterThanOrEqualTo(4)
+        .containsOnly("COMPLETED", "NODE_FAIL")
+        .containsOnlyOnce("NODE_FAIL");
+  }
+
+  @Test
+  @Tag("soak")
+  void anItemThatCanNeverFitFailsWithThatReasonAndAnIdleAllocationIsGivenBack() {
+    cluster.begin(
+        2,
+        "--job long -p 2 -c 1 --slurm-idle 3s --slurm --time=1 -- sh -c '[ $0 = 1 ] || sleep 600'");
+    cluster.until(() -> cluster.read("err").split("has started", -1).length == 3);
+    cluster.until(() -> cluster.queue().size() == 1);
+    assertThat(cluster.read("err")).doesNotContain("time limit");
+
+    cluster.awaitExit(3);
+    assertThat(cluster.sh("gleaner dead-letters long"))
+        .contains("the time limit of the allocation");
+  }
+
+  @Test
+  @Tag("soak")
+  void afterKill9AllocationsEndByThemselvesOrAreStoppedByTheResumedRun() {
+    String arguments = "--job killed -p 4 --slurm '-p long'" + WAITING;
+    cluster.begin(4, arguments);
+    String first = awaitStarts(4)[0];
+    cluster.sh("kill -9 $(cat pid)");
+    assertThat(timed(() -> cluster.until(() -> cluster.queue().isEmpty())))
+        .isLessThan(Duration.ofSeconds(100));
+
+    cluster.begin(4, arguments);
+    String second = awaitStarts(8)[0];
+    cluster.sh("kill -9 $(cat pid)");
+    cluster.until(() -> !cluster.read("code").isEmpty());
+    cluster.begin(4, arguments);
+    cluster.until(() -> !cluster.queue().contains(second));
+    cluster.sh("touch go");
+
+    cluster.awaitExit(0);
+    assertThat(second).isNotEqualTo(first);
+    assertThat(cluster.read("err")).contains("stopping Slurm job " + second);
+    assertThat(cluster.lines("out")).containsExactlyInAnyOrderElementsOf(numbers(4));
+  }
+
+  @Test
+  @Tag("soak")
+  void nodesThatCannotReachTheRunAreReportedWithinAMinute() {
+    TestCluster.hosts(
+        "root",
+        "login",
+        "nft",
+        "add table ip t; add chain ip t c { type filter hook input priority 0; }; add rule ip t c tcp dport 7777 drop");
+    try {
+      cluster.begin(2, "--slurm-address :7777 -- echo");
+
+      assertThat(timed(() -> cluster.awaitExit(2))).isLessThan(Duration.ofMinutes(1));
+    } finally {
+      TestCluster.hosts("root", "login", "nft", "delete table ip t");
+    }
+    assertThat(cluster.read("err")).contains("cannot reach this machine at", "--slurm-address");
+  }
+
+  /**
+   * Waits until this many attempts have started, and returns the Slurm job and node of the last.
+   */
+  private String[] awaitStarts(int count) {
+    cluster.until(
+        () -> cluster.lines("started").size() >= count || !cluster.read("code").isEmpty());
+    assertThat(cluster.lines("started")).as(cluster.read("err")).hasSizeGreaterThanOrEqualTo(count);
+    return cluster.lines("started").get(count - 1).split(" ", -1);
+  }
+
+  private String finalState(String job) {
+    return cluster.sh("squeue --noheader --states=all --format=%T --jobs=" + job);
+  }
+
+  private static void limitSubmittedJobs(int jobs) {
+    TestCluster.hosts(
+        "root",
+        "login",
+        "sacctmgr",
+        "-i",
+        "modify",
+        "user",
+        "tester",
+        "set",
+        "MaxSubmitJobs=" + jobs);
+  }
+
+  private static Duration timed(Runnable work) {
+    long began = System.nanoTime();
+    work.run();
+    return Duration.ofNanos(System.nanoTime() - began);
+  }
+
+  private static List<String> numbers(int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(Integer::toString).toList();
+  }
+}

@@ -1,0 +1,130 @@
+package io.gleaner.faults.slurm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.gleaner.faults.process.Command;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/**
+ * A folder on the cluster that {@code .ci/slurm} starts, in which scripts run as its ordinary user
+ * on the login host. The cluster has three nodes with 4 CPUs each, and node3 has two GPUs.
+ */
+final class TestCluster {
+  private static final String SCRIPTS = System.getenv().getOrDefault("GLEANER_TEST_SLURM", "");
+  private static final Duration PATIENCE = Duration.ofMinutes(8);
+
+  private final Path program;
+  private final Path folder;
+
+  private TestCluster(Path program, Path folder) {
+    this.program = program;
+    this.folder = folder;
+  }
+
+  /** Copies the assembled program to the folder that the cluster shares, and returns the copy. */
+  static Path install() throws IOException {
+    assumeTrue(
+        !SCRIPTS.isEmpty(), "GLEANER_TEST_SLURM is not set: run the tests through .ci/slurm");
+    Path home = Path.of(System.getProperty("gleaner.program")).toRealPath().resolve("../..");
+    return Path.of(
+        here(
+                "copy=$(mktemp -d -p \"$GLEANER_TEST_SHARED\") && cp -RL \"$1/.\" \"$copy\" && chmod -R a+rX \"$copy\" && echo \"$copy\"",
+                home.normalize().toString())
+            .strip());
+  }
+
+  static TestCluster inNewFolder(Path program) {
+    Path folder = Path.of(here("ssh login mktemp -d -p \"$GLEANER_TEST_SHARED\"").strip());
+    return new TestCluster(program, folder);
+  }
+
+  /** Runs a script on this machine, with the cluster's {@code ssh} on the PATH. */
+  private static String here(String script, String... arguments) {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "bash",
+                "-c",
+                "set -e; env=$(\"$0/slurm\" env); eval \"$env\"; " + script,
+                SCRIPTS));
+    command.addAll(List.of(arguments));
+    return Command.output(command);
+  }
+
+  /** Runs the script that crashes and heals hosts, and runs commands on them as root. */
+  static void hosts(String... arguments) {
+    String unused = here("\"$0/hosts\" \"$@\"", arguments);
+  }
+
+  /** Runs a bash script that must succeed, and returns all that it printed. */
+  String sh(String script) {
+    try {
+      Path file = Files.createTempFile(folder, "script", ".sh");
+      Files.writeString(
+          file,
+          "cd '%s'\nexport PATH='%s/bin':$PATH XDG_STATE_HOME=$PWD/state\n%s\n"
+              .formatted(folder, program, script));
+      assertThat(file.toFile().setReadable(true, /* ownerOnly= */ false)).isTrue();
+      return here("ssh login bash -e \"$1\"", file.toString()).strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Starts {@code gleaner run --on slurm}, which writes the files out, err, pid and at last code.
+   */
+  void begin(int items, String arguments) {
+    String unused =
+        sh(
+            """
+            rm -f code; seq %s >items
+            (set +e; gleaner run --on slurm -a items %s >out 2>err & echo $! >pid; wait $!; echo $? >code) </dev/null >/dev/null 2>&1 &
+            """
+                .formatted(items, arguments));
+  }
+
+  /** Waits for the run, which must exit with this code and leave nothing in Slurm's queue. */
+  void awaitExit(int code) {
+    until(() -> !read("code").isEmpty());
+    assertThat(read("code")).as(read("err")).isEqualTo(Integer.toString(code));
+    assertThat(queue()).as(read("err")).isEmpty();
+  }
+
+  List<String> queue() {
+    return sh("squeue --noheader --format=%i").lines().toList();
+  }
+
+  void until(Callable<Boolean> condition) {
+    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500)).until(condition);
+  }
+
+  /** Returns the text of a file in the folder, or an empty text if there is none yet. */
+  String read(String name) {
+    try {
+      Path file = folder.resolve(name);
+      return Files.exists(file) ? Files.readString(file).strip() : "";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  List<String> lines(String name) {
+    return read(name).lines().toList();
+  }
+
+  /** Ends what a failed test may have left running. */
+  void clear() {
+    String unused =
+        sh("if [ -f pid ] && [ ! -f code ]; then kill -9 \"$(cat pid)\" || true; fi; scancel --me");
+  }
+}

@@ -1,0 +1,5 @@
+/** Runs the assembled program on a real Slurm. */
+@NullMarked
+package io.gleaner.faults.slurm;
+
+import org.jspecify.annotations.NullMarked;
