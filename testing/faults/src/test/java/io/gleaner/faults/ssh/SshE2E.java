@@ -86,6 +86,7 @@ class SshE2E {
   }
 
   @Test
+  @Tag("soak")
   void nothingIsOpenToOthersAndNothingSurvivesCtrlCOrAKill() {
     try (TestHosts hosts = TestHosts.start(2, folder)) {
       Workspace here = hosts.here;
@@ -120,6 +121,7 @@ class SshE2E {
   }
 
   @Test
+  @Tag("soak")
   void aPasswordIsAskedForOnTheTerminal() {
     try (TestHosts hosts = TestHosts.start(2, folder)) {
       Workspace here = hosts.here;
