@@ -80,7 +80,7 @@ class ParallelOptionsTest {
         "--resume|add --joblog FILE",
         "--plus|--plus is not supported",
         "--memfree=1G|--memfree is not supported",
-        "-Shost|-S is not supported"
+        "-Jprofile|-J is not supported"
       })
   void whatIsNotSupportedIsRefusedByName(String options, String message) {
     assertThat(dryRun(options)).isEqualTo(2);
