@@ -22,6 +22,20 @@ rules:
 - apiGroups: [""]
   resources: [pods, events]
   verbs: [list]
+# These four are for the Redis that a run starts in the namespace. It needs none if its servers are configured and its image is based
+# on Gleaner's.
+- apiGroups: [apps]
+  resources: [statefulsets]
+  verbs: [get, create, patch, delete]
+- apiGroups: [""]
+  resources: [services]
+  verbs: [create, patch]
+- apiGroups: [""]
+  resources: [persistentvolumeclaims]
+  verbs: [get, create]
+- apiGroups: [""]
+  resources: [pods/portforward]
+  verbs: [get, create]
 # Gleaner itself uses none of the rules below. This one is for `kubectl logs`.
 - apiGroups: [""]
   resources: [pods, pods/log]
@@ -35,7 +49,3 @@ rules:
   resources: [services]
   resourceNames: [gleaner-rabbitmq, gleaner-redis]
   verbs: [get]
-- apiGroups: [""]
-  resources: [pods/portforward]
-  resourceNames: [gleaner-rabbitmq-0, gleaner-redis-0]
-  verbs: [get, create]

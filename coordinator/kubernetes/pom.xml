@@ -58,5 +58,9 @@
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-model-batch</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-model-apps</artifactId>
+    </dependency>
   </dependencies>
 </project>

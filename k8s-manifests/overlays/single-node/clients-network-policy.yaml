@@ -22,3 +22,11 @@ spec:
           app.kubernetes.io/component: ledger
     ports:
     - {protocol: TCP, port: 6379}
+  # The Redis that `gleaner run --on kubernetes` may start.
+  - to:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/part-of: gleaner
+          app.kubernetes.io/component: run-server
+    ports:
+    - {protocol: TCP, port: 6379}

@@ -18,8 +18,12 @@ public final class EmbeddedRun {
    * as gone.
    */
   public static boolean remains(StateFolder folder, Endpoints servers) {
-    return process(folder, OWNER_FILE).filter(ProcessHandle::isAlive).isPresent()
-        && Endpoints.embedded(folder).filter(servers::equals).isPresent();
+    return isAlive(folder) && Endpoints.embedded(folder).filter(servers::equals).isPresent();
+  }
+
+  /** Returns whether the process that has locked the folder is still running. */
+  public static boolean isAlive(StateFolder folder) {
+    return process(folder, OWNER_FILE).filter(ProcessHandle::isAlive).isPresent();
   }
 
   /** Returns the process whose pid is stored in a file of the folder, if that process exists. */

@@ -511,8 +511,10 @@ public final class JobBuilder {
     boolean countsItems = handler == null && concurrency == null;
     if (place != null) {
       OptionalInt count = parallelismGiven ? OptionalInt.of(parallelism) : OptionalInt.empty();
+      Optional<Endpoints> configured = JobException.translating(this::locator).configured();
       return place.backend(
-          new Workers.Request(description, count, !countsItems, jvm, Map.copyOf(env), onNotice));
+          new Workers.Request(
+              description, count, !countsItems, jvm, configured, Map.copyOf(env), onNotice));
     }
     SlotPlan wanted =
         countsItems

@@ -11,7 +11,6 @@ import io.gleaner.coordinator.collect.Collector;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.description.JobParameters;
-import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.launch.WorkerBackend;
@@ -123,8 +122,8 @@ final class StartedJob implements Job, ResultIterator.Source {
       StopSignal stop = new StopSignal();
       resources.add(backend::close);
       backend.prepare(name, stop);
-      resources.add(() -> forgetIf(discard.get(), folder));
-      JobServers servers = locator.forRun(name);
+      resources.add(() -> forgetIf(discard.get(), locator, name));
+      JobServers servers = locator.forRun(name, backend, stop);
       resources.add(servers::close);
       JobRun run =
           servers.openRun(
@@ -189,9 +188,9 @@ final class StartedJob implements Job, ResultIterator.Source {
     }
   }
 
-  private static void forgetIf(boolean discard, StateFolder folder) {
+  private static void forgetIf(boolean discard, JobLocator locator, JobName name) {
     if (discard) {
-      EmbeddedServers.forget(folder);
+      locator.forget(name);
     }
   }
 

@@ -1,8 +1,10 @@
 package io.gleaner.api;
 
+import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.launch.WorkerBackend;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
@@ -18,12 +20,14 @@ public abstract class Workers {
    *
    * @param parallelism the value of {@link JobBuilder#parallelism}, if it was called
    * @param fixedConcurrency whether a worker may run no more than the handler's number of items
+   * @param servers the configured servers, or empty if the Job starts its own
    */
   record Request(
       JobDescription job,
       OptionalInt parallelism,
       boolean fixedConcurrency,
       WorkerJvm jvm,
+      Optional<Endpoints> servers,
       Map<String, String> env,
       Consumer<String> notices) {}
 }

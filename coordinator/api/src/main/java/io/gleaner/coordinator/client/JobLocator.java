@@ -6,7 +6,11 @@ import io.gleaner.config.JobName;
 import io.gleaner.config.ServerWait;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.embedded.ClusterServers;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.embedded.PrivateServers;
+import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.redis.RedisLedgers;
@@ -62,11 +66,47 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
     }
   }
 
-  /** Returns the configured servers, or else starts embedded ones for a run of the Job. */
-  public JobServers forRun(JobName job) {
-    return configured.isPresent()
-        ? shared(job)
-        : retryWhileLocked(RUN_LOCK_ATTEMPTS, () -> start(job));
+  /**
+   * Returns the configured servers, or else starts private ones for a run of the Job. They are in
+   * the cluster if its workers are, and otherwise wherever the Job's data already is.
+   *
+   * @param backend a backend that has been prepared
+   */
+  public JobServers forRun(JobName job, WorkerBackend backend, StopToken stop) {
+    if (configured.isPresent()) {
+      return shared(job);
+    }
+    return retryWhileLocked(
+        RUN_LOCK_ATTEMPTS,
+        () -> ClusterServers.areNeededBy(backend) ? deploy(job, backend, stop) : start(job, stop));
+  }
+
+  /**
+   * Removes a Job's state folder and its server in a cluster, unless a run is using them. If that
+   * server cannot be deleted, the folder is kept and the user is told.
+   */
+  public void forget(JobName job) {
+    try {
+      ClusterServers.forget(folder(job), clusters());
+      EmbeddedServers.forget(folder(job));
+    } catch (GleanerException e) {
+      caller.say(
+          "%s Run gleaner delete %s later to remove what is left.".formatted(e.getMessage(), job));
+    }
+  }
+
+  /**
+   * Deletes a Job whose private server is in a cluster, without starting that server. Returns false
+   * for any other Job. The state folder is left to the caller.
+   *
+   * @param force whether to delete a Job that is still running
+   */
+  public boolean deleteFromCluster(JobName job, boolean force) {
+    boolean inCluster = ClusterServers.areNotedIn(folder(job));
+    if (inCluster) {
+      ClusterServers.delete(folder(job), clusters(), force);
+    }
+    return inCluster;
   }
 
   /** Returns the configured servers, or those of the Job's run on this machine. Starts none. */
@@ -86,8 +126,12 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
     return StateFolder.of(job, caller.env());
   }
 
-  /** Returns whether a run has had embedded servers in this folder. */
+  /** Returns whether a run in this folder has had private servers, here or in a cluster. */
   public static boolean hasEmbeddedData(StateFolder folder) {
+    return hasLocalData(folder) || ClusterServers.areNotedIn(folder);
+  }
+
+  private static boolean hasLocalData(StateFolder folder) {
     return folder.file("redis").toFile().isDirectory();
   }
 
@@ -117,7 +161,11 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
             () ->
                 running(job, ControlPlane.folder(caller.env()))
                     .filter(found -> !hasEmbeddedData(folder) || found.haveApplied()))
-        .or(() -> hasEmbeddedData(folder) ? Optional.of(start(job)) : Optional.empty())
+        .or(
+            () ->
+                hasEmbeddedData(folder)
+                    ? Optional.of(start(job, new StopSignal()))
+                    : Optional.empty())
         .orElseThrow(
             () ->
                 GleanerException.configuration(
@@ -153,9 +201,29 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
             });
   }
 
-  private JobServers start(JobName job) {
-    EmbeddedServers own = EmbeddedServers.start(folder(job), caller.env());
+  private JobServers start(JobName job, StopToken stop) {
+    StateFolder folder = folder(job);
+    return opened(
+        job,
+        ClusterServers.areNotedIn(folder)
+            ? ClusterServers.reopen(folder, clusters(), stop, caller::say)
+            : EmbeddedServers.start(folder, caller.env()));
+  }
+
+  private JobServers deploy(JobName job, WorkerBackend backend, StopToken stop) {
+    GleanerException.refuseIf(
+        hasLocalData(folder(job)),
+        "Job %s keeps its data on this machine, which pods cannot reach. Continue it without Kubernetes, or choose another name."
+            .formatted(job));
+    return opened(job, ClusterServers.deploy(folder(job), backend, clusters(), stop, caller::say));
+  }
+
+  private JobServers opened(JobName job, PrivateServers own) {
     return new JobServers(job, own.endpoints(), own, own::requireUp, caller);
+  }
+
+  private ClusterServers.Connector clusters() {
+    return ClusterServers.connector(caller.env(), caller::say);
   }
 
   /** The servers of a Job belonged to another process, and have ended with it. */

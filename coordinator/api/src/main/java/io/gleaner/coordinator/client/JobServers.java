@@ -7,7 +7,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
-import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.embedded.PrivateServers;
 import io.gleaner.coordinator.launch.OpenJob;
 import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.coordinator.session.JobFiles;
@@ -32,14 +32,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The servers of one Job, with access to its ledger, its queue and its files.
  *
- * @param started the embedded servers that this process started, or null if it started none
+ * @param started the private servers that this process started, or null if it started none
  * @param requireUp throws if the servers have ended permanently
  * @param stored the Job as the latest ledger connection found it
  */
 public record JobServers(
     JobName job,
     Endpoints endpoints,
-    @Nullable EmbeddedServers started,
+    @Nullable PrivateServers started,
     Runnable requireUp,
     Caller caller,
     AtomicReference<@Nullable StoredJob> stored)
@@ -48,18 +48,15 @@ public record JobServers(
   public JobServers(
       JobName job,
       Endpoints endpoints,
-      @Nullable EmbeddedServers started,
+      @Nullable PrivateServers started,
       Runnable requireUp,
       Caller caller) {
     this(job, endpoints, started, requireUp, caller, new AtomicReference<>());
   }
 
-  /**
-   * Returns whether this process started the servers, in which case no worker of an earlier run is
-   * alive.
-   */
+  /** Returns whether this process started the servers, and no worker of an earlier run is alive. */
   public boolean own() {
-    return started != null;
+    return started != null && started.openedAlone();
   }
 
   /**

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * server exits by itself, as it does when the disk is full, it is restarted with the same port and
  * data once there is space.
  */
-public final class EmbeddedServers implements AutoCloseable {
+public final class EmbeddedServers implements PrivateServers {
   // The logger is created before any thread starts, because a log level is lost if it is set while
   // another thread initializes slf4j.
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedServers.class);
@@ -131,7 +131,7 @@ public final class EmbeddedServers implements AutoCloseable {
     }
   }
 
-  /** Returns the addresses of the servers, including their passwords. */
+  @Override
   public Endpoints endpoints() {
     return new Endpoints(configuration.uri(), configuration.uri());
   }
@@ -140,11 +140,18 @@ public final class EmbeddedServers implements AutoCloseable {
    * Throws the reason if the server has exited and cannot be restarted. Does not throw while the
    * restart is waiting for disk space.
    */
+  @Override
   public void requireUp() {
     RuntimeException reason = fatalError;
     if (reason != null) {
       throw reason;
     }
+  }
+
+  /** Returns true, because the server has a new password that no earlier worker knows. */
+  @Override
+  public boolean openedAlone() {
+    return true;
   }
 
   /** Stops the server. Its data stays on disk for the next start. */

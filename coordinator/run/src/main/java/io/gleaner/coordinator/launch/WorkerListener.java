@@ -22,6 +22,14 @@ public interface WorkerListener {
   void exited(String workerId, int exitCode);
 
   /**
+   * Reports, in place of {@link #exited}, that the platform has killed a worker and its commands
+   * because they used too much memory.
+   */
+  default void ranOutOfMemory(String workerId, int exitCode) {
+    exited(workerId, exitCode);
+  }
+
+  /**
    * Reports that the backend can no longer see a worker. The worker may still be running, so its
    * leases must expire by themselves. It is the last report about the worker.
    *

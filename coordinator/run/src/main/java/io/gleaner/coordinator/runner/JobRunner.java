@@ -14,6 +14,7 @@ import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.runner.ExcusedDeaths.Outcomes;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -255,7 +256,12 @@ public final class JobRunner implements WorkerListener {
 
   @Override
   public void exited(String workerId, int exitCode) {
-    events.add(() -> workerEnded(workerId, exitCode));
+    events.add(() -> workerEnded(workerId, exitCode, /* outOfMemory= */ false));
+  }
+
+  @Override
+  public void ranOutOfMemory(String workerId, int exitCode) {
+    events.add(() -> workerEnded(workerId, exitCode, /* outOfMemory= */ true));
   }
 
   @Override
@@ -284,14 +290,16 @@ public final class JobRunner implements WorkerListener {
     notices.accept(line.startsWith("gleaner: ") ? line.substring("gleaner: ".length()) : line);
   }
 
-  private void workerEnded(String id, int exitCode) {
+  private void workerEnded(String id, int exitCode, boolean outOfMemory) {
     WorkerPool workers = Objects.requireNonNull(pool, "events are handled only while watching");
     if (exitCode == 0) {
       workers.settle(id, new WorkerEnd.Exited(exitCode), time.instant());
       return;
     }
     // The worker's commands are dead by now, so its items can go to other workers at once.
-    LedgerReply revoked = session.asLeader(token -> new LedgerRequest.Revoke(token, id));
+    String reason = outOfMemory ? FailedAttempt.OUT_OF_MEMORY + ", which killed its worker" : "";
+    LedgerReply revoked =
+        session.asLeader(token -> new LedgerRequest.Revoke(token, id, reason, /* refund= */ false));
     WorkerDeath death = WorkerDeath.of(id, exitCode, revoked, session.spec().chunk());
     if (stopping || stop.requested()) {
       workers.dismiss(time.instant());
@@ -300,10 +308,13 @@ public final class JobRunner implements WorkerListener {
     }
     JobSummary job = pollJob();
     if (!death.isOrderly() && !(job.ended() && exitCode == ExitCode.JOB_FAILED.code())) {
-      notices.accept(death.sentence());
+      notices.accept(outOfMemory ? death.outOfMemorySentence() : death.sentence());
     }
     if (death.hasSuspects() && !job.ended()) {
-      excused.add(death);
+      // Items that exhaust the memory together explain the death, even if each succeeds later.
+      if (!outOfMemory) {
+        excused.add(death);
+      }
       workers.settle(id, new WorkerEnd.Excused(), time.instant());
       return;
     }

@@ -44,6 +44,11 @@ public record WorkerDeath(String worker, int exitCode, BitSet items) {
             || exitCode == ExitCode.JOB_FAILED.code());
   }
 
+  /** Returns the sentence that reports a death for lack of memory. */
+  public String outOfMemorySentence() {
+    return sentence("ran out of memory");
+  }
+
   /** Returns the sentence that reports the death, with 1-based item numbers. */
   public String sentence() {
     int signal = exitCode - SIGNALS_FROM;
@@ -51,6 +56,10 @@ public record WorkerDeath(String worker, int exitCode, BitSet items) {
         signal > 0 && signal <= LAST_SIGNAL
             ? "was killed by signal " + signal
             : "died with exit code " + exitCode;
+    return sentence(how);
+  }
+
+  private String sentence(String how) {
     String held =
         !hasSuspects()
             ? "no item"

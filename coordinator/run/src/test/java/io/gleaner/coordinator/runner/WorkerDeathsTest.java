@@ -91,6 +91,29 @@ class WorkerDeathsTest {
   }
 
   @Test
+  void runningOutOfMemoryIsRecordedWithTheItemAndNeverCounts() {
+    for (int item = 0; item < 2; item++) {
+      String id = workers.get(item).id;
+      claim(id, item);
+      runner.ranOutOfMemory(id, FakeWorker.KILLED);
+      String sentence =
+          "worker %s ran out of memory while it held item %s.".formatted(id, item + 1);
+      await().until(() -> notices.contains(sentence));
+      ClaimOutcome.Granted next = granted("other", item);
+      assertThat(next.outOfMemory()).isEqualTo(1);
+      commit(Samples.commit(new Grant(item, next.token())));
+    }
+    await().until(() -> workers.size() == 4);
+    // A death that counts shows that the verdicts on the earlier ones are in.
+    FakeWorker innocent = killHolding(9);
+    commit(Samples.commit(claim("other", 9)));
+
+    await().until(() -> notices.contains(WorkerPool.countedSentence(innocent.id)));
+    assertThat(notices).hasSize(4);
+    assertThat(session.summary().ended()).isFalse();
+  }
+
+  @Test
   void aDeathWithoutItemsAndTheWaitAfterItAreReported() {
     workers.get(0).end.complete(1);
 
@@ -123,12 +146,15 @@ class WorkerDeathsTest {
   }
 
   private Grant claim(String worker, long index) {
+    return new Grant(index, granted(worker, index).token());
+  }
+
+  private ClaimOutcome.Granted granted(String worker, long index) {
     LedgerReply reply =
         session
             .calls()
             .send(new LedgerRequest.Exchange(worker, List.of(), List.of(Samples.claim(index))));
-    ClaimOutcome outcome = ((LedgerReply.Exchanged) reply).claims().get(0);
-    return new Grant(index, ((ClaimOutcome.Granted) outcome).token());
+    return (ClaimOutcome.Granted) ((LedgerReply.Exchanged) reply).claims().get(0);
   }
 
   private void commit(Commit commit) {

@@ -81,6 +81,7 @@ class PagesE2E {
 
   private void fromThisMachine(Page page) throws IOException {
     Files.writeString(folder.resolve("thumbs.yaml"), page.block("# thumbs.yaml"));
+    Files.writeString(folder.resolve("pod.yaml"), page.block("# pod.yaml"));
     paste(page.block("create rolebinding"));
     String asAnna =
         """
@@ -100,11 +101,13 @@ class PagesE2E {
     String output =
         paste(
             asAnna
+                + page.block("greet.pl")
+                + page.block("--pod-template")
                 + forwards
                 + page.block("export GLEANER_BROKER_FILE")
-                + page.block("gleaner run")
+                + page.block("--job names")
                 + page.block("gleaner wait thumbs"));
-    assertThat(output).contains("busy with grace");
+    assertThat(output).contains("hello ada", "busy with grace");
     assertGreetsEveryName("names.jsonl");
     assertGreetsEveryName("out.jsonl");
   }

@@ -27,18 +27,24 @@ final class Launch {
       throws IOException {
     // What a script runs in its background ignores Ctrl-C, and so does all that it starts.
     List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
-    command.add(System.getProperty("gleaner.program", "gleaner"));
+    command.add(program().toString());
     command.addAll(words);
     Path out = Files.createTempFile(folder, "run", ".out");
     Path err = Files.createTempFile(folder, "run", ".err");
     ProcessBuilder builder =
         new ProcessBuilder(command)
+            .directory(folder.toFile())
             .redirectInput(items.toFile())
             .redirectOutput(out.toFile())
             .redirectError(err.toFile());
     builder.environment().put("XDG_STATE_HOME", folder.resolve("state").toString());
+    builder.environment().keySet().removeAll(List.of("GLEANER_BROKER", "GLEANER_LEDGER"));
     builder.environment().putAll(namespace.servers());
     return new Launch(namespace, folder, out, err, builder.start());
+  }
+
+  static Path program() {
+    return Path.of(System.getProperty("gleaner.program", "gleaner")).toAbsolutePath().normalize();
   }
 
   /** The same again, with the words that it printed itself. */

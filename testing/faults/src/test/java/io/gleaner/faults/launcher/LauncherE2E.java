@@ -26,6 +26,18 @@ class LauncherE2E {
   /** The worker is process 1 of its pod, which ignores a SIGKILL from inside. */
   private static final String CRASH_WORKER = "sleep 1; kill -SEGV $PPID; sleep 600";
 
+  /** The rights that Gleaner itself used in the Role of the first release. */
+  private static final String ROLE_FOR_WORKERS =
+      """
+      apiVersion: rbac.authorization.k8s.io/v1
+      kind: Role
+      metadata: {name: gleaner-launcher}
+      rules:
+      - {apiGroups: [batch], resources: [jobs], verbs: [get, list, create, patch, delete]}
+      - {apiGroups: [""], resources: [secrets], verbs: [create, patch]}
+      - {apiGroups: [""], resources: [pods, events], verbs: [list]}
+      """;
+
   @TempDir private static Path folder;
   private static final List<Namespace> namespaces = new ArrayList<>();
 
@@ -48,6 +60,15 @@ class LauncherE2E {
     assertThat(run.await()).as("%s", run.said()).isZero();
     assertThat(run.printed()).isEqualTo(numbered(200));
     awaitNothingLeftOf("plain");
+  }
+
+  @Test
+  void aPlainImageWorksWithConfiguredServersAndNothingIsLeftInTheCluster() throws Exception {
+    List<String> words = List.of("-p", "2", "-k", "--", "perl", "-le", "print qq(item @ARGV)");
+    Launch run = launch("perl", 20, AnyImageE2E.IMAGE, words, List.of());
+    assertThat(run.await()).as("%s", run.said()).isZero();
+    assertThat(run.printed()).isEqualTo(numbered(20));
+    awaitNothingLeftOf("perl");
   }
 
   @Test
@@ -119,10 +140,10 @@ class LauncherE2E {
   @Test
   @Tag("soak")
   void podsKnowTheColumnsAndTheirFilesComeHome() throws Exception {
-    Path pairs = Path.of("target", "pairs");
+    Path pairs = folder.resolve("pairs");
     String script = "echo \"$1 $2\" >\"$GLEANER_OUTPUT\"";
     List<String> words = new ArrayList<>(List.of("-p", "2", "-N", "2", "--rate", "10/s"));
-    words.addAll(List.of("--output", pairs + "/{1}.txt", "--", "sh", "-c", script, "sh", "{}"));
+    words.addAll(List.of("--output", "pairs/{1}.txt", "--", "sh", "-c", script, "sh", "{}"));
     Launch run = run("pairs", 10, words.toArray(String[]::new));
     assertThat(run.await()).as("%s", run.said()).isZero();
     for (int first = 1; first < 10; first += 2) {
@@ -213,7 +234,7 @@ class LauncherE2E {
   }
 
   @Test
-  void theRoleOfTheManifestIsEnoughAndWithoutItTheRightsAreNamed() throws Exception {
+  void gleanersImageNeedsOnlyTheRightsForWorkersAndWithoutThemTheyAreNamed() throws Exception {
     namespace().kubectl("create", "serviceaccount", "anna");
     List<String> asAnna = List.of("--kubeconfig", namespace().kubeconfigOf("anna").toString());
     List<String> words = List.of("-p", "1", "--keep-order", "--", "echo", "item");
@@ -221,7 +242,7 @@ class LauncherE2E {
     assertThat(refused.await()).isEqualTo(2);
     assertThat(refused.said())
         .anyMatch(line -> line.contains("create jobs.batch") && line.contains("gleaner-launcher"));
-    namespace().apply(Files.readString(Path.of("../..", "k8s-manifests", "launcher-rbac.yaml")));
+    namespace().apply(ROLE_FOR_WORKERS);
     namespace()
         .kubectl(
             "create",
@@ -273,7 +294,9 @@ class LauncherE2E {
         .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
             () ->
-                assertThat(namespace().kubectl("get", "job,secret,pods", "-o", "name"))
+                assertThat(
+                        namespace()
+                            .kubectl("get", "job,secret,pods,service,statefulset", "-o", "name"))
                     .doesNotContain(job));
   }
 

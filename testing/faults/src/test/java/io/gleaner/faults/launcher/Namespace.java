@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 
-/** A namespace of the cluster that KUBECONFIG names, with a RabbitMQ and a Redis in it. */
+/** A namespace of the cluster that KUBECONFIG names, which may get a RabbitMQ and a Redis. */
 final class Namespace implements AutoCloseable {
   static final String PASSWORD = "s3cret-" + random();
 
@@ -112,8 +112,13 @@ final class Namespace implements AutoCloseable {
     return name;
   }
 
-  void prepare() {
+  /** Creates the namespace without servers. */
+  void create() {
     run("", List.of("kubectl", "create", "namespace", name)).orThrow();
+  }
+
+  void prepare() {
+    create();
     apply(SERVERS.replace("PASSWORD", PASSWORD));
     Awaitility.await()
         .atMost(Duration.ofMinutes(5))

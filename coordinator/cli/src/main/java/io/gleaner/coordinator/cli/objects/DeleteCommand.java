@@ -11,6 +11,7 @@ import io.gleaner.coordinator.control.StoredObject.Deletion;
 import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.control.client.WaitCondition;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.launch.cluster.ClusterServer;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.failure.ExitCode;
@@ -84,7 +85,9 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
         continue;
       }
       try {
-        locator().use(name, this::deleteRun);
+        if (!deletedFromCluster(name)) {
+          locator().use(name, this::deleteRun);
+        }
         EmbeddedServers.forget(folder(name));
       } catch (GleanerException e) {
         // Like rm, the command continues with the other names.
@@ -150,6 +153,24 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
       context.err().println("No resources found");
     }
     return keys;
+  }
+
+  /** Deletes a Job whose private server is in a cluster, and returns false for any other. */
+  private boolean deletedFromCluster(JobName name) {
+    try {
+      if (!locator().deleteFromCluster(name, force)) {
+        return false;
+      }
+      context.say("job " + name + " is deleted.");
+    } catch (GleanerException e) {
+      if (!force) {
+        throw e;
+      }
+      context.say(
+          "%s Job %s is forgotten on this machine; to remove what is left in the cluster, run kubectl delete job/%2$s statefulset/%s"
+              .formatted(e.getMessage(), name, ClusterServer.name(name)));
+    }
+    return true;
   }
 
   private void deleteRun(JobServers servers) {

@@ -20,7 +20,7 @@ import io.gleaner.coordinator.cli.relaunch.RunRecorder;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.LastSeen;
 import io.gleaner.coordinator.description.JobDescription;
-import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.embedded.ClusterServers;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.launch.NoWorkersLeftException;
 import io.gleaner.coordinator.launch.SlotPlan;
@@ -178,7 +178,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       return code.code();
     } finally {
       if (deleteFolderOnExit) {
-        EmbeddedServers.forget(folder);
+        locator().forget(name);
       }
     }
   }
@@ -187,7 +187,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       JobName name, JobDescription description, WorkerBackend backend, Interruption interruption) {
     try (backend) {
       backend.prepare(name, interruption.stop);
-      try (JobServers servers = locator().forRun(name)) {
+      try (JobServers servers = locator().forRun(name, backend, interruption.stop)) {
         return openAndRun(servers, description, backend, interruption);
       }
     }
@@ -266,6 +266,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       deleteFolderOnExit = false;
     }
     LastSeen.write(folder, open.session());
+    ClusterServers.whatIsKept(folder).ifPresent(context::say);
   }
 
   private String exitMessage(StateFolder folder) {

@@ -1148,6 +1148,14 @@ spec:
         matchLabels:
           app.kubernetes.io/component: ledger
           app.kubernetes.io/part-of: gleaner
+  - ports:
+    - port: 6379
+      protocol: TCP
+    to:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: run-server
+          app.kubernetes.io/part-of: gleaner
   ingress:
   - from:
     - namespaceSelector: {}

@@ -11,10 +11,13 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -28,7 +31,6 @@ import io.gleaner.coordinator.job.manifest.GoJson;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.coordinator.launch.cluster.ClusterJob.WorkerPod;
 import io.gleaner.item.Bytes;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +39,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +54,9 @@ final class JobResources {
    * mounted from a Secret, and never appear in an argument, the spec or an environment variable.
    */
   private static final String POD = PackagedFile.text(JobResources.class, "pod.yaml");
+
+  /** The prefix of the keys in the Job's Secret that hold environment variables. */
+  private static final String VARIABLE_KEY = "env.";
 
   private static final Pattern DOLLAR = Pattern.compile("\\$\\$\\(|\\$\\([-.\\w]+\\)|\\$");
 
@@ -85,8 +92,27 @@ final class JobResources {
             .endTemplate()
             .endSpec()
             .build();
+    if (!job.pod().applied()) {
+      liftMetadata(result);
+    }
     result.getMetadata().getAnnotations().put(Labels.DIGEST, digest(result));
     return result;
+  }
+
+  /**
+   * Copies the labels of a run's pod template to the Job. Kueue's labels and annotations move
+   * there, because it admits the Job as a whole.
+   */
+  private static void liftMetadata(Job job) {
+    ObjectMeta pod = job.getSpec().getTemplate().getMetadata();
+    Map<String, String> labels = new TreeMap<>(pod.getLabels());
+    labels.remove(Labels.UID);
+    job.getMetadata().getLabels().putAll(labels);
+    pod.getAnnotations().entrySet().stream()
+        .filter(it -> Labels.isOfKueue(it.getKey()))
+        .forEach(it -> job.getMetadata().getAnnotations().put(it.getKey(), it.getValue()));
+    pod.getLabels().keySet().removeIf(Labels::isOfKueue);
+    pod.getAnnotations().keySet().removeIf(Labels::isOfKueue);
   }
 
   private static PodSpec pod(ClusterJob job, PodSpec base) {
@@ -105,7 +131,8 @@ final class JobResources {
     PodSpecBuilder spec =
         new PodSpecBuilder(base)
             .withRestartPolicy("Never")
-            .withAutomountServiceAccountToken(false)
+            .withAutomountServiceAccountToken(
+                !pod.applied() && Objects.equals(base.getAutomountServiceAccountToken(), true))
             .withEnableServiceLinks(false)
             .withTerminationGracePeriodSeconds(Math.max(pod.grace().toSeconds() + 1, grace))
             .addAllToVolumes(defaults.getVolumes())
@@ -130,7 +157,7 @@ final class JobResources {
             .withImagePullPolicy(requireNonNullElse(base.getImagePullPolicy(), pod.pullPolicy()))
             // Clear the template's command: it is the command for each item, and goes into the
             // args.
-            .withCommand(List.of())
+            .withCommand(pod.entryPoint().stream().map(JobResources::literal).toList())
             .withArgs(arguments(job))
             .addAllToEnv(defaults.getEnv())
             .withTerminationMessagePath("/dev/termination-log")
@@ -139,7 +166,21 @@ final class JobResources {
             .addAllToVolumeMounts(defaults.getVolumeMounts())
             .withSecurityContext(
                 requireNonNullElse(base.getSecurityContext(), defaults.getSecurityContext()));
-    var resources = container.editOrNewResources();
+    for (String name : new TreeSet<>(pod.variables().keySet())) {
+      container
+          .addNewEnv()
+          .withName(name)
+          .withNewValueFrom()
+          .withNewSecretKeyRef(VARIABLE_KEY + name, secretName(job.name()), null)
+          .endValueFrom()
+          .endEnv();
+    }
+    return container.withResources(resources(pod, base)).build();
+  }
+
+  /** Returns a container's resources after {@code --cpu} and {@code --memory} have been applied. */
+  static ResourceRequirements resources(WorkerPod pod, Container base) {
+    ResourceRequirementsBuilder resources = new ResourceRequirementsBuilder(base.getResources());
     if (pod.cpu() != null) {
       resources.addToRequests("cpu", new Quantity(pod.cpu()));
     }
@@ -147,7 +188,7 @@ final class JobResources {
       resources.addToRequests("memory", new Quantity(pod.memory()));
       resources.addToLimits("memory", new Quantity(pod.memory()));
     }
-    return resources.endResources().build();
+    return resources.build();
   }
 
   private static List<String> arguments(ClusterJob job) {
@@ -155,7 +196,7 @@ final class JobResources {
     arguments.replaceAll(JobResources::literal);
     if (!job.pod().command().isEmpty()) {
       arguments.add("--");
-      boolean applied = job.pod().template() != null;
+      boolean applied = job.pod().applied();
       job.pod()
           .command()
           .forEach(word -> arguments.add(applied ? expandable(word) : literal(word)));
@@ -171,7 +212,7 @@ final class JobResources {
    * Escapes a word so that it reaches the program unchanged. The kubelet expands $(NAME) in
    * arguments and turns $$ into $.
    */
-  private static String literal(String word) {
+  static String literal(String word) {
     return word.replace("$", "$$");
   }
 
@@ -210,7 +251,7 @@ final class JobResources {
    * Returns the name of the Job's Secret. The suffix avoids users' own Secrets, because a Secret of
    * this name is overwritten and later deleted with the Job.
    */
-  private static String secretName(JobName job) {
+  static String secretName(JobName job) {
     return job.value() + "-gleaner-uris";
   }
 
@@ -219,6 +260,10 @@ final class JobResources {
    * Job.
    */
   static Secret secret(ClusterJob job, Job owner) {
+    Map<String, String> variables = new TreeMap<>();
+    job.pod()
+        .variables()
+        .forEach((name, value) -> variables.put(VARIABLE_KEY + name, encoded(value)));
     return new SecretBuilder()
         .withNewMetadata()
         .withName(secretName(job.name()))
@@ -231,12 +276,14 @@ final class JobResources {
         .endOwnerReference()
         .endMetadata()
         .withType("Opaque")
-        .addToData("broker", encoded(job.endpoints().broker()))
-        .addToData("ledger", encoded(job.endpoints().ledger()))
+        .addToData("broker", encoded(job.endpoints().broker().toString()))
+        .addToData("ledger", encoded(job.endpoints().ledger().toString()))
+        .addToData(variables)
         .build();
   }
 
-  private static String encoded(URI uri) {
-    return Base64.getEncoder().encodeToString(uri.toString().getBytes(StandardCharsets.UTF_8));
+  /** Returns a text as it is stored in a Secret. */
+  static String encoded(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -1,10 +1,15 @@
 package io.gleaner.coordinator.launch.kubernetes;
 
 import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.gleaner.coordinator.launch.cluster.Cluster.WorkerProblem;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,31 +22,63 @@ import org.jspecify.annotations.Nullable;
  * @param job the Job, or null if it does not exist
  * @param refusals the messages of the Job's FailedCreate events, which say why pods were not
  *     created
+ * @param failedMounts the messages of the FailedMount events of one pod that is slow to start
  */
-record JobSnapshot(@Nullable Job job, List<PodState> pods, List<String> refusals) {
+record JobSnapshot(
+    @Nullable Job job, List<PodState> pods, List<String> refusals, List<String> failedMounts) {
   /** The empty snapshot, used before the first poll. */
   static final JobSnapshot NONE = new JobSnapshot(null, List.of(), List.of());
+
+  /** How long a new pod may take to mount its volumes before its events are read. */
+  private static final Duration MOUNT_TIME = Duration.ofSeconds(10);
+
+  JobSnapshot(@Nullable Job job, List<PodState> pods, List<String> refusals) {
+    this(job, pods, refusals, List.of());
+  }
 
   static JobSnapshot of(KubernetesClient client, @Nullable Job job, Map<String, String> pods) {
     List<PodState> podStates =
         client.resources(Pod.class).withLabels(pods).list().getItems().stream()
             .map(PodState::new)
             .toList();
-    if (job == null
-        || podStates.size() >= Objects.requireNonNullElse(job.getSpec().getParallelism(), 1)) {
-      return new JobSnapshot(job, podStates, List.of());
+    boolean tooFew =
+        job != null
+            && podStates.size() < Objects.requireNonNullElse(job.getSpec().getParallelism(), 1);
+    return new JobSnapshot(
+        job,
+        podStates,
+        job != null && tooFew ? events(client, job, "FailedCreate") : List.of(),
+        podStates.stream()
+            .filter(pod -> pod.isCreatingSince(Instant.now().minus(MOUNT_TIME)))
+            .limit(1)
+            .flatMap(pod -> events(client, pod.pod(), "FailedMount").stream())
+            .toList());
+  }
+
+  /** Returns the messages of an object's events with this reason. */
+  static List<String> events(KubernetesClient client, HasMetadata object, String reason) {
+    return client
+        .resources(Event.class)
+        .withField("involvedObject.uid", object.getMetadata().getUid())
+        .withField("reason", reason)
+        .list()
+        .getItems()
+        .stream()
+        .map(event -> String.valueOf(event.getMessage()))
+        .toList();
+  }
+
+  /** Returns what keeps the Job's pods from running. */
+  List<WorkerProblem> problems() {
+    List<WorkerProblem> problems = new ArrayList<>(PodProblems.of(pods, refusals));
+    failedMounts.forEach(message -> PodProblems.mount(message).ifPresent(problems::add));
+    if (job != null && Labels.isQueued(job) && Objects.equals(job.getSpec().getSuspend(), true)) {
+      String queue = job.getMetadata().getLabels().get(Labels.QUEUE);
+      problems.add(
+          new WorkerProblem(
+              "queue", "waiting for Kueue to admit the pods from the queue %s.".formatted(queue)));
     }
-    List<String> refusals =
-        client
-            .resources(Event.class)
-            .withField("involvedObject.uid", job.getMetadata().getUid())
-            .withField("reason", "FailedCreate")
-            .list()
-            .getItems()
-            .stream()
-            .map(event -> String.valueOf(event.getMessage()))
-            .toList();
-    return new JobSnapshot(job, podStates, refusals);
+    return problems;
   }
 
   Optional<String> failure() {

@@ -83,14 +83,22 @@ final class JobWatcher implements AutoCloseable {
     for (PodState pod : now.pods()) {
       pod.terminated()
           .filter(end -> ended.add(pod.name()))
-          .ifPresent(end -> listener.exited(pod.name(), end.getExitCode()));
+          .ifPresent(end -> reportEnd(pod, end.getExitCode()));
     }
     reportLostPods(now);
-    PodProblems.of(now.pods(), now.refusals()).stream()
+    now.problems().stream()
         .filter(problem -> told.add(problem.key()))
         .forEach(problem -> listener.line("", problem.sentence()));
     snapshot = now;
     seen = true;
+  }
+
+  private void reportEnd(PodState pod, int exitCode) {
+    if (pod.killedForMemory()) {
+      listener.ranOutOfMemory(pod.name(), exitCode);
+    } else {
+      listener.exited(pod.name(), exitCode);
+    }
   }
 
   /**

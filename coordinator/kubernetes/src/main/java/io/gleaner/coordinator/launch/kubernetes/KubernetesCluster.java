@@ -6,17 +6,17 @@ import io.fabric8.kubernetes.api.model.StatusDetails;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.FieldValidateable.Validation;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.launch.WorkerListener;
-import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.cluster.Cluster;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterJobState;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterWorker;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
+import io.gleaner.coordinator.launch.cluster.ClusterRuns;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,21 +36,29 @@ record KubernetesCluster(
     implements Cluster {
   @Override
   public void check(ClusterJob job) {
-    String missing = api.insist(() -> Permissions.missing(client));
+    check(job, Permissions.NEEDED);
+  }
+
+  /** Like {@link #check(ClusterJob)}, for a run that needs these permissions. */
+  void check(ClusterJob job, List<Permissions.Permission> needed) {
+    String missing = api.insist(() -> Permissions.missing(client, needed));
     if (!missing.isEmpty()) {
       throw api.permissionError(missing, "");
     }
     Job existing = api.insist(() -> named(job).get());
     if (existing == null) {
-      api.insist(() -> client.resource(JobResources.of(job)).dryRun().create());
+      // A misspelt field of a run's pod template would otherwise be dropped without a word.
+      Validation validation = job.pod().applied() ? Validation.WARN : Validation.STRICT;
+      var dryRun = client.resource(JobResources.of(job)).dryRun().fieldValidation(validation);
+      api.insist(dryRun::create);
     } else {
       requireManagedByGleaner(existing);
     }
   }
 
   @Override
-  public WorkerPool pool(ClusterJob job, WorkerListener listener) {
-    return new KubernetesWorkerPool(this, job, listener, KubernetesWorkerPool.PATIENCE);
+  public ClusterRuns runs() {
+    return new KubernetesRuns(this);
   }
 
   @Override
@@ -59,9 +67,7 @@ record KubernetesCluster(
     Job existing = api.insist(() -> named(job).get());
     boolean same = existing != null && same(requireManagedByGleaner(existing), wanted);
     if (existing != null && !same) {
-      // Delete the Job that an earlier run left behind.
-      api.insist(() -> named(job).withPropagationPolicy(DeletionPropagation.FOREGROUND).delete());
-      awaitGone(job);
+      deleteEarlier(job);
     }
     Job owner = same && existing != null ? existing : api.insist(() -> create(job, wanted));
     // Create the Secret after the Job, because it needs the Job's uid as its owner. The pods wait
@@ -69,6 +75,16 @@ record KubernetesCluster(
     var secret = client.resource(JobResources.secret(job, owner)).fieldManager(Labels.GLEANER);
     api.insist(() -> secret.forceConflicts().serverSideApply());
     return !same;
+  }
+
+  /** Deletes the Job that an earlier run has left behind, if any, and waits until it is gone. */
+  void deleteEarlier(ClusterJob job) {
+    Job existing = api.insist(() -> named(job).get());
+    if (existing != null) {
+      requireManagedByGleaner(existing);
+      api.insist(() -> named(job).withPropagationPolicy(DeletionPropagation.FOREGROUND).delete());
+      awaitGone(job);
+    }
   }
 
   /**
@@ -85,8 +101,15 @@ record KubernetesCluster(
     Map<String, String> expected = wanted.getMetadata().getAnnotations();
     return existing.getMetadata().getDeletionTimestamp() == null
         && !new JobSnapshot(existing, List.of(), List.of()).finished()
+        && inSameQueue(existing, wanted)
         && Objects.equals(actual.get(Labels.UID), expected.get(Labels.UID))
         && Objects.equals(actual.get(Labels.DIGEST), expected.get(Labels.DIGEST));
+  }
+
+  /** The queue is not part of the digest, and Kueue may have chosen a default one. */
+  private static boolean inSameQueue(Job existing, Job wanted) {
+    String queue = wanted.getMetadata().getLabels().get(Labels.QUEUE);
+    return queue == null || queue.equals(existing.getMetadata().getLabels().get(Labels.QUEUE));
   }
 
   private Job requireManagedByGleaner(Job existing) {
@@ -152,12 +175,13 @@ record KubernetesCluster(
         isSuspended(existing),
         snapshot.finished() && snapshot.failure().isEmpty(),
         snapshot.failure(),
-        PodProblems.of(snapshot.pods(), snapshot.refusals()),
+        snapshot.problems(),
         PodProblems.stalled(snapshot.pods()));
   }
 
   private static boolean isSuspended(Job job) {
-    return Objects.equals(job.getSpec().getSuspend(), true) || savedParallelism(job) != null;
+    return savedParallelism(job) != null
+        || (Objects.equals(job.getSpec().getSuspend(), true) && !Labels.isQueued(job));
   }
 
   private static @Nullable String savedParallelism(Job job) {
@@ -169,7 +193,8 @@ record KubernetesCluster(
    * nothing if the Job is already in that state.
    *
    * <p>API servers before 1.21 silently drop {@code spec.suspend}. On those, this method sets the
-   * parallelism to 0, saves the old value in an annotation, and returns false.
+   * parallelism to 0, saves the old value in an annotation, and returns false. A Job of Kueue is
+   * suspended in the same way, because clearing {@code spec.suspend} would bypass its queue.
    */
   @Override
   public boolean suspend(JobName job, String uid, boolean wanted) {
@@ -182,10 +207,15 @@ record KubernetesCluster(
       patch(existing, parallelism("null", Integer.parseInt(savedParallelism)));
       return true;
     }
+    String stopped = parallelism("\"" + existing.getSpec().getParallelism() + "\"", 0);
+    if (Labels.isQueued(existing)) {
+      patch(existing, stopped);
+      return true;
+    }
     Job answer = patch(existing, "{\"spec\":{\"suspend\":%s}}".formatted(wanted));
     boolean supported = !wanted || Objects.equals(answer.getSpec().getSuspend(), true);
     if (!supported) {
-      patch(existing, parallelism("\"" + existing.getSpec().getParallelism() + "\"", 0));
+      patch(existing, stopped);
     }
     return supported;
   }

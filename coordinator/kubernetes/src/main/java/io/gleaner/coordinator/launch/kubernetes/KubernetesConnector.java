@@ -12,9 +12,13 @@ import io.gleaner.coordinator.launch.cluster.Cluster;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
 import io.gleaner.coordinator.launch.cluster.ClusterConnector;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.process.DaemonThreads;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -39,7 +43,7 @@ public final class KubernetesConnector implements ClusterConnector {
           client(config),
           new ApiRequests(server, config.getNamespace(), retry, kubeconfig.credentials()),
           new ClusterAddress(
-              address.kubeconfig(),
+              address.kubeconfig() == null ? null : address.kubeconfig().toAbsolutePath(),
               config.getCurrentContext() == null ? null : config.getCurrentContext().getName(),
               config.getNamespace()),
           proxy);
@@ -65,21 +69,30 @@ public final class KubernetesConnector implements ClusterConnector {
 
   private static JdkHttpClientFactory httpClients(Config config)
       throws IOException, GeneralSecurityException {
-    String serverName = config.getTlsServerName();
-    if (Utils.isNullOrEmpty(serverName)) {
-      return new JdkHttpClientFactory();
-    }
-    // Clear the setting, or the client would log that it does not support it.
-    config.setTlsServerName(null);
-    SSLContext context =
-        ServerNameContext.of(
-            SSLUtils.sslContext(SSLUtils.keyManagers(config), SSLUtils.trustManagers(config)),
-            serverName);
+    Optional<SSLContext> context = serverNameContext(config);
+    // The client's own executor rejects tasks once it is closed, and the JDK then prints a stack
+    // trace for each connection that is still ending. Idle threads of this one end by themselves.
+    Executor threads = Executors.newCachedThreadPool(DaemonThreads.named("gleaner-http"));
     return new JdkHttpClientFactory() {
       @Override
       protected void additionalConfig(HttpClient.Builder builder) {
-        builder.sslContext(context);
+        builder.executor(threads);
+        context.ifPresent(builder::sslContext);
       }
     };
+  }
+
+  private static Optional<SSLContext> serverNameContext(Config config)
+      throws IOException, GeneralSecurityException {
+    String serverName = config.getTlsServerName();
+    if (Utils.isNullOrEmpty(serverName)) {
+      return Optional.empty();
+    }
+    // Clear the setting, or the client would log that it does not support it.
+    config.setTlsServerName(null);
+    return Optional.of(
+        ServerNameContext.of(
+            SSLUtils.sslContext(SSLUtils.keyManagers(config), SSLUtils.trustManagers(config)),
+            serverName));
   }
 }

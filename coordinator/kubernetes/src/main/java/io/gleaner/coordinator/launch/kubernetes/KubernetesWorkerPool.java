@@ -143,12 +143,7 @@ final class KubernetesWorkerPool implements WorkerPool {
               .formatted(job.name()));
     }
     boolean stalled = !over && !deleted && PodProblems.stalled(watcher.snapshot().pods());
-    if (standstill.exceeded(stalled, time)) {
-      throw GleanerException.configuration(
-          ("No worker could be started for %s minutes, for the reason above. What is done is kept;"
-                  + " fix the problem and repeat the command to continue.")
-              .formatted(ProgressDeadline.STALLED.toMinutes()));
-    }
+    standstill.requireProgress(stalled, time);
   }
 
   @Override

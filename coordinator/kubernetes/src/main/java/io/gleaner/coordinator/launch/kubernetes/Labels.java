@@ -10,6 +10,14 @@ final class Labels {
   static final String MANAGED_BY = "app.kubernetes.io/managed-by";
   static final String GLEANER = "gleaner";
 
+  static final String COMPONENT = "app.kubernetes.io/component";
+
+  /** The annotation with the {@link ImageFacts} of a pod whose image is not Gleaner's own. */
+  static final String IMAGE_FACTS = "gleaner.io/image-facts";
+
+  /** The label that puts a Job into a queue of Kueue. */
+  static final String QUEUE = "kueue.x-k8s.io/queue-name";
+
   /** The label with the name of the Gleaner Job that a pod works on. */
   static final String JOB = "gleaner.io/job";
 
@@ -36,7 +44,7 @@ final class Labels {
 
   /** The labels by which Gleaner and the network policies in k8s-manifests recognize workers. */
   static final Map<String, String> WORKERS =
-      Map.of("app.kubernetes.io/part-of", GLEANER, "app.kubernetes.io/component", "worker");
+      Map.of("app.kubernetes.io/part-of", GLEANER, COMPONENT, "worker");
 
   /**
    * Returns true if the pods of the Kubernetes Job work on the Gleaner Job with this name and uid.
@@ -45,6 +53,16 @@ final class Labels {
     Map<String, String> pods = kubernetesJob.getSpec().getTemplate().getMetadata().getLabels();
     Map<String, String> annotations = kubernetesJob.getMetadata().getAnnotations();
     return job.value().equals(pods.get(JOB)) && annotations.getOrDefault(UID, uid).equals(uid);
+  }
+
+  /** Returns true for the name of a label or annotation that Kueue reads. */
+  static boolean isOfKueue(String name) {
+    return name.startsWith("kueue.x-k8s.io/");
+  }
+
+  /** Returns true if Kueue decides when the Job runs, and so owns its {@code spec.suspend}. */
+  static boolean isQueued(Job job) {
+    return job.getMetadata().getLabels().containsKey(QUEUE);
   }
 
   static Map<String, String> of(JobName job) {

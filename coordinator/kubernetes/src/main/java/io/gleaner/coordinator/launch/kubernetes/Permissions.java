@@ -25,6 +25,24 @@ final class Permissions {
           new Permission("", "pods", "list"),
           new Permission("", "events", "list"));
 
+  /** The further permissions for a Redis in the namespace that this machine can reach. */
+  static final List<Permission> FOR_SERVER =
+      List.of(
+          new Permission("apps", "statefulsets", "get"),
+          new Permission("apps", "statefulsets", "create"),
+          new Permission("apps", "statefulsets", "patch"),
+          new Permission("apps", "statefulsets", "delete"),
+          new Permission("", "services", "create"),
+          new Permission("", "services", "patch"),
+          new Permission("", "pods/portforward", "get"),
+          new Permission("", "pods/portforward", "create"));
+
+  /** The further permissions for that server's volume. */
+  static final List<Permission> FOR_VOLUME =
+      List.of(
+          new Permission("", "persistentvolumeclaims", "get"),
+          new Permission("", "persistentvolumeclaims", "create"));
+
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
 
   private static final String REVIEW =
@@ -32,7 +50,7 @@ final class Permissions {
       apiVersion: authorization.k8s.io/v1
       kind: SelfSubjectAccessReview
       spec:
-        resourceAttributes: {namespace: "%s", group: "%s", resource: "%s", verb: "%s"}
+        resourceAttributes: {namespace: "%s", group: "%s", resource: "%s", subresource: "%s", verb: "%s"}
       """;
 
   record Permission(String group, String resource, String verb) {
@@ -46,9 +64,9 @@ final class Permissions {
    * Returns the permissions that the user lacks, as in {@code create jobs.batch, list pods}.
    * Returns an empty string if none is missing or the cluster forbids the check.
    */
-  static String missing(KubernetesClient client) {
+  static String missing(KubernetesClient client, List<Permission> needed) {
     try {
-      return NEEDED.stream()
+      return needed.stream()
           .filter(permission -> !allowed(client, permission))
           .map(Permission::toString)
           .collect(Collectors.joining(", "));
@@ -62,12 +80,14 @@ final class Permissions {
   }
 
   private static boolean allowed(KubernetesClient client, Permission permission) {
+    String[] resource = permission.resource().split("/", 2);
     Map<?, ?> review =
         Serialization.unmarshal(
             REVIEW.formatted(
                 client.getNamespace(),
                 permission.group(),
-                permission.resource(),
+                resource[0],
+                resource.length > 1 ? resource[1] : "",
                 permission.verb()),
             Map.class);
     String answer = client.raw(REVIEWS, "POST", review);

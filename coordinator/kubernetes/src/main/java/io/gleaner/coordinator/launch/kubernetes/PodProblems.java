@@ -1,7 +1,10 @@
 package io.gleaner.coordinator.launch.kubernetes;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.gleaner.coordinator.launch.cluster.Cluster.WorkerProblem;
 import io.gleaner.failure.ExitCode;
 import java.util.List;
@@ -27,7 +30,6 @@ final class PodProblems {
           "SignatureValidationFailed");
   private static final Set<String> CONTAINER_ERRORS =
       Set.of("CreateContainerConfigError", "CreateContainerError", "RunContainerError");
-  private static final int KILLED = 137;
   private static final String CRASH_REPORT = "A fatal error has been detected by the Java Runtime";
 
   /**
@@ -63,8 +65,62 @@ final class PodProblems {
     return pod.terminated()
         .flatMap(end -> ended(pod, end))
         .or(() -> pod.endedByNode().flatMap(why -> byNode(pod.name(), why)))
+        .or(() -> pod.failedInitContainer().flatMap(init -> initFailed(pod.name(), init)))
         .or(() -> pod.waiting().flatMap(waiting -> waiting(pod, waiting)))
         .or(() -> pod.unschedulable().flatMap(why -> unschedulable(pod.name(), why)));
+  }
+
+  /** Returns what keeps the pod of a run's Redis from running. */
+  static List<WorkerProblem> ofServer(List<PodState> pods, List<String> refusals) {
+    Stream<Optional<WorkerProblem>> notCreated =
+        refusals.stream()
+            .map(why -> problem("refusal", "the server's pod is not created: " + sentence(why)));
+    return Stream.concat(pods.stream().map(PodProblems::ofServer), notCreated)
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<WorkerProblem> ofServer(PodState pod) {
+    String subject = "the server's pod " + pod.name();
+    return pod.crash()
+        .flatMap(end -> problem("crash", subject + " keeps failing: " + crashOfServer(end)))
+        .or(() -> pod.waiting().flatMap(waiting -> waiting(pod, waiting)))
+        .or(
+            () ->
+                pod.unschedulable()
+                    .flatMap(
+                        why ->
+                            problem(
+                                "room",
+                                subject + " has no node or no volume yet: " + sentence(why))));
+  }
+
+  private static String crashOfServer(ContainerStateTerminated end) {
+    return Objects.equals(end.getReason(), "OOMKilled")
+        ? "it ran out of memory. Repeat the command with a larger --server-memory."
+        : sentence(requireNonNullElse(end.getMessage(), "exit code " + end.getExitCode()));
+  }
+
+  /** Describes a FailedMount event, unless a Secret that Gleaner is about to create caused it. */
+  static Optional<WorkerProblem> mount(String message) {
+    return message.contains("-gleaner-uris") || message.contains("gleaner-program-")
+        ? Optional.empty()
+        : problem(
+            "mount",
+            "a volume cannot be mounted: %s The cluster keeps trying."
+                .formatted(sentence(message)));
+  }
+
+  private static Optional<WorkerProblem> initFailed(String pod, ContainerStatus init) {
+    ContainerStateTerminated end = init.getState().getTerminated();
+    return problem(
+        "init " + init.getName(),
+        "the init container %s of pod %s ended with exit code %s: %s"
+            .formatted(
+                init.getName(),
+                pod,
+                end.getExitCode(),
+                sentence(requireNonNullElse(end.getMessage(), "it left no message"))));
   }
 
   private static Optional<WorkerProblem> waiting(PodState pod, ContainerStateWaiting waiting) {
@@ -102,13 +158,13 @@ final class PodProblems {
       return Optional.empty();
     }
     String detail = end.getMessage() == null ? "" : oneLine(end.getMessage());
-    if (Objects.equals(end.getReason(), "OOMKilled")) {
+    if (pod.killedForMemory()) {
       detail = "it ran out of memory (OOMKilled): raise --memory.";
     } else if (detail.contains(CRASH_REPORT)) {
       // The report is long, and its addresses would make each crash look like a new problem.
       detail = "its Java runtime crashed. kubectl logs shows the report while the pod exists.";
     } else if (detail.isEmpty()) {
-      detail = code == KILLED ? "it was killed." : "it left no message.";
+      detail = code == PodState.KILLED ? "it was killed." : "it left no message.";
     }
     // Remove the pod's name from the key, so that identical failures of several pods are reported
     // once.

@@ -59,6 +59,9 @@ final class PodReplacements {
 
     /** Returns the names of the replacement Jobs that exist. */
     List<String> listReplacements();
+
+    /** Returns true if Kueue runs the main Job. It stops all pods when the parallelism changes. */
+    boolean isQueued();
   }
 
   PodReplacements(Jobs jobs, String mainJob, int parallelism, Consumer<String> notices) {
@@ -167,12 +170,18 @@ final class PodReplacements {
     if (isDisrupted(pod)) {
       disrupted.add(pod.name());
     }
+    boolean queued = jobs.isQueued();
     Optional<Job> main =
-        jobs.resize(Math.max(0, mainParallelism() - 1), ofMain && !isDisrupted(pod) ? 1 : 0);
+        jobs.resize(
+            Math.max(0, mainParallelism() - (queued ? 0 : 1)), ofMain && !isDisrupted(pod) ? 1 : 0);
     Optional<String> failure =
         main.flatMap(it -> new JobSnapshot(it, List.of(), List.of()).failure());
     if (main.isEmpty() || failure.isPresent()) {
       return !ofMain || !failure.equals(Optional.of(BACKOFF_LIMIT_EXCEEDED));
+    }
+    if (queued) {
+      reportWait(pod);
+      return true;
     }
     try {
       replacements.add(jobs.createReplacement(main.get()));

@@ -7,12 +7,20 @@ import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Reads the state of a worker from its pod's status. */
 record PodState(Pod pod, PodStatus status) {
+  /** The exit code of a container that was ended by SIGKILL. */
+  static final int KILLED = 137;
+
+  private static final String INITIALIZING = "PodInitializing";
+
   PodState(Pod pod) {
     this(pod, Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new));
   }
@@ -21,8 +29,9 @@ record PodState(Pod pod, PodStatus status) {
     return pod.getMetadata().getName();
   }
 
+  /** Returns the image of the container that {@link #waiting} describes. */
   String image() {
-    return worker().getImage();
+    return stuckInitContainer().map(ContainerStatus::getImage).orElseGet(worker()::getImage);
   }
 
   boolean running() {
@@ -36,6 +45,10 @@ record PodState(Pod pod, PodStatus status) {
         || Objects.equals(status.getPhase(), "Failed");
   }
 
+  boolean succeeded() {
+    return terminated().filter(end -> Objects.equals(end.getExitCode(), 0)).isPresent();
+  }
+
   boolean deleted() {
     return pod.getMetadata().getDeletionTimestamp() != null;
   }
@@ -47,9 +60,57 @@ record PodState(Pod pod, PodStatus status) {
     return state().map(ContainerState::getTerminated);
   }
 
-  /** Returns why the worker's container is waiting to start, if it is. */
+  /**
+   * Returns true if the kernel has killed the worker for lack of memory. The reason OOMKilled alone
+   * does not prove that, because a worker that has outlived a killed command gets it too.
+   */
+  boolean killedForMemory() {
+    return terminated()
+        .filter(end -> Objects.equals(end.getReason(), "OOMKilled"))
+        .filter(end -> Objects.equals(end.getExitCode(), KILLED))
+        .isPresent();
+  }
+
+  /** Returns why the worker's container, or one that runs before it, is waiting to start. */
   Optional<ContainerStateWaiting> waiting() {
-    return state().map(ContainerState::getWaiting);
+    return stuckInitContainer()
+        .map(ContainerStatus::getState)
+        .or(this::state)
+        .map(ContainerState::getWaiting);
+  }
+
+  private Optional<ContainerStatus> stuckInitContainer() {
+    return status.getInitContainerStatuses().stream()
+        .filter(it -> it.getState() != null && it.getState().getWaiting() != null)
+        .filter(it -> !Objects.equals(it.getState().getWaiting().getReason(), INITIALIZING))
+        .findFirst();
+  }
+
+  /** Returns an init container whose failure has ended the pod before its worker started. */
+  Optional<ContainerStatus> failedInitContainer() {
+    return status.getInitContainerStatuses().stream()
+        .filter(it -> ended() && !deleted() && terminated().isEmpty())
+        .filter(it -> it.getState() != null && it.getState().getTerminated() != null)
+        .filter(it -> !Objects.equals(it.getState().getTerminated().getExitCode(), 0))
+        .findFirst();
+  }
+
+  /** Returns how the pod's main container last ended, if it is waiting to be restarted. */
+  Optional<ContainerStateTerminated> crash() {
+    return status.getContainerStatuses().stream()
+        .filter(it -> !running() && it.getLastState() != null)
+        .flatMap(it -> Stream.ofNullable(it.getLastState().getTerminated()))
+        .findFirst();
+  }
+
+  /** Returns true if the node accepted the pod before this time, and is still setting it up. */
+  boolean isCreatingSince(Instant time) {
+    return status.getStartTime() != null
+        && Instant.parse(status.getStartTime()).isBefore(time)
+        && waiting()
+            .map(ContainerStateWaiting::getReason)
+            .filter(Set.of("ContainerCreating", INITIALIZING)::contains)
+            .isPresent();
   }
 
   /** Returns the scheduler's message if it cannot find a node for the pod. */

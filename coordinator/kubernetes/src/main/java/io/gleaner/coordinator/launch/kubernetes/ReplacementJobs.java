@@ -94,6 +94,12 @@ record ReplacementJobs(KubernetesCluster cluster, ClusterJob job) implements Pod
         .toList();
   }
 
+  @Override
+  public boolean isQueued() {
+    Job main = cluster.api().insist(() -> named(job.name().value()).get());
+    return main != null && Labels.isQueued(main);
+  }
+
   private Resource<Job> named(String name) {
     return cluster.client().resources(Job.class).withName(name);
   }

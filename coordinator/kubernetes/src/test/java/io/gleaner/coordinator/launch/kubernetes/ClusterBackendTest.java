@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -29,7 +30,11 @@ class ClusterBackendTest extends WorkerBackendContract {
   @Override
   protected WorkerBackend backend() throws IOException {
     Cluster cluster = server.connect(folder, notice -> {});
-    return new ClusterBackend(stop -> cluster, name -> Jobs.of(List.of("true")));
+    return new ClusterBackend(
+        stop -> cluster,
+        Optional.empty(),
+        (name, servers) -> Jobs.of(List.of("true")),
+        Jobs.settings(null));
   }
 
   @Override

@@ -25,12 +25,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An API server with at most one Job, which it makes, shows, patches and deletes; pods and events
- * are what a test says, and everything is allowed. Old ones do not know suspension.
+ * are what a test says, and everything is allowed. Old ones do not know suspension. A run's probes
+ * and servers are kept in {@link #objects}.
  */
 final class FakeApiServer implements AutoCloseable {
   private static final String JOBS = "/apis/batch/v1/namespaces/batch/jobs";
   private static final String CORE = "/api/v1/namespaces/batch/";
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
+
+  /** The probes and the objects of servers. */
+  final FakeObjects objects = new FakeObjects();
 
   private final HttpServer server;
   private final boolean suspends;
@@ -155,7 +159,11 @@ final class FakeApiServer implements AutoCloseable {
       boolean dry = String.valueOf(exchange.getRequestURI().getQuery()).contains("dryRun");
       requests.add(dry ? request + " (dry)" : request);
       String text = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-      Answer answer = answer(request, text, dry);
+      String query = String.valueOf(exchange.getRequestURI().getQuery());
+      Answer answer =
+          objects
+              .answer(exchange.getRequestMethod(), path, query, text)
+              .orElseGet(() -> answer(request, text, dry));
       byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
       exchange.getResponseHeaders().add("Content-Type", "application/json");
       exchange.sendResponseHeaders(answer.code(), body.length);
@@ -215,14 +223,14 @@ final class FakeApiServer implements AutoCloseable {
     return new Answer(201, Serialization.asJson(wanted));
   }
 
-  private static Answer list(String kind, List<String> items) {
+  static Answer list(String kind, List<String> items) {
     return new Answer(
         200,
         "{\"apiVersion\":\"v1\",\"kind\":\"%s\",\"metadata\":{},\"items\":[%s]}"
             .formatted(kind, String.join(",", items)));
   }
 
-  private static Answer status(int code, String reason, String message) {
+  static Answer status(int code, String reason, String message) {
     return new Answer(
         code,
         ("{\"apiVersion\":\"v1\",\"kind\":\"Status\",\"status\":\"Failure\",\"code\":%d,"
@@ -253,5 +261,5 @@ final class FakeApiServer implements AutoCloseable {
     server.stop(0);
   }
 
-  private record Answer(int code, String body) {}
+  record Answer(int code, String body) {}
 }

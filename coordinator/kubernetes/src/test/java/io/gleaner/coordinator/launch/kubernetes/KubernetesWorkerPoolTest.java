@@ -12,9 +12,6 @@ import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobView;
-import io.gleaner.ledger.Phase;
-import io.gleaner.ledger.Specs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,29 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KubernetesWorkerPoolTest {
   private static final ClusterJob JOB = Jobs.of(List.of("true"));
 
-  private static final JobSummary ACTIVE =
-      new JobSummary(
-          "thumbs",
-          "u1",
-          1,
-          Specs.of("{}"),
-          new JobView(Phase.ACTIVE, "", false, false, 1),
-          false,
-          0,
-          0,
-          10,
-          0,
-          0,
-          0,
-          0,
-          0,
-          0,
-          0,
-          0,
-          "run",
-          0,
-          List.of(),
-          0);
+  private static final JobSummary ACTIVE = Jobs.summary(/* suspended= */ false);
 
   @TempDir private Path folder;
   private final Heard heard = new Heard();
@@ -232,7 +207,7 @@ class KubernetesWorkerPoolTest {
     cluster.submit(JOB);
     requireNonNull(server.job()).getMetadata().getLabels().clear();
     requireNonNull(server.job()).getMetadata().getAnnotations().clear();
-    try (WorkerPool pool = cluster.pool(JOB, heard)) {
+    try (WorkerPool pool = newPool(JOB)) {
       assertThatThrownBy(() -> pool.tick(ACTIVE, true, Instant.EPOCH))
           .hasMessageContaining("that Gleaner has not made");
     }
@@ -258,8 +233,13 @@ class KubernetesWorkerPoolTest {
     assertThat(cluster.submit(JOB)).isTrue();
   }
 
+  private WorkerPool newPool(ClusterJob job) {
+    return new KubernetesWorkerPool(
+        (KubernetesCluster) cluster, job, heard, KubernetesWorkerPool.PATIENCE);
+  }
+
   private WorkerPool begun(ClusterJob job) {
-    WorkerPool pool = cluster.pool(job, heard);
+    WorkerPool pool = newPool(job);
     pool.tick(ACTIVE, true, Instant.EPOCH);
     return pool;
   }

@@ -23,16 +23,15 @@ class PermissionsTest {
 
   @Test
   void theLaunchersRoleAlsoCoversTheDocumentedKubectlCommands() throws IOException {
+    List<String> used =
+        Stream.of(Permissions.NEEDED, Permissions.FOR_SERVER, Permissions.FOR_VOLUME)
+            .flatMap(List::stream)
+            .map(Permissions.Permission::toString)
+            .toList();
     assertThat(granted("launcher-rbac.yaml"))
-        .containsAll(NEEDED)
-        .filteredOn(right -> !NEEDED.contains(right))
-        .containsExactlyInAnyOrder(
-            "get pods",
-            "get pods/log",
-            "get secrets",
-            "get services",
-            "get pods/portforward",
-            "create pods/portforward");
+        .containsAll(used)
+        .filteredOn(right -> !used.contains(right))
+        .containsExactlyInAnyOrder("get pods", "get pods/log", "get secrets", "get services");
   }
 
   private static List<String> granted(String file) throws IOException {

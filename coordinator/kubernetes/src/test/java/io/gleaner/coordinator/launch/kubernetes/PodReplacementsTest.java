@@ -33,6 +33,17 @@ class PodReplacementsTest {
   }
 
   @Test
+  void underKueueAnExcusedPodUsesUpNoLimitAndTheParallelismStays() {
+    jobs.queued = true;
+
+    end("main", KILLED, true);
+
+    assertThat(jobs.replacements).isEmpty();
+    assertThat(jobs.parallelism).isEqualTo(2);
+    assertThat(jobs.backoffLimit).isEqualTo(1);
+  }
+
+  @Test
   void aReplacementThatFailsWithoutItemsCountsAndReturnsItsPlace() {
     end("main", KILLED, true);
     end("r1", 1, false);
@@ -129,6 +140,7 @@ class PodReplacementsTest {
     int backoffLimit;
     boolean failed;
     boolean refusing;
+    boolean queued;
     private int created;
 
     @Override
@@ -162,6 +174,11 @@ class PodReplacementsTest {
     @Override
     public void deleteReplacement(String name) {
       replacements.remove(name);
+    }
+
+    @Override
+    public boolean isQueued() {
+      return queued;
     }
 
     @Override

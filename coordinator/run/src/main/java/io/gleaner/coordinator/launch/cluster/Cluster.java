@@ -2,8 +2,6 @@ package io.gleaner.coordinator.launch.cluster;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.launch.WorkerListener;
-import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
@@ -33,11 +31,8 @@ public interface Cluster extends AutoCloseable {
    */
   void check(ClusterJob job);
 
-  /**
-   * Returns a pool of workers that the cluster runs while this process watches. Problems that keep
-   * them from working are reported to the listener.
-   */
-  WorkerPool pool(ClusterJob job, WorkerListener listener);
+  /** Returns the operations for runs that stay attached. */
+  ClusterRuns runs();
 
   /**
    * Creates a Job's workers and leaves them to the cluster. Returns false if identical workers

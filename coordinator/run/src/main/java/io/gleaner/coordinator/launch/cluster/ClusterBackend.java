@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.launch.cluster;
 
+import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.launch.OpenJob;
@@ -8,37 +9,73 @@ import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs workers as the pods of a Kubernetes Job, whose controller replaces those that fail. */
 public final class ClusterBackend implements WorkerBackend {
   private final Function<StopToken, Cluster> connector;
-  private final Function<JobName, ClusterJob> wanted;
+  private final Optional<Endpoints> configured;
+  private final BiFunction<JobName, Endpoints, ClusterJob> wanted;
+  private final RunSettings settings;
   private @Nullable Cluster cluster;
 
   /**
    * Creates a backend that connects when it is prepared.
    *
-   * @param wanted describes the Kubernetes Job for a name; the uid is filled in later
+   * @param configured the servers as pods see them, or empty for a private server in the namespace
+   * @param wanted describes the Kubernetes Job for a name and servers; the uid is filled in later
    */
   public ClusterBackend(
-      Function<StopToken, Cluster> connector, Function<JobName, ClusterJob> wanted) {
+      Function<StopToken, Cluster> connector,
+      Optional<Endpoints> configured,
+      BiFunction<JobName, Endpoints, ClusterJob> wanted,
+      RunSettings settings) {
     this.connector = connector;
+    this.configured = configured;
     this.wanted = wanted;
+    this.settings = settings;
   }
 
   @Override
   public void prepare(JobName job, StopToken stop) {
-    ClusterJob pending = wanted.apply(job);
+    ClusterJob pending = pending(job);
     cluster = connector.apply(stop);
-    cluster.check(pending);
+    cluster.runs().check(pending, settings);
+  }
+
+  /** Returns the cluster and namespace of a backend that has been prepared. */
+  public Cluster.ClusterAddress address() {
+    return cluster().address();
+  }
+
+  /** Creates or updates the private server of a Job that is not open yet. */
+  public void deploy(ClusterServer server, JobName job, Consumer<String> notices) {
+    server.deploy(pending(job), settings, notices);
   }
 
   @Override
   public WorkerPool start(OpenJob job, WorkerListener listener) {
-    return Objects.requireNonNull(cluster, "the backend was not prepared")
-        .pool(wanted.apply(job.name()).withUid(job.uid()), listener);
+    String login = job.endpoints().ledger().getRawUserInfo() + "@";
+    Endpoints servers = configured.orElseGet(() -> privateServer(job.name(), login));
+    ClusterJob workers = wanted.apply(job.name(), servers).withUid(job.uid());
+    return cluster().runs().pool(workers, settings, listener);
+  }
+
+  private ClusterJob pending(JobName job) {
+    return wanted.apply(job, configured.orElseGet(() -> privateServer(job, "")));
+  }
+
+  private static Endpoints privateServer(JobName job, String login) {
+    String uri = "redis://" + login + ClusterServer.name(job);
+    return Endpoints.of(uri, uri);
+  }
+
+  private Cluster cluster() {
+    return Objects.requireNonNull(cluster, "the backend was not prepared");
   }
 
   /** Allows a minute, because a cluster can be slow to delete pods. */

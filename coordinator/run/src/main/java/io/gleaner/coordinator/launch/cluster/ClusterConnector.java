@@ -1,6 +1,8 @@
 package io.gleaner.coordinator.launch.cluster;
 
 import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.failure.GleanerException;
@@ -10,10 +12,13 @@ import java.net.URLClassLoader;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Connects to Kubernetes clusters. The implementation is loaded on demand through {@link
@@ -28,15 +33,26 @@ public interface ClusterConnector {
   Cluster connect(ClusterAddress address, RetryLoop retry);
 
   /**
-   * Loads the connector from this installation's {@code lib/kubernetes} folder, or throws a
-   * configuration error if it is missing.
+   * Loads the connector from the class path or from this installation's {@code lib/kubernetes}
+   * folder, or throws a configuration error if it is missing.
    */
   // The class loader is never closed, because the client loads more classes later.
   @SuppressWarnings("resource")
   static ClusterConnector find(Map<String, String> env) {
-    Path folder = Path.of(env.getOrDefault(WorkerProgram.HOME_VARIABLE, ""), "lib/kubernetes");
+    // A connector that was loaded earlier has left its class loader as the thread's.
+    Optional<ClusterConnector> loaded = ServiceLoader.load(ClusterConnector.class).findFirst();
+    if (loaded.isPresent()) {
+      return loaded.get();
+    }
+    String home = env.getOrDefault(WorkerProgram.HOME_VARIABLE, "");
+    GleanerException.refuseIf(
+        home.isEmpty(),
+        "Kubernetes support is not on the class path: add the dependency io.gleaner:gleaner-kubernetes.");
     ClassLoader loader =
-        new URLClassLoader("kubernetes", jars(folder), ClusterConnector.class.getClassLoader());
+        new URLClassLoader(
+            "kubernetes",
+            jars(Path.of(home, "lib/kubernetes")),
+            ClusterConnector.class.getClassLoader());
     // The client finds its own components through the thread's context class loader.
     Thread.currentThread().setContextClassLoader(loader);
     return ServiceLoader.load(ClusterConnector.class, loader)
@@ -46,6 +62,18 @@ public interface ClusterConnector {
                 GleanerException.configuration(
                     "This installation of Gleaner has no Kubernetes support: the folder"
                         + " lib/kubernetes is missing. Install Gleaner again."));
+  }
+
+  /** Returns a token with which requests wait out outages of a cluster for a minute in all. */
+  static StopToken forAMinute() {
+    AtomicLong waited = new AtomicLong();
+    return pause -> {
+      if (waited.addAndGet(pause.toMillis()) > Duration.ofMinutes(1).toMillis()) {
+        throw GleanerException.permanent(
+            "The cluster has been away for a minute: try again later.");
+      }
+      return new StopSignal().pause(pause);
+    };
   }
 
   private static URL[] jars(Path folder) {

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.launch.cluster;
 
+import io.gleaner.failure.GleanerException;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -26,5 +27,14 @@ public final class ProgressDeadline {
   public boolean exceeded(boolean stalled, Instant now) {
     since = !stalled ? null : since == null ? now : since;
     return since != null && !now.isBefore(since.plus(limit));
+  }
+
+  /** Like {@link #exceeded}, but ends a run whose workers cannot start with an error. */
+  public void requireProgress(boolean stalled, Instant now) {
+    GleanerException.refuseIf(
+        exceeded(stalled, now),
+        ("No worker could be started for %s minutes, for the reason above. What is done is kept;"
+                + " fix the problem and repeat the command to continue.")
+            .formatted(limit.toMinutes()));
   }
 }

@@ -3,19 +3,16 @@ package io.gleaner.coordinator.cli.backend.kubernetes;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.client.Caller;
 import io.gleaner.coordinator.client.JobServers;
-import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.coordinator.launch.cluster.Cluster;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
+import io.gleaner.coordinator.launch.cluster.ClusterConnector;
 import io.gleaner.coordinator.runner.JobRunner;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,21 +46,10 @@ public final class ClusterOptions {
    */
   public Optional<Supplier<Cluster>> connector(Caller caller) {
     if (place == WorkerPlace.KUBERNETES) {
-      return Optional.of(() -> address.connect(caller, forAMinute()));
+      return Optional.of(() -> address.connect(caller, ClusterConnector.forAMinute()));
     }
     ClusterAddressOptions.refuseIf(address.isGiven());
     return Optional.empty();
-  }
-
-  private static StopToken forAMinute() {
-    AtomicLong waited = new AtomicLong();
-    return pause -> {
-      if (waited.addAndGet(pause.toMillis()) > Duration.ofMinutes(1).toMillis()) {
-        throw GleanerException.permanent(
-            "The cluster has been away for a minute: try again later.");
-      }
-      return new StopSignal().pause(pause);
-    };
   }
 
   /** Returns the cluster that runs a Job's workers, or nothing if none is known. */
@@ -74,7 +60,10 @@ public final class ClusterOptions {
     if (cluster.isEmpty()) {
       try {
         Optional<ClusterAddress> noted = ClusterAddress.notedIn(servers.files(uid));
-        cluster = noted.map(there -> ClusterAddressOptions.connect(there, context, forAMinute()));
+        cluster =
+            noted.map(
+                there ->
+                    ClusterAddressOptions.connect(there, context, ClusterConnector.forAMinute()));
       } catch (GleanerException e) {
         context.say(
             "the cluster that job %s was applied to is not asked: %s"

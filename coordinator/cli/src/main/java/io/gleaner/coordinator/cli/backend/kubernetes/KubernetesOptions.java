@@ -10,14 +10,28 @@ import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.launch.cluster.ClusterBackend;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
+import io.gleaner.coordinator.launch.cluster.PodProgram;
+import io.gleaner.coordinator.launch.cluster.RunSettings;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The options of {@code run --on kubernetes}. */
 public final class KubernetesOptions implements BackendOptions {
   @Mixin private final ClusterAddressOptions address = new ClusterAddressOptions();
   @Mixin private final PodOptions pods = new PodOptions();
+
+  @Option(
+      names = "--pod-template",
+      paramLabel = "FILE",
+      description =
+          "A pod in YAML or JSON on which the workers' pods are based, for volumes, secrets, node selectors, tolerations, a service account and labels.")
+  private @Nullable Path template;
+
+  @Mixin private final ServerOptions server = new ServerOptions();
 
   @Override
   public String name() {
@@ -26,7 +40,8 @@ public final class KubernetesOptions implements BackendOptions {
 
   @Override
   public void refuseIfGiven() {
-    ClusterAddressOptions.refuseIf(address.isGiven() || pods.isGiven());
+    ClusterAddressOptions.refuseIf(
+        address.isGiven() || pods.isGiven() || template != null || server.isGiven());
   }
 
   @Override
@@ -37,7 +52,9 @@ public final class KubernetesOptions implements BackendOptions {
   @Override
   public void check(WorkOptions work, ParallelismOptions parallelism, Map<String, String> env) {
     work.checkWords();
-    pods.image();
+    CommonOptions.require(
+        pods.hasImage() || template != null,
+        "Which image shall the pods run? Give --image, such as python:3.13.");
     CommonOptions.require(parallelism.isExplicit(), "How many pods? Give -p N.");
   }
 
@@ -49,11 +66,20 @@ public final class KubernetesOptions implements BackendOptions {
   @Override
   public WorkerBackend create(
       JobDescription job, SlotPlan plan, int backoffLimit, CommonOptions common) {
-    Endpoints servers = pods.servers(common);
-    ClusterJob.WorkerPod pod = pods.pod(job);
+    Map<String, String> env = common.context.env();
+    Optional<Endpoints> configured = pods.configuredServers(common);
+    ClusterJob.WorkerPod pod = pods.pod(job, env);
+    RunSettings settings =
+        new RunSettings(
+            template == null ? null : RunSettings.PodTemplate.read(template),
+            job.handler(),
+            server.settings(),
+            /* privateServer= */ configured.isEmpty(),
+            PodProgram.ofInstallation(env, /* javaHandler= */ job.command().isEmpty()));
     return new ClusterBackend(
         stop -> address.connect(common.context, stop),
-        name ->
+        configured,
+        (name, servers) ->
             new ClusterJob(
                 name,
                 "",
@@ -62,6 +88,7 @@ public final class KubernetesOptions implements BackendOptions {
                 backoffLimit,
                 job.policy().activeDeadline(),
                 pod,
-                pods.after()));
+                pods.after()),
+        settings);
   }
 }

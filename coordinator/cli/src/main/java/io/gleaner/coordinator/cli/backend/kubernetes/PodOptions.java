@@ -5,6 +5,7 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
+import io.gleaner.coordinator.launch.cluster.ClusterJob.ContainerSettings;
 import io.gleaner.coordinator.launch.cluster.ClusterJob.WorkerPod;
 import io.gleaner.coordinator.launch.cluster.PodEndpoints;
 import io.gleaner.coordinator.manifest.WorkQueueSpec;
@@ -20,13 +21,11 @@ import picocli.CommandLine.Option;
 
 /** Options that describe the pods in which workers run. */
 final class PodOptions {
-  /** Extra time for a stopping pod to return its items after the drain period has ended. */
-  private static final Duration RELEASE_TIME = Duration.ofSeconds(45);
-
   @Option(
       names = "--image",
       paramLabel = "IMAGE",
-      description = "Container image for the workers. It must be based on Gleaner's worker image.")
+      description =
+          "Container image for the workers: any image with glibc and a shell. For apply, it must be based on Gleaner's worker image.")
   private @Nullable String image;
 
   @Option(
@@ -78,7 +77,11 @@ final class PodOptions {
           "Let the cluster delete the Kubernetes Job this long after it ends, such as 1h.")
   private @Nullable Duration ttl;
 
-  String image() {
+  boolean hasImage() {
+    return image != null && !image.isBlank();
+  }
+
+  private String image() {
     if (image == null || image.isBlank()) {
       throw GleanerException.configuration(
           "Which image shall the pods run? Give --image, made on Gleaner's worker image.");
@@ -90,6 +93,14 @@ final class PodOptions {
     boolean own = image != null || clusterBroker != null || clusterLedger != null || ttl != null;
     boolean ofPods = cpu != null || memory != null || pullSecret != null;
     return own || ofPods || keep;
+  }
+
+  /** Returns the configured servers as pods see them, or nothing if none are configured. */
+  Optional<Endpoints> configuredServers(CommonOptions common) {
+    boolean addressGiven = clusterBroker != null || clusterLedger != null;
+    return common.endpoints().isPresent() || addressGiven
+        ? Optional.of(servers(common))
+        : Optional.empty();
   }
 
   /** Returns the servers' addresses as pods see them. Throws if no servers are configured. */
@@ -124,8 +135,10 @@ final class PodOptions {
     return new ClusterJob.After(true, ttl != null ? ttl : ofManifest);
   }
 
-  WorkerPod pod(JobDescription job) {
-    return pod(image(), job.handler(), job.command().stream().map(PodOptions::text).toList(), null);
+  /** Describes the pods of a run. Without {@code --image}, its pod template names the image. */
+  WorkerPod pod(JobDescription job, Map<String, String> env) {
+    List<String> command = job.command().stream().map(PodOptions::text).toList();
+    return pod(hasImage() ? image() : "", job.handler(), command, null, env);
   }
 
   /**
@@ -138,25 +151,25 @@ final class PodOptions {
         image != null || inTemplate.isEmpty() ? image() : inTemplate,
         spec.handler(),
         spec.command(),
-        template.toString());
+        template.toString(),
+        Map.of());
   }
 
   private WorkerPod pod(
-      String of, HandlerSettings handler, List<String> command, @Nullable String template) {
+      String of,
+      HandlerSettings handler,
+      List<String> command,
+      @Nullable String template,
+      Map<String, String> env) {
     CommonOptions.require(
         List.of("Always", "IfNotPresent", "Never").contains(pullPolicy),
         "--image-pull-policy is Always, IfNotPresent or Never, not '%s'.".formatted(pullPolicy));
-    return new WorkerPod(
-        of,
-        pullPolicy,
-        pullSecret,
-        cpu,
-        memory,
-        // Pods share no folder with this process, so they send their output files back.
-        handler.sendingOutput().workerOptions(),
+    return WorkerPod.of(
+        new ContainerSettings(of, pullPolicy, pullSecret, cpu, memory),
+        handler,
         command,
-        handler.drain().plus(RELEASE_TIME),
-        template);
+        template,
+        env);
   }
 
   /**

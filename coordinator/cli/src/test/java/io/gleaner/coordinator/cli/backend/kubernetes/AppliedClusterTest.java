@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.launch.WorkerListener;
-import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.cluster.Cluster;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterJobState;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterWorker;
 import io.gleaner.coordinator.launch.cluster.Cluster.WorkerProblem;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
+import io.gleaner.coordinator.launch.cluster.ClusterRuns;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
@@ -109,7 +108,7 @@ class AppliedClusterTest {
     }
 
     @Override
-    public WorkerPool pool(ClusterJob job, WorkerListener listener) {
+    public ClusterRuns runs() {
       throw new UnsupportedOperationException();
     }
 

@@ -1,0 +1,36 @@
+package io.gleaner.coordinator.launch.kubernetes;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.launch.cluster.ClusterJob;
+import io.gleaner.coordinator.launch.cluster.ClusterRuns;
+import io.gleaner.coordinator.launch.cluster.ClusterServer;
+import io.gleaner.coordinator.launch.cluster.RunSettings;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks and starts the runs that stay attached to a cluster. */
+record KubernetesRuns(KubernetesCluster cluster) implements ClusterRuns {
+  @Override
+  public void check(ClusterJob job, RunSettings settings) {
+    RunPods pods = new RunPods(job, settings);
+    ClusterJob workers = pods.forImage(ImageFacts.OWN_WORKER);
+    List<Permissions.Permission> needed = new ArrayList<>(Permissions.NEEDED);
+    if (settings.privateServer()) {
+      needed.addAll(Permissions.FOR_SERVER);
+      needed.addAll(Permissions.FOR_VOLUME);
+    }
+    cluster.check(workers, needed);
+  }
+
+  @Override
+  public WorkerPool pool(ClusterJob job, RunSettings settings, WorkerListener listener) {
+    return new AnyImagePool(cluster, new RunPods(job, settings), listener);
+  }
+
+  @Override
+  public ClusterServer server(JobName job, ClusterServer.Login login) {
+    return RedisServer.ofJob(cluster, job, login);
+  }
+}

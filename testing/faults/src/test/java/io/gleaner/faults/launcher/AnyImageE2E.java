@@ -1,0 +1,242 @@
+package io.gleaner.faults.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs in a plain image, in an empty namespace that enforces the "restricted" Pod Security level,
+ * by a user who has only the shipped Role. The cluster must be able to run perl and redis:8.
+ */
+@Tag("kubernetes")
+@Timeout(1_800)
+class AnyImageE2E {
+  static final String IMAGE = "perl";
+
+  @TempDir private Path folder;
+  private final List<Launch> launched = new ArrayList<>();
+  private Namespace namespace;
+  private Path kubeconfig;
+
+  @BeforeAll
+  static void requireCluster() {
+    Namespace.required();
+  }
+
+  @BeforeEach
+  void createNamespace() throws IOException {
+    namespace = new Namespace(folder);
+    namespace.create();
+    namespace.kubectl(
+        "label", "namespace", namespace.name(), "pod-security.kubernetes.io/enforce=restricted");
+    namespace.apply(Files.readString(Path.of("../..", "k8s-manifests", "launcher-rbac.yaml")));
+    namespace.kubectl("create", "serviceaccount", "anna");
+    String account = "--serviceaccount=" + namespace.name() + ":anna";
+    namespace.kubectl("create", "rolebinding", "anna", "--role=gleaner-launcher", account);
+    kubeconfig = namespace.kubeconfigOf("anna");
+  }
+
+  @AfterEach
+  void deleteNamespace() {
+    launched.forEach(Launch::kill);
+    namespace.close();
+  }
+
+  @Test
+  void aScriptRunsWhileAWorkerAndTheServerAreDeletedAndNothingIsLeft() throws Exception {
+    Files.writeString(
+        folder.resolve("process.pl"),
+        """
+        open(my $home, '>', "$ENV{HOME}/scratch") or die "home: $!";
+        open(my $here, '>', 'scratch') or die "working folder: $!";
+        select(undef, undef, undef, 0.3);
+        print "item $ARGV[0]\\n";
+        """);
+    Launch run = run(150, "-p 2 --send process.pl -- perl process.pl {}");
+
+    awaitMoreResults(run);
+    String worker = pods("worker").get(0);
+    namespace.kubectl("delete", worker);
+    awaitMoreResults(run);
+    namespace.kubectl("delete", pods("run-server").get(0));
+    assertThat(run.printed()).hasSizeLessThan(150);
+    await()
+        .atMost(Duration.ofMinutes(4))
+        .until(() -> pods("worker", "--field-selector=status.phase=Running").size() == 2);
+
+    assertThat(run.await()).as("%s", run.said()).isZero();
+    assertThat(run.printed()).containsExactlyInAnyOrderElementsOf(numbered(150));
+    awaitNothingLeft();
+  }
+
+  @Test
+  @Tag("soak")
+  void aNamedJobIsKeptAcrossCtrlCAndOtherCommandsFindIt() throws Exception {
+    Files.writeString(folder.resolve("hold.sh"), "[ $1 -le 5 ] || sleep ${HOLD:-0}\n");
+    Files.writeString(
+        folder.resolve("hold.yaml"), "spec: {containers: [{env: [{name: HOLD, value: 1h}]}]}");
+    String words = "--job kept -p 1 --results out.jsonl --send hold.sh -- sh hold.sh";
+    Launch run = run(60, "--pod-template hold.yaml " + words);
+    Path results = folder.resolve("out.jsonl");
+    await()
+        .atMost(Duration.ofMinutes(4))
+        .until(() -> Files.exists(results) && Files.size(results) > 0);
+    assertThat(gleaner("status kept")).anyMatch(line -> line.contains("Active"));
+    gleaner("scale kept -p 2");
+    await().atMost(Duration.ofMinutes(1)).until(() -> pods("worker").size() == 2);
+    run.interrupt();
+    assertThat(run.await()).as("%s", run.said()).isEqualTo(130);
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> namespace.kubectl("get", "pods", "-o", "name").isBlank());
+
+    assertThat(gleaner("results kept")).hasSizeBetween(1, 5);
+    Launch rest = run(60, words);
+    assertThat(rest.await()).as("%s", rest.said()).isZero();
+    assertThat(Files.readAllLines(results)).hasSize(60);
+    assertThat(rest.said()).anyMatch(line -> line.endsWith("until you run gleaner delete kept."));
+
+    gleaner("delete kept");
+    awaitNothingLeft();
+  }
+
+  @Test
+  @Tag("soak")
+  void anItemThatGetsItsPodKilledForMemoryUsesUpNoBackoffLimit() throws Exception {
+    // With cgroup v1 the kernel kills only the largest process. Files in memory belong to no
+    // process, so that is the worker.
+    Files.writeString(
+        folder.resolve("pod.yaml"),
+        """
+        spec:
+          volumes: [{name: memory, emptyDir: {medium: Memory}}]
+          containers: [{volumeMounts: [{name: memory, mountPath: /memory}]}]
+        """);
+    Files.writeString(
+        folder.resolve("hog.sh"), "[ $1 != 2 ] || cat /dev/zero >/memory/hog; echo item $1\n");
+    String limits = "--memory 256Mi --backoff-limit 0 --max-attempts 2 --tolerate-failed-items 1";
+
+    Launch run = run(3, "-p 1 --pod-template pod.yaml --send hog.sh " + limits + " -- sh hog.sh");
+
+    assertThat(run.await()).as("%s", run.said()).isZero();
+    assertThat(run.printed()).containsExactlyInAnyOrder("item 1", "item 3");
+    assertThat(run.said())
+        .anyMatch(line -> line.endsWith("ran out of memory while it held item 2."))
+        .anyMatch(line -> line.contains("out of memory, which killed its worker"));
+  }
+
+  @Test
+  @Tag("soak")
+  void aJavaProgramRunsItsOwnHandlerInThePlainImage() throws Exception {
+    Path source =
+        Files.writeString(
+            folder.resolve("Greet.java"),
+            """
+            import io.gleaner.api.*;
+            import io.gleaner.item.Bytes;
+            import io.gleaner.worker.handler.*;
+            import java.nio.file.Path;
+            import java.util.List;
+
+            public class Greet implements WorkHandler {
+              public Bytes handle(WorkContext context, Bytes item) {
+                return Bytes.utf8("item " + item.text());
+              }
+
+              public static void main(String[] args) {
+                Workers pods = KubernetesWorkers.image(args[0]).kubeconfig(Path.of(args[1])).namespace(args[2]);
+                try (Job job = Gleaner.job().items(List.of(1, 2, 3)).handler(Greet.class).parallelism(1).on(pods).start()) {
+                  job.resultsInOrder().forEach(result -> System.out.println(result.output()));
+                }
+              }
+            }
+            """);
+    Path lib = Launch.program().resolve("../../lib").normalize();
+    String classPath = "%1$s/*:%1$s/kubernetes/*:%2$s".formatted(lib, folder.resolve("classes"));
+
+    jdk("javac", "-cp", classPath, "-d", "classes", source.toString());
+    List<String> printed =
+        jdk("java", "-cp", classPath, "Greet", IMAGE, kubeconfig.toString(), namespace.name());
+
+    assertThat(printed).containsSubsequence(numbered(3));
+    awaitNothingLeft();
+  }
+
+  private List<String> jdk(String tool, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", tool).toString());
+    command.addAll(List.of(arguments));
+    ProcessBuilder builder =
+        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
+    builder.environment().keySet().removeIf(name -> name.startsWith("GLEANER_"));
+    builder.environment().put("XDG_STATE_HOME", folder.resolve("state").toString());
+    Process process = builder.start();
+    List<String> lines = process.inputReader(StandardCharsets.UTF_8).lines().toList();
+    assertThat(process.waitFor()).as("%s", lines).isZero();
+    return lines;
+  }
+
+  private Launch run(int items, String words) throws IOException {
+    Files.write(
+        folder.resolve("ids.txt"),
+        IntStream.rangeClosed(1, items).mapToObj(String::valueOf).toList());
+    return launch(
+        "run --on kubernetes --image %s --kubeconfig %s -n %s -a ids.txt %s"
+            .formatted(IMAGE, kubeconfig, namespace.name(), words));
+  }
+
+  /** Runs a command that must succeed, and returns what it printed. */
+  private List<String> gleaner(String words) throws Exception {
+    Launch command = launch(words);
+    assertThat(command.await()).as("%s", command.said()).isZero();
+    return command.printed();
+  }
+
+  private Launch launch(String words) throws IOException {
+    Launch launch = Launch.of(namespace, folder, Path.of("/dev/null"), List.of(words.split(" ")));
+    launched.add(launch);
+    return launch;
+  }
+
+  private List<String> pods(String component, String... options) {
+    List<String> words = new ArrayList<>(List.of("get", "pods", "-o", "name"));
+    words.add("--selector=app.kubernetes.io/component=" + component);
+    words.addAll(List.of(options));
+    return namespace.kubectl(words.toArray(String[]::new)).lines().toList();
+  }
+
+  private static void awaitMoreResults(Launch run) throws IOException {
+    int before = run.printed().size();
+    await()
+        .atMost(Duration.ofMinutes(4))
+        .untilAsserted(
+            () -> assertThat(run.printed()).as("%s", run.said()).hasSizeGreaterThan(before + 5));
+  }
+
+  private void awaitNothingLeft() {
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(
+            () -> assertThat(namespace.kubectl("get", "all,secrets,pvc", "-o", "name")).isBlank());
+  }
+
+  private static List<String> numbered(int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(n -> "item " + n).toList();
+  }
+}
