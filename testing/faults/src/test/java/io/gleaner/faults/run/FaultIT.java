@@ -96,8 +96,10 @@ class FaultIT {
                         Shape.of(0, SEED, 2 * ITEMS, LEASE_MILLIS),
                         FaultSchedule.of(SEED, 0, kinds.size()),
                         folder.resolve("run")));
-    assertThat(outcome.faults())
-        .containsKeys("running item cancelled", "run scaled down", "run scaled up");
+    // A running item may end before the command reaches the ledger, so either kind will do.
+    assertThat(outcome.faults().keySet())
+        .anyMatch(name -> name.endsWith("item cancelled"))
+        .contains("run scaled down", "run scaled up");
   }
 
   private void holds(int run, int items) {
