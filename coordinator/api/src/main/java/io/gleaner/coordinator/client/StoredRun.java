@@ -27,7 +27,7 @@ import java.util.TreeMap;
  *     no password
  * @param input the file that standard input came from, {@link #PIPE} if the items were piped in, or
  *     empty if the arguments name the items
- * @param output the file that standard output went to, or empty
+ * @param output the file to which standard output took the results, or empty
  * @param obstacle a clause that says why the run cannot be repeated, or empty if it can
  */
 public record StoredRun(

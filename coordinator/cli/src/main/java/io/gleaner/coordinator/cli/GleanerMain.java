@@ -44,6 +44,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -207,10 +208,18 @@ public final class GleanerMain {
         hint = " Options go after a command: gleaner run " + first + " ...";
       } else if (!inCommand && !first.startsWith("-")) {
         hint = Spelling.nearest(first, COMMANDS);
+      } else if (first.matches("[0-9]+")
+          && e.getCommandLine().getCommandSpec().findOption("--item") != null) {
+        hint = " For one item, write --item " + first + ".";
       }
       return "%s '%s'.%s".formatted(what, first, hint);
     }
-    String message = String.valueOf(e.getMessage());
+    String number =
+        e.getArgSpec() instanceof OptionSpec option && option.longestName().equals("--item")
+            ? "the number of an item, which gleaner top and dead-letters show"
+            : "a whole number";
+    String message =
+        String.valueOf(e.getMessage()).replaceFirst("(?<= is not )(an int|a long)$", number);
     return message.endsWith(".") ? message : message + ".";
   }
 }

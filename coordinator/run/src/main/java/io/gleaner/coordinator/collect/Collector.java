@@ -85,6 +85,9 @@ public final class Collector {
     } else {
       results.readLogsFrom(session.logFeed());
       results.refresh();
+      if (results.beginFollowing()) {
+        notePutBack(session, results);
+      }
     }
     results.print(false);
   }
@@ -144,6 +147,10 @@ public final class Collector {
     while (collectOnce()) {
       // Repeat until no result is waiting.
     }
+    notePutBack(session, results);
+  }
+
+  private static void notePutBack(JobSession session, Results results) {
     if (results.hasFailures() && !session.summary().ended()) {
       BitSet ended = session.read(LedgerReading::settled);
       session

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Results implements AutoCloseable {
   private final ResultLog log;
+  private final AtomicBoolean following = new AtomicBoolean();
   private final AttemptFolder attempts;
 
   /** The index, and the number, in the log that correspond to 0 in the current ledger. */
@@ -196,6 +198,11 @@ public final class Results implements AutoCloseable {
     log.refresh();
     current = true;
     copies.forEach(Copy::update);
+  }
+
+  /** Returns true the first time that it is called by a process that follows another's log. */
+  public boolean beginFollowing() {
+    return !following.getAndSet(true);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.picture;
 
 import io.gleaner.coordinator.picture.Durations.Spread;
 import io.gleaner.coordinator.picture.Timeline.Lane;
+import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.ItemResult;
 import java.util.List;
 import java.util.TreeMap;
@@ -20,8 +21,9 @@ public final class JobHistory implements Consumer<ItemResult> {
 
   @Override
   public synchronized void accept(ItemResult outcome) {
-    if (outcome.durationMillis() > 0 || outcome.done()) {
-      // A failure without a duration was lost with its worker, so it says nothing about run times.
+    // An item that was lost with its worker, or was cancelled, says nothing about run times.
+    if (outcome.done()
+        || (outcome.durationMillis() > 0 && !outcome.error().equals(DeadLetter.CANCELLED))) {
       durations.add(outcome.durationMillis());
     }
     ends.add(outcome.startedAt() + outcome.durationMillis(), outcome.done());

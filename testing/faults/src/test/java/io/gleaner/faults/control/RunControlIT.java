@@ -72,7 +72,15 @@ class RunControlIT extends ShellLines {
     assertThat(lines("shown")).containsExactly("done 1", "done 2", "done 4");
 
     write("fixed", "");
-    assertThat(exit(shell("(cd / && " + gleaner("retry " + job) + " --run) >all"))).isZero();
+    Files.delete(folder.resolve("go"));
+    assertThat(exit(shell("cd / && " + gleaner("retry " + job) + " --run --detach"))).isZero();
+    Process attached = shell(gleaner("attach " + job) + " >all 2>messages");
+    eventually(() -> lines("all").size() == 3);
+    write("go", "");
+    assertThat(exit(attached)).isZero();
+    assertThat(lines("messages"))
+        .as("the failure that was put back")
+        .noneMatch(line -> line.contains("has failed"));
     assertThat(lines("all")).containsExactlyInAnyOrder("done 1", "done 2", "done 3", "done 4");
     assertThat(exit(shell(gleaner("delete " + job) + " --force"))).isZero();
   }

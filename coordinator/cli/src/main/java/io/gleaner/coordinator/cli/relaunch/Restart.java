@@ -139,6 +139,10 @@ final class Restart {
     if (detach) {
       arguments.add(0, Bytes.utf8("--detach"));
     }
+    if (!ended) {
+      common.context.say(
+          "commands get the environment variables of this shell, not those of the first run.");
+    }
     if (Terminal.isStandardOutput() && new File(stored.output()).isFile()) {
       common.context.say("results go to %s, as before.".formatted(stored.output()));
       builder.redirectOutput(Redirect.appendTo(new File(stored.output())));

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli.relaunch;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ItemOptions;
 import io.gleaner.coordinator.client.StoredRun;
 import io.gleaner.coordinator.session.JobFiles;
@@ -43,9 +44,10 @@ public final class RunRecorder {
   public RunRecorder(
       CommonOptions common,
       CommandSpec run,
-      ItemOptions items,
+      FillOptions fill,
       RelaunchOptions options,
       JobFiles files) {
+    ItemOptions items = fill.items;
     this.folder = files.folder();
     this.handover = options.handover(folder.job(), common.context.env());
     RunArguments arguments = RunArguments.of(run);
@@ -64,7 +66,10 @@ public final class RunRecorder {
             obstacle.isEmpty() ? arguments.words() : List.of(),
             serverVariables(common, run),
             items.pipe().map(pipe -> input(pipe, handover.isPresent(), files.folder())).orElse(""),
-            Terminal.standardOutputFile().map(file -> file.toAbsolutePath().toString()).orElse(""),
+            Terminal.standardOutputFile()
+                .filter(file -> fill.results.toStandardOutput())
+                .map(file -> file.toAbsolutePath().toString())
+                .orElse(""),
             obstacle);
     if (StoredRun.read(folder, files.uid()).isEmpty()) {
       stored.write(folder);

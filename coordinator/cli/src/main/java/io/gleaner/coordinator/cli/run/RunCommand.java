@@ -224,7 +224,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
               .unfinishedTwin(folder, arguments())
               .ifPresent(twin -> context.say(UNFINISHED_RUN_NOTICE.formatted(twin)));
         }
-        RunRecorder recorder = new RunRecorder(this, self, options.items, relaunch, run.files);
+        RunRecorder recorder = new RunRecorder(this, self, options, relaunch, run.files);
         run.observer = recorder::progress;
         ExitCode code =
             run.tellEnd(
