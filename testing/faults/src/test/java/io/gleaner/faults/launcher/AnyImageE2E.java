@@ -87,7 +87,8 @@ class AnyImageE2E {
   @Test
   @Tag("soak")
   void aNamedJobIsKeptAcrossCtrlCAndOtherCommandsFindIt() throws Exception {
-    Files.writeString(folder.resolve("hold.sh"), "[ $1 -le 5 ] || sleep ${HOLD:-0}\n");
+    Files.writeString(
+        folder.resolve("hold.sh"), "[ $1 -le 5 ] || sleep ${HOLD:-0}; echo item $1\n");
     Files.writeString(
         folder.resolve("hold.yaml"), "spec: {containers: [{env: [{name: HOLD, value: 1h}]}]}");
     String words = "--job kept -p 1 --results out.jsonl --send hold.sh -- sh hold.sh";
