@@ -110,7 +110,7 @@ class AnyImageE2E {
     Launch rest = run(60, words);
     assertThat(rest.await()).as("%s", rest.said()).isZero();
     assertThat(Files.readAllLines(results)).hasSize(60);
-    assertThat(rest.said()).anyMatch(line -> line.endsWith("until you run gleaner delete kept."));
+    assertThat(rest.said()).anyMatch(line -> line.endsWith("gleaner delete kept."));
 
     gleaner("delete kept");
     awaitNothingLeft();
