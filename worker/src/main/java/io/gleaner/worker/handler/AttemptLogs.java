@@ -22,7 +22,7 @@ public interface AttemptLogs {
 
   /**
    * Stores the logs of the attempts that have ended, so that whoever sees an outcome also finds its
-   * log. It waits only briefly for that. The worker calls it before each request to the ledger.
+   * log. It waits only briefly for that. The worker calls it before it reports outcomes.
    */
   default void flush() {}
 }

@@ -3,6 +3,7 @@ package io.gleaner.worker.runtime;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.Lanes;
@@ -211,7 +212,9 @@ public final class Worker {
   private void carryOut(WorkerEffect effect) {
     LOG.trace("{}", effect);
     if (effect instanceof WorkerEffect.Send send) {
-      logs.flush();
+      if (mayEndAttempts(send.request())) {
+        logs.flush();
+      }
       sender.send(send.request());
     } else if (effect instanceof WorkerEffect.Barrier barrier) {
       sender.barrier(barrier.number());
@@ -234,6 +237,13 @@ public final class Worker {
     } else {
       Objects.requireNonNull(consumer, "no queue yet").withLanes(lanes -> carryOut(effect, lanes));
     }
+  }
+
+  /** Returns false for heartbeats and for claims alone, which need not wait for any log. */
+  private static boolean mayEndAttempts(LedgerRequest request) {
+    return request instanceof LedgerRequest.Exchange exchange
+        ? !exchange.commits().isEmpty()
+        : !(request instanceof LedgerRequest.Renew);
   }
 
   private void warnOfUncollectedResults(long waitingBytes) {
