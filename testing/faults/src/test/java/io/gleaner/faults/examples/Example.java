@@ -26,7 +26,8 @@ record Example(String where, String line) {
       Map.of(
           Pattern.compile("\\bdocker |^packaging/images/build|^compose/|^exit "),
               "containers: ComposeE2E",
-          Pattern.compile("\\bkubectl |--on kubernetes"), "a cluster: PagesE2E, LauncherE2E",
+          Pattern.compile("\\bkubectl |--on kubernetes| cached$"),
+              "a cluster: PagesE2E, LauncherE2E",
           Pattern.compile("--on slurm"), "a Slurm cluster: SlurmE2E",
           Pattern.compile("^mvn |^\\./mvnw |^\\.ci/|^testing/"), "the build itself",
           Pattern.compile("^packaging/distribution/|^sh install "), "a release: ReleaseE2E",

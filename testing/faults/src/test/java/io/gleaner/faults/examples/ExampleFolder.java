@@ -147,7 +147,7 @@ final class ExampleFolder implements AutoCloseable {
       for (String[] name : NAMES_IN_EXAMPLES) {
         line = line.replace(name[0], name[1]);
       }
-      script.append("{ rm -f out.jsonl; %s\n} >before 2>&1\n".formatted(before(example)));
+      script.append("{ rm -f out.jsonl said; %s\n} >before 2>&1\n".formatted(before(example)));
       script.append("{ %s\n} >said 2>&1; echo \"== $?\"; cat said\n".formatted(line));
     }
     String said = "\n" + run(script.toString());
