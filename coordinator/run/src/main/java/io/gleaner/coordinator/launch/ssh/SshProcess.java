@@ -45,6 +45,10 @@ final class SshProcess {
       DaemonThreads.named("stderr of ssh").newThread(this::readErrors);
   private volatile Consumer<String> errorListener;
   private volatile String lastError = "";
+
+  /** Like {@link #lastError}, but kept by {@link #startAfresh}. */
+  private volatile String lastErrorEver = "";
+
   private volatile @Nullable Duration timedOutAfter;
   private String lastOutput = "";
   private CompletableFuture<Boolean> watch = new CompletableFuture<>();
@@ -142,8 +146,15 @@ final class SshProcess {
     if (limit != null) {
       return new End(End.SSH_ERROR, "no answer for %s s".formatted(limit.toSeconds()));
     }
-    return new End(
-        exited ? process.exitValue() : End.SSH_ERROR, lastError.isEmpty() ? lastOutput : lastError);
+    End end =
+        new End(
+            exited ? process.exitValue() : End.SSH_ERROR,
+            lastError.isEmpty() ? lastOutput : lastError);
+    // A remote command's error can overtake the message of the login, which comes through another
+    // pipe.
+    return end.lastWords().isEmpty() && !end.isConnectionError()
+        ? new End(end.exitCode(), lastErrorEver)
+        : end;
   }
 
   /** Waits briefly for ssh to exit, and returns whether it has. */
@@ -170,6 +181,7 @@ final class SshProcess {
       String text = line.strip();
       if (!UNINFORMATIVE.matcher(text).matches()) {
         lastError = text;
+        lastErrorEver = text;
         errorListener.accept(text);
       }
     }
