@@ -20,7 +20,7 @@ final class AllocationRules {
    */
   private static final long FAILURE_DELAY_MILLIS = 250;
 
-  /** The same delay for a command that is known to have died of SIGTERM. */
+  /** How long a failure waits before it is committed if the command has died of SIGTERM. */
   private static final long SIGTERM_DELAY_MILLIS = 2_000;
 
   /** An item that starts within this time of its worker has had the whole allocation. */
