@@ -29,7 +29,7 @@ final class WorkerActivity {
       case EXIT, GONE, KILLED, SUICIDE, ASKED -> gone(event.worker());
       case FROZEN -> frozen.add(event.worker());
       case THAWED -> frozen.remove(event.worker());
-      case TICK, LEFT, FAULT, HEALED, OVER -> {
+      case TICK, LEFT, FAULT, HEALED, OVER, CANCEL, CANCELLED, SCALE -> {
         // Nothing begins or ends.
       }
     }
