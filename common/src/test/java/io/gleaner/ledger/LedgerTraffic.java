@@ -154,7 +154,7 @@ public final class LedgerTraffic {
   }
 
   private LedgerRequest led(long token, LedgerSpec spec) {
-    return switch (random.nextInt(23)) {
+    return switch (random.nextInt(24)) {
       case 0, 1, 2, 3 -> new LedgerRequest.Filled(token, random.nextInt(ITEMS + 1), "digest é");
       case 4, 5, 6 -> new LedgerRequest.Filled(token, ITEMS, "digest of all");
       case 7, 8, 9 -> new LedgerRequest.Seal(token, ITEMS);
@@ -164,6 +164,7 @@ public final class LedgerTraffic {
           new LedgerRequest.Revoke(
               token, name(random.nextInt(clients)), reason(), random.nextBoolean());
       case 20, 21 -> new LedgerRequest.Excuse(token, name(random.nextInt(clients)), reason());
+      case 22 -> new LedgerRequest.Announce(token, new ScaleMessage.Request("scale", clients));
       case 13 ->
           random.nextInt(3) == 0
               ? new LedgerRequest.Drain(token)
