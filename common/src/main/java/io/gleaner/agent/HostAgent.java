@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,13 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class HostAgent {
   /** Begins each line that a host sends before the tunnel starts. Other lines are ignored. */
   public static final String MARK = "GLEANER-HOST";
+
+  /**
+   * Ends a line on standard error after each successful step: the login, the setup and the agent's
+   * start. Earlier lines explain no later failure. A message on standard output cannot tell that,
+   * because the two streams may overtake each other.
+   */
+  public static final String STEP_MARK = "GLEANER-STEP-DONE";
 
   /** How often the folders in use are marked, so that no other run removes them as old. */
   private static final Duration TOUCH_INTERVAL = Duration.ofMinutes(30);
@@ -65,6 +73,7 @@ public final class HostAgent {
   private void run(OutputStream out, Duration maxSilence, List<String> inUse)
       throws IOException, InterruptedException {
     ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+    System.err.println(STEP_MARK);
     say(out, "ready " + bind(server));
     Tunnel tunnel = Tunnel.start(Tunnel.Side.AGENT, System.in, out, maxSilence, this::startWorker);
     DaemonThreads.start("redis-socket", () -> accept(server, tunnel));
@@ -100,6 +109,8 @@ public final class HostAgent {
         SocketChannel client = server.accept();
         DaemonThreads.start("relay-to-socket", () -> tunnel.open().relay(client));
       }
+    } catch (ClosedChannelException e) {
+      // The agent is exiting.
     } catch (IOException e) {
       System.err.println("The agent cannot accept connections from workers: " + e);
     }

@@ -68,7 +68,6 @@ final class AgentConnection implements HostConnection {
   /** Takes over a connection whose agent has just said that it is ready. */
   static AgentConnection open(
       SshProcess ssh, Bootstrap.Ready host, Workload workload, Duration maxSilence) {
-    ssh.startAfresh();
     Tunnel tunnel =
         Tunnel.start(
             Tunnel.Side.COORDINATOR,

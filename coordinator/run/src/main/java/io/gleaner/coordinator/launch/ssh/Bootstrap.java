@@ -94,7 +94,6 @@ final class Bootstrap {
     if (ssh.nextMessage().isEmpty()) {
       throw failure(ssh, terms.hasSetup() ? "the --setup command" : "/bin/sh");
     }
-    ssh.startAfresh();
     HostCapacity capacity = null;
     String programFolder = "";
     boolean shared = false;
@@ -131,6 +130,7 @@ final class Bootstrap {
     Map<String, String> variables =
         Map.of(
             "_mark", HostAgent.MARK,
+            "_step_mark", HostAgent.STEP_MARK,
             "_program", programName(),
             "_entries", String.join(" ", program.names()),
             "_min_java", Integer.toString(terms.minJava()),

@@ -48,8 +48,9 @@ final class Logins {
   Logins(String setup, Duration maxSilence, Map<String, String> env, Consumer<String> notices) {
     // The login shell may be csh or fish, so this uses only syntax that all shells share.
     this.remoteCommand =
-        "echo; echo %s login; %sexec /bin/sh"
+        "/bin/sh -c 'echo %s >&2'; echo; echo %s login; %sexec /bin/sh"
             .formatted(
+                HostAgent.STEP_MARK,
                 HostAgent.MARK,
                 setup.isBlank() ? "" : "eval " + Bootstrap.quote(setup) + " </dev/null && ");
     this.maxSilence = maxSilence;
@@ -148,7 +149,6 @@ final class Logins {
   private static SshProcess awaitLogin(SshProcess ssh, Kind ifDenied) throws HostFailure {
     if (ssh.nextMessage().isPresent()) {
       ssh.waitWithoutLimit();
-      ssh.startAfresh();
       return ssh;
     }
     SshProcess.End end = ssh.end();

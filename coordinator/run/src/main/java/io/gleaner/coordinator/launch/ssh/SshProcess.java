@@ -43,12 +43,8 @@ final class SshProcess {
   private final Process process;
   private final Thread errorReader =
       DaemonThreads.named("stderr of ssh").newThread(this::readErrors);
-  private volatile Consumer<String> errorListener;
+  private final Consumer<String> errorListener;
   private volatile String lastError = "";
-
-  /** Like {@link #lastError}, but kept by {@link #startAfresh}. */
-  private volatile String lastErrorEver = "";
-
   private volatile @Nullable Duration timedOutAfter;
   private String lastOutput = "";
   private CompletableFuture<Boolean> watch = new CompletableFuture<>();
@@ -58,7 +54,7 @@ final class SshProcess {
     this.errorListener = errorListener;
   }
 
-  /** Starts ssh, and passes the lines of its standard error to the listener. */
+  /** Starts ssh, and passes the lines of its standard error to the listener until the login. */
   static SshProcess start(List<String> command, Consumer<String> errorListener) throws HostFailure {
     List<String> words = new ArrayList<>(IGNORING_TERMINAL_SIGNALS);
     words.addAll(command);
@@ -81,13 +77,6 @@ final class SshProcess {
 
   OutputStream output() {
     return process.getOutputStream();
-  }
-
-  /** Forgets what was printed so far, and stops passing on standard error. */
-  void startAfresh() {
-    errorListener = line -> {};
-    lastError = "";
-    lastOutput = "";
   }
 
   /** Kills ssh after this time, unless this method or {@link #waitWithoutLimit} is called again. */
@@ -118,9 +107,13 @@ final class SshProcess {
     for (String line = readLine(input()); line != null; line = readLine(input())) {
       int mark = line.indexOf(HostAgent.MARK + " ");
       if (mark >= 0) {
+        lastOutput = "";
         return Optional.of(line.substring(mark + HostAgent.MARK.length() + 1));
       }
-      lastOutput = line.isBlank() ? lastOutput : line.strip();
+      // A host may have redirected its standard error to its standard output.
+      if (!line.isBlank() && !line.contains(HostAgent.STEP_MARK)) {
+        lastOutput = line.strip();
+      }
     }
     return Optional.empty();
   }
@@ -146,15 +139,8 @@ final class SshProcess {
     if (limit != null) {
       return new End(End.SSH_ERROR, "no answer for %s s".formatted(limit.toSeconds()));
     }
-    End end =
-        new End(
-            exited ? process.exitValue() : End.SSH_ERROR,
-            lastError.isEmpty() ? lastOutput : lastError);
-    // A remote command's error can overtake the message of the login, which comes through another
-    // pipe.
-    return end.lastWords().isEmpty() && !end.isConnectionError()
-        ? new End(end.exitCode(), lastErrorEver)
-        : end;
+    return new End(
+        exited ? process.exitValue() : End.SSH_ERROR, lastError.isEmpty() ? lastOutput : lastError);
   }
 
   /** Waits briefly for ssh to exit, and returns whether it has. */
@@ -177,12 +163,17 @@ final class SshProcess {
 
   private void readErrors() {
     InputStream errors = process.getErrorStream();
+    boolean loggedIn = false;
     for (String line = readLine(errors); line != null; line = readLine(errors)) {
       String text = line.strip();
-      if (!UNINFORMATIVE.matcher(text).matches()) {
+      if (text.endsWith(HostAgent.STEP_MARK)) {
+        loggedIn = true;
+        lastError = "";
+      } else if (!UNINFORMATIVE.matcher(text).matches()) {
         lastError = text;
-        lastErrorEver = text;
-        errorListener.accept(text);
+        if (!loggedIn) {
+          errorListener.accept(text);
+        }
       }
     }
   }

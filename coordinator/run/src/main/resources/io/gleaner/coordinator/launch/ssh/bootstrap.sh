@@ -4,6 +4,7 @@
 # last one, so no program here can read too far. The caller sets these variables and then calls main:
 #
 #   _mark        the start of each line
+#   _step_mark   tells, on standard error, that the lines before it explain no later failure
 #   _program     the name of the folder with the jars
 #   _entries     the class path, as names in that folder, separated by spaces
 #   _min_java    the oldest usable version of Java
@@ -172,6 +173,7 @@ main() {
   _folder=
   trap '[ -z "$_folder" ] || { cd /; chmod -R u+rwX "$_folder"; rm -rf "$_folder"; } 2>/dev/null' EXIT
   trap 'exit 1' HUP INT TERM PIPE
+  echo "$_step_mark" >&2
   say started
   _has_timeout=$(timeout 60 echo yes 2>/dev/null)
   prepare_environment
