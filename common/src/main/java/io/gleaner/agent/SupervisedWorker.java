@@ -50,9 +50,10 @@ final class SupervisedWorker {
   }
 
   private int supervise(Launch launch) throws InterruptedException {
+    ClassArchive classes = new ClassArchive(folder, launch.id());
     Process process;
     try {
-      process = start(launch);
+      process = start(launch, classes);
     } catch (IOException e) {
       report(WorkerProtocol.ERROR, Bytes.utf8("gleaner worker: cannot start: " + e + "\n"));
       return ExitCode.ERROR.code();
@@ -66,16 +67,18 @@ final class SupervisedWorker {
     DaemonThreads.start("requests", () -> obey(process));
     int exitCode = process.waitFor();
     LeftoverProcesses.kill(launch.id());
+    classes.workerExited(exitCode);
     output.join(DRAIN_TIMEOUT.toMillis());
     error.join(DRAIN_TIMEOUT.toMillis());
     return exitCode;
   }
 
-  private Process start(Launch launch) throws IOException {
+  private Process start(Launch launch, ClassArchive classes) throws IOException {
     List<String> words = new ArrayList<>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // JNA unpacks a library. Its usual place is the home folder, which may be noexec or full.
     words.add("-Djna.tmpdir=" + folder);
+    words.add(classes.javaOption());
     words.addAll(List.of("-cp", System.getProperty("java.class.path")));
     words.addAll(launch.arguments());
     if (!launch.command().isEmpty()) {

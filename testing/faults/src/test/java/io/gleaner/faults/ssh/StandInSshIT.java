@@ -2,6 +2,8 @@ package io.gleaner.faults.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -75,7 +77,7 @@ class StandInSshIT {
         .contains("bare is left out of this run: there is no command tool in PATH")
         .containsPattern(
             "arm is left out of this run: it has no Java 17 .* Linux-riscv32. Install");
-    assertThat(here.sh("ls -A home/.cache/gleaner")).matches("program-[0-9a-f]{16}");
+    assertThat(here.sh("ls -A home/.cache/gleaner")).matches("classes-[0-9]+\nprogram-[0-9a-f]{16}");
     assertThat(here.sh("ls -A")).doesNotContain("probe");
   }
 
@@ -98,6 +100,20 @@ class StandInSshIT {
     assertThat(here.sh("cd %s; ls -d program-??? program-*/jna-*".formatted(base)))
         .contains("program-new", "/jna-")
         .doesNotContain("program-old");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void fromTheSecondRunOnWorkersStartFromAnArchiveOfClasses() {
+    here.write("maps", "#!/bin/sh\ncat /proc/$PPID/maps\n");
+    String line = "--ssh 1/one -- ./maps ::: 1";
+    String archive = "/gleaner/classes-[0-9]+/archive";
+
+    here.run(0, line);
+    assertThat(here.text("out")).doesNotContainPattern(archive);
+
+    here.run(0, line);
+    assertThat(here.text("out")).containsPattern(archive);
   }
 
   @Test

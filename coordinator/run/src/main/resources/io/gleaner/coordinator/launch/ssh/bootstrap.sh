@@ -94,7 +94,7 @@ is_private() {
 # Removes what earlier connections of this Job have left, and whatever no run has used for a day. An agent touches what it uses.
 remove_old_files() {
   rm -rf "$_base/$_session".*
-  for _old in "$_base"/program-* "$_base"/java-* "$_base"/session-*; do
+  for _old in "$_base"/program-* "$_base"/java-* "$_base"/classes-* "$_base"/session-*; do
     case ${_old##*/} in "$_program" | "$_runtime") continue ;; esac
     [ -z "$(find "$_old" -prune -mmin +1440)" ] || rm -rf "$_old"
   done
@@ -168,6 +168,56 @@ prepare_environment() {
   export GLEANER_CALLER_OPEN_FILES
 }
 
+# Java starts much faster from an archive of the classes that it needs, which fits only one Java and one copy of the jars.
+# The first run lists the classes and the second archives them, so a host that is used once pays nothing, and no process outlives a run.
+# Sets _classes to the folder for the list and the archive, and _archive to the archive if there is one.
+find_class_archive() {
+  set -- "$_java" "$_base/$_program/.count"
+  _classes=$({ stat -L -c '%n %s %Y' "$@" || stat -L -f '%N %z %m' "$@"; } | cksum)
+  _classes=$_base/classes-${_classes%% *}
+  _archive=$_classes/archive
+  # Of the hosts that share the folder, only one gets the list.
+  if [ ! -e "$_archive" ] && mv "$_classes/list" "$_folder/list"; then
+    archive_classes
+  fi
+  touch -c "$_classes"
+  [ -s "$_archive" ] || _archive=
+} 2>/dev/null
+
+# A failure leaves an empty archive, so that later runs do not try again.
+archive_classes() {
+  ${_has_timeout:+timeout 60} "$_java" -XX:+UseSerialGC -XX:-UsePerfData -Xmx512m -Xshare:dump "-XX:SharedClassListFile=$_folder/list" \
+    "-XX:SharedArchiveFile=$_folder/archive" -cp "$_class_path" </dev/null >&2 &&
+    sync "$_folder/archive" && mv -f "$_folder/archive" "$_archive" && return
+  rm -f "$_folder/archive"
+  touch "$_archive"
+}
+
+# Merges the lists of the agent and of a worker (see ClassArchive.java), and filters them as lib/archive-classes.sh does.
+keep_class_list() {
+  [ -f "$_folder/worker.classes" ] && [ ! -e "$_classes/archive" ] && mkdir -p "$_classes" || return 0
+  sed -e '/^#/d' -e '/ source: /d' -e '/^@lambda-proxy.*picocli/d' -e '/^[^@]/s/ .*//' "$_folder/agent.classes" "$_folder/worker.classes" |
+    LC_ALL=C sort -u >"$_folder/list" && mv -f "$_folder/list" "$_classes/list"
+} 2>/dev/null
+
+run_agent() {
+  if [ -n "$_archive" ]; then
+    set -- "-XX:SharedArchiveFile=$_archive" "-Dgleaner.classArchive=$_archive"
+  else
+    set -- "-XX:DumpLoadedClassList=$_folder/agent.classes"
+  fi
+  # shellcheck disable=SC2086 # a list of words
+  "$_java" "$@" -cp "$_class_path" $_agent "$_silence" "$_needs" \
+    "$_folder" "$_base/$_program" "$_base/${_runtime:-$_program}" "$_classes" 3>&-
+}
+
+# Exits with the agent's exit code $1, unless the reason is that the copied Java does not run here.
+agent_failed() {
+  [ -z "$_runtime" ] || _problem=$("$_java" -Xshare:off -version 2>&1 </dev/null) ||
+    fail "it has no Java $_min_java or newer, and this machine's does not run there ($(echo "$_problem" | tail -n 1)). Install Java there, or load it with --setup"
+  exit "$1"
+}
+
 main() {
   exec 3>&1
   _folder=
@@ -179,17 +229,14 @@ main() {
   prepare_environment
   find_java
   choose_base
-  if [ -n "$_runtime" ]; then
-    _java=$_base/$_runtime/bin/java
-    _problem=$("$_java" -Xshare:off -version 2>&1 </dev/null) ||
-      fail "it has no Java $_min_java or newer, and this machine's does not run there ($(echo "$_problem" | tail -n 1)). Install Java there, or load it with --setup"
-  fi
+  [ -z "$_runtime" ] || _java=$_base/$_runtime/bin/java
   choose_working_folder "$@"
   say program "$_base/$_program"
   _class_path=
   for _name in $_entries; do
     _class_path=${_class_path:+$_class_path:}$_base/$_program/$_name
   done
-  # shellcheck disable=SC2086 # a list of words
-  "$_java" -cp "$_class_path" $_agent "$_silence" "$_needs" "$_folder" "$_base/$_program" "$_base/${_runtime:-$_program}" 3>&-
+  find_class_archive
+  run_agent || agent_failed $?
+  keep_class_list
 }
