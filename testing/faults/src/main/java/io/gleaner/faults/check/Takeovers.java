@@ -46,7 +46,8 @@ public final class Takeovers {
       case KILLED, SUICIDE -> {
         boolean launched =
             evidence.of(EventKind.GONE).stream().anyMatch(e -> e.worker().equals(event.worker()));
-        yield launched ? Takeover.Way.WATCHED : Takeover.Way.UNWATCHED;
+        boolean seen = launched && !event.detail().equals(JournalEvent.WITH_HOST);
+        yield seen ? Takeover.Way.WATCHED : Takeover.Way.UNWATCHED;
       }
       case FROZEN -> Takeover.Way.FROZEN;
       case START,

@@ -8,6 +8,7 @@ import io.gleaner.faults.servers.Backend;
 import io.gleaner.faults.servers.ContainerBackend;
 import io.gleaner.faults.servers.Fsync;
 import io.gleaner.faults.servers.NativeBackend;
+import io.gleaner.faults.servers.SshHosts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,11 +62,20 @@ final class SoakCommand implements Callable<Integer> {
   @Option(names = "--appendfsync", description = "When Redis syncs: always or everysec.")
   private Fsync fsync = Fsync.ALWAYS;
 
+  @Option(
+      names = "--ssh",
+      description = "Run the workers on SSH test hosts, which crash and are cut off.")
+  private boolean ssh;
+
   @Override
   public Integer call() throws IOException {
     if (!ProcFs.available()) {
       System.err.println("soak: needs /proc, to see processes as they are");
       return 2;
+    }
+    if (ssh && SshHosts.missing().isPresent()) {
+      System.err.println("soak: skipped, because " + SshHosts.missing().orElseThrow());
+      return 0;
     }
     Path folder = general.folder();
     List<RunOutcome> outcomes = new ArrayList<>();
@@ -76,12 +86,17 @@ final class SoakCommand implements Callable<Integer> {
     // Ctrl-C and SIGTERM leave nothing behind either: a run's own processes end by their stage.
     SoakStop interruption = new SoakStop();
     Runtime.getRuntime().addShutdownHook(interruption.hook());
-    try (backend) {
+    try (backend;
+        SshHosts hosts = ssh ? new SshHosts() : null) {
       backend.start();
+      if (hosts != null) {
+        hosts.start();
+      }
       Soak soak =
           new Soak(
               general.gleaner(),
               backend,
+              hosts,
               general.seed(),
               items,
               leaseMillis,
@@ -141,6 +156,6 @@ final class SoakCommand implements Callable<Integer> {
             items,
             leaseMillis,
             fsync.name().toLowerCase(Locale.ROOT),
-            servers);
+            ssh ? servers + " --ssh" : servers);
   }
 }

@@ -30,6 +30,9 @@ public record JournalEvent(
   /** The detail of a {@link EventKind#HEALED} fault that took messages away. */
   public static final String QUEUE = "queue";
 
+  /** The detail of a worker that was {@link EventKind#KILLED} by the crash of its host. */
+  public static final String WITH_HOST = "host";
+
   /** What the names of coordinators begin with. */
   public static final String COORDINATOR = "run";
 

@@ -17,6 +17,9 @@ public interface FaultSite {
   /** Workers that a coordinator launched and that live. */
   List<Target> launched();
 
+  /** Returns the live launched workers that have started an item, after waiting a while for one. */
+  List<Target> awaitWorking();
+
   /** Coordinators that live. */
   List<Target> coordinators();
 

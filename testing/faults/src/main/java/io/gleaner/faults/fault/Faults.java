@@ -2,6 +2,7 @@ package io.gleaner.faults.fault;
 
 import io.gleaner.faults.fault.CutWorker.Cut;
 import io.gleaner.faults.proxy.Flow;
+import io.gleaner.faults.servers.SshHosts;
 import java.util.List;
 
 /**
@@ -50,5 +51,16 @@ public final class Faults {
   /** All of them, in an order that stays. */
   public static List<Fault> all() {
     return ALL;
+  }
+
+  /** Returns the faults for Jobs whose workers all run on these hosts. */
+  public static List<Fault> overSsh(SshHosts hosts) {
+    return List.of(
+        new LoseHost(hosts, /* crashes= */ true, Span.LONG),
+        new LoseHost(hosts, /* crashes= */ false, Span.SHORT),
+        new LoseHost(hosts, /* crashes= */ false, Span.LONG),
+        new LoseHost(hosts, /* crashes= */ false, Span.VERY_LONG),
+        new KillWorker(true),
+        new KillCoordinator());
   }
 }

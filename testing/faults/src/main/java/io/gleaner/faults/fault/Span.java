@@ -7,7 +7,9 @@ public enum Span {
   /** Shorter than a lease. */
   SHORT(0.3, 0.8),
   /** Longer than a lease. */
-  LONG(1.4, 2.2);
+  LONG(1.4, 2.2),
+  /** With the default lease, longer than an SSH connection may be silent. */
+  VERY_LONG(8, 10);
 
   private final double least;
   private final double most;

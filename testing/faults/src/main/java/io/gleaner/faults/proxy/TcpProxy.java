@@ -45,6 +45,11 @@ public final class TcpProxy implements AutoCloseable {
     }
   }
 
+  /** Returns the address and port to connect to, as in a URI. */
+  public String authority() {
+    return listener.getInetAddress().getHostAddress() + ":" + port();
+  }
+
   /** Where the party connects to. */
   public int port() {
     return listener.getLocalPort();

@@ -1,5 +1,7 @@
 package io.gleaner.faults.proxy;
 
+import java.net.InetAddress;
+
 /**
  * One party's ways to the servers.
  *
@@ -7,9 +9,9 @@ package io.gleaner.faults.proxy;
  * @param ledger to the ledger
  */
 public record Wires(TcpProxy broker, TcpProxy ledger) implements AutoCloseable {
-  /** New ways to the servers at these ports. */
-  public static Wires to(int brokerPort, int ledgerPort) {
-    return new Wires(TcpProxy.to(brokerPort), TcpProxy.to(ledgerPort));
+  /** Starts proxies on an address of this machine, for the servers at these ports. */
+  public static Wires to(int brokerPort, int ledgerPort, InetAddress address) {
+    return new Wires(TcpProxy.to(brokerPort, address), TcpProxy.to(ledgerPort, address));
   }
 
   /** Lets everything pass again. */

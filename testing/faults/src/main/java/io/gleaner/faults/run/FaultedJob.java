@@ -14,6 +14,7 @@ import io.gleaner.faults.process.Polling;
 import io.gleaner.faults.process.ProcFs;
 import io.gleaner.faults.schedule.Planned;
 import io.gleaner.faults.servers.Backend;
+import io.gleaner.faults.servers.SshHosts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,13 +22,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One Job under faults, from its first process to the check of what it left. */
 public final class FaultedJob {
   private static final Duration DELETING = Duration.ofSeconds(30);
+  private static final Duration HOSTS_EMPTY_WITHIN = Duration.ofSeconds(30);
 
   private final Path gleaner;
   private final Backend backend;
+  private final @Nullable SshHosts hosts;
   private final List<Fault> kinds;
   private final BooleanSupplier stopped;
 
@@ -36,12 +41,19 @@ public final class FaultedJob {
    *
    * @param gleaner the program
    * @param backend servers that run
+   * @param hosts where the workers run, or null for this machine
    * @param kinds the kinds of fault that schedules mean
    * @param stopped whether the run is to be given up
    */
-  public FaultedJob(Path gleaner, Backend backend, List<Fault> kinds, BooleanSupplier stopped) {
+  public FaultedJob(
+      Path gleaner,
+      Backend backend,
+      @Nullable SshHosts hosts,
+      List<Fault> kinds,
+      BooleanSupplier stopped) {
     this.gleaner = gleaner;
     this.backend = backend;
+    this.hosts = hosts;
     this.kinds = kinds;
     this.stopped = stopped;
   }
@@ -56,13 +68,14 @@ public final class FaultedJob {
    */
   public RunOutcome run(int run, long seed, Shape shape, List<Planned> schedule, Path path) {
     List<Shape.Item> items = shape.list(seed);
-    RunFolder folder = RunFolder.create(path, items);
     String job =
         "faults-%d-%s".formatted(run, Long.toString(ProcFs.uptimeMillis(), Character.MAX_RADIX));
+    Path shared = hosts == null ? path : hosts.sharedFolder().resolve(job);
+    RunFolder folder = RunFolder.create(path, shared, items);
     Journal journal = new Journal(folder.journal());
-    Program program = new Program(gleaner, backend, job, folder, shape);
+    Program program = new Program(gleaner, backend, job, folder, shape, hosts);
     long began = System.nanoTime();
-    try (JobProcesses stage = new JobProcesses(backend, job, journal, program, shape);
+    try (JobProcesses stage = new JobProcesses(backend, job, journal, program, shape, hosts);
         Mending mending =
             new Mending(
                 stage, folder, () -> ledger(job), shape.deaths() == Deaths.RETRIED_ON_THE_WAY)) {
@@ -89,6 +102,8 @@ public final class FaultedJob {
       if (violations.isEmpty()) {
         await(stage.delete());
         folder.delete();
+      } else {
+        folder.keepJournal();
       }
       return new RunOutcome(
           run,
@@ -120,7 +135,14 @@ public final class FaultedJob {
         RunFiles.results(folder.results()),
         RunFiles.contents(folder.files()),
         ledger(job),
-        left);
+        Stream.concat(left.stream(), leftOnHosts().stream()).toList());
+  }
+
+  private List<String> leftOnHosts() {
+    SshHosts used = hosts;
+    return used == null || Polling.until(HOSTS_EMPTY_WITHIN, () -> used.processes().isEmpty())
+        ? List.of()
+        : used.processes();
   }
 
   private LedgerEnd ledger(String job) {

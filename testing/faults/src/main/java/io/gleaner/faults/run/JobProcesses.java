@@ -3,27 +3,37 @@ package io.gleaner.faults.run;
 import io.gleaner.faults.evidence.EventKind;
 import io.gleaner.faults.evidence.JournalEvent;
 import io.gleaner.faults.evidence.LedgerReader;
+import io.gleaner.faults.evidence.RunFiles;
 import io.gleaner.faults.fault.FaultSite;
 import io.gleaner.faults.fault.JobUser;
 import io.gleaner.faults.fault.Target;
+import io.gleaner.faults.process.Polling;
 import io.gleaner.faults.process.ProcFs;
 import io.gleaner.faults.process.Signal;
 import io.gleaner.faults.proxy.Wires;
 import io.gleaner.faults.servers.Backend;
 import io.gleaner.faults.servers.ItemQueue;
+import io.gleaner.faults.servers.SshHosts;
+import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** All processes of one Job: coordinators, workers started by hand, and launched ones. */
 final class JobProcesses implements FaultSite, AutoCloseable {
   private static final int FAILED = 3;
+  private static final Duration WORKER_TIMEOUT = Duration.ofMinutes(1);
 
   private final Backend backend;
   private final String job;
   private final Journal journal;
   private final Program program;
+  private final InetAddress proxyAddress;
   private final Wires coordinatorWires;
   private final List<Wires> loneWires = new ArrayList<>();
   private final List<Kept> lone = new ArrayList<>();
@@ -34,11 +44,18 @@ final class JobProcesses implements FaultSite, AutoCloseable {
   private final Kept retry;
   private boolean retried;
 
-  JobProcesses(Backend backend, String job, Journal journal, Program program, Shape shape) {
+  JobProcesses(
+      Backend backend,
+      String job,
+      Journal journal,
+      Program program,
+      Shape shape,
+      @Nullable SshHosts hosts) {
     this.backend = backend;
     this.job = job;
     this.journal = journal;
     this.program = program;
+    this.proxyAddress = hosts == null ? InetAddress.getLoopbackAddress() : hosts.thisMachine();
     this.launched = new LaunchedWorkers(job, journal);
     this.coordinatorWires = wires();
     this.user =
@@ -51,7 +68,9 @@ final class JobProcesses implements FaultSite, AutoCloseable {
     this.verdict = shape.fates().exitCode();
     this.retry = new Kept(JournalEvent.RETRY, journal, id -> program.retry(id, coordinatorWires));
     coordinators.add(coordinator(JournalEvent.COORDINATOR));
-    for (int i = 1; i <= shape.lone(); i++) {
+    // Over SSH no worker is started by hand, so the Job ends only if lost hosts rejoin.
+    int byHand = hosts == null ? shape.lone() : 0;
+    for (int i = 1; i <= byHand; i++) {
       Wires own = wires();
       loneWires.add(own);
       lone.add(new Kept("alone-" + i, journal, id -> program.worker(id, own)));
@@ -59,7 +78,7 @@ final class JobProcesses implements FaultSite, AutoCloseable {
   }
 
   private Wires wires() {
-    return Wires.to(backend.broker().port(), backend.ledger().port());
+    return Wires.to(backend.broker().port(), backend.ledger().port(), proxyAddress);
   }
 
   private Kept coordinator(String name) {
@@ -126,6 +145,21 @@ final class JobProcesses implements FaultSite, AutoCloseable {
   @Override
   public List<Target> launched() {
     return launched.targets();
+  }
+
+  @Override
+  public List<Target> awaitWorking() {
+    boolean unused = Polling.until(WORKER_TIMEOUT, () -> jobEnded() || !working().isEmpty());
+    return working();
+  }
+
+  private List<Target> working() {
+    Set<String> started =
+        RunFiles.journal(journal.file()).stream()
+            .filter(JournalEvent::byHandler)
+            .map(JournalEvent::worker)
+            .collect(Collectors.toSet());
+    return launched().stream().filter(worker -> started.contains(worker.id())).toList();
   }
 
   @Override

@@ -3,12 +3,14 @@ package io.gleaner.faults.run;
 import io.gleaner.faults.proxy.Wires;
 import io.gleaner.faults.schedule.FaultSchedule;
 import io.gleaner.faults.servers.Backend;
+import io.gleaner.faults.servers.SshHosts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Starts the assembled gleaner for one Job. */
 final class Program {
@@ -17,13 +19,21 @@ final class Program {
   private final String job;
   private final RunFolder folder;
   private final Shape shape;
+  private final @Nullable SshHosts hosts;
 
-  Program(Path gleaner, Backend backend, String job, RunFolder folder, Shape shape) {
+  Program(
+      Path gleaner,
+      Backend backend,
+      String job,
+      RunFolder folder,
+      Shape shape,
+      @Nullable SshHosts hosts) {
     this.gleaner = gleaner;
     this.backend = backend;
     this.job = job;
     this.folder = folder;
     this.shape = shape;
+    this.hosts = hosts;
   }
 
   /** {@code gleaner run}, always with the same words. */
@@ -31,7 +41,11 @@ final class Program {
     List<String> words = new ArrayList<>(List.of("run", "--job", job));
     words.addAll(List.of("-a", folder.items().toString()));
     words.addAll(List.of("--results", folder.results().toString()));
-    words.addAll(List.of("-p", Integer.toString(shape.launched())));
+    if (hosts == null) {
+      words.addAll(List.of("-p", Integer.toString(shape.launched())));
+    } else {
+      SshHosts.NAMES.forEach(host -> words.add("--ssh=" + shape.concurrency() + "/" + host));
+    }
     words.addAll(List.of("-c", Integer.toString(shape.concurrency())));
     words.addAll(List.of("--lease", shape.leaseMillis() + "ms"));
     // Faults count as attempts and as failures of workers: neither may end the Job.
@@ -117,9 +131,12 @@ final class Program {
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.log(id).toFile()));
-    builder.environment().put("GLEANER_BROKER", backend.brokerUri(wires.broker().port()));
-    builder.environment().put("GLEANER_LEDGER", backend.ledgerUri(wires.ledger().port()));
+    builder.environment().put("GLEANER_BROKER", backend.brokerUri(wires.broker().authority()));
+    builder.environment().put("GLEANER_LEDGER", backend.ledgerUri(wires.ledger().authority()));
     builder.environment().put("XDG_STATE_HOME", folder.state().toString());
+    if (hosts != null) {
+      builder.environment().put("PATH", hosts.searchPath());
+    }
     try {
       return builder.start();
     } catch (IOException e) {

@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -14,21 +16,30 @@ import java.util.stream.Stream;
  * The folder of one run: items, handler, journal, results, logs, state.
  *
  * @param path the folder
+ * @param shared the folder for the files that handlers use: the same one, or one that SSH hosts see
  */
-record RunFolder(Path path) {
+record RunFolder(Path path, Path shared) {
   /** Where the items' files go, each by its number. */
   static final String FILES = "files";
 
   private static final String HANDLER = "handler.sh";
 
-  static RunFolder create(Path path, List<Shape.Item> items) {
+  static RunFolder create(Path path, Path shared, List<Shape.Item> items) {
     try (InputStream script =
         Objects.requireNonNull(RunFolder.class.getResourceAsStream(HANDLER), HANDLER)) {
-      Files.createDirectories(path.resolve("pids"));
+      Files.createDirectories(shared.resolve("pids"));
       Files.createDirectories(path.resolve("logs"));
-      Files.write(path.resolve(HANDLER), script.readAllBytes());
+      Files.write(shared.resolve(HANDLER), script.readAllBytes());
       Files.write(path.resolve("items"), items.stream().map(Shape.Item::line).toList());
-      return new RunFolder(path);
+      if (!shared.equals(path)) {
+        // On the hosts, handlers run as another user.
+        Files.setPosixFilePermissions(
+            shared.resolve("pids"), PosixFilePermissions.fromString("rwxrwxrwx"));
+        Files.setPosixFilePermissions(
+            Files.createFile(shared.resolve("journal")),
+            PosixFilePermissions.fromString("rw-rw-rw-"));
+      }
+      return new RunFolder(path, shared);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot make the run's folder " + path, e);
     }
@@ -41,7 +52,7 @@ record RunFolder(Path path) {
   /** From now on every handler succeeds. */
   void mend() {
     try {
-      Files.writeString(path.resolve("mended"), "");
+      Files.writeString(shared.resolve("mended"), "");
     } catch (IOException e) {
       throw new UncheckedIOException("cannot mend the handlers in " + path, e);
     }
@@ -56,7 +67,7 @@ record RunFolder(Path path) {
   }
 
   Path journal() {
-    return path.resolve("journal");
+    return shared.resolve("journal");
   }
 
   Path state() {
@@ -74,7 +85,16 @@ record RunFolder(Path path) {
 
   /** The command that runs for an item. */
   List<String> handler() {
-    return List.of("/bin/sh", path.resolve(HANDLER).toString(), path.toString(), "{}");
+    return List.of("/bin/sh", shared.resolve(HANDLER).toString(), shared.toString(), "{}");
+  }
+
+  /** Copies the journal to the run's own folder, because the hosts' folder goes with them. */
+  void keepJournal() {
+    try {
+      Files.copy(journal(), path.resolve("journal"), StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot keep the journal in " + path, e);
+    }
   }
 
   void delete() {

@@ -4,15 +4,18 @@ import io.gleaner.faults.fault.Fault;
 import io.gleaner.faults.fault.Faults;
 import io.gleaner.faults.schedule.FaultSchedule;
 import io.gleaner.faults.servers.Backend;
+import io.gleaner.faults.servers.SshHosts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Many Jobs under faults on the same servers.
  *
  * @param gleaner the program
  * @param backend servers that run
+ * @param hosts where the workers run, or null for this machine
  * @param seed makes schedules and items
  * @param items how many items a Job has
  * @param leaseMillis the lease
@@ -22,6 +25,7 @@ import java.util.function.BooleanSupplier;
 public record Soak(
     Path gleaner,
     Backend backend,
+    @Nullable SshHosts hosts,
     long seed,
     int items,
     long leaseMillis,
@@ -29,9 +33,9 @@ public record Soak(
     BooleanSupplier stopped) {
   /** One run. */
   public RunOutcome run(int number) {
-    List<Fault> kinds = Faults.all();
+    List<Fault> kinds = hosts == null ? Faults.all() : Faults.overSsh(hosts);
     long own = FaultSchedule.seedOf(seed, number);
-    return new FaultedJob(gleaner, backend, kinds, stopped)
+    return new FaultedJob(gleaner, backend, hosts, kinds, stopped)
         .run(
             number,
             own,

@@ -11,14 +11,14 @@ public record Backend(Server broker, Server ledger, String secret) implements Au
   /** The user of the broker. */
   public static final String USER = "gleaner";
 
-  /** The broker's address, through a port that may be a proxy's. */
-  public String brokerUri(int port) {
-    return "amqp://%s:%s@127.0.0.1:%d".formatted(USER, secret, port);
+  /** The broker's address, through a host and port that may be a proxy's. */
+  public String brokerUri(String authority) {
+    return "amqp://%s:%s@%s".formatted(USER, secret, authority);
   }
 
-  /** The ledger's address, through a port that may be a proxy's. */
-  public String ledgerUri(int port) {
-    return "redis://:%s@127.0.0.1:%d".formatted(secret, port);
+  /** The ledger's address, through a host and port that may be a proxy's. */
+  public String ledgerUri(String authority) {
+    return "redis://:%s@%s".formatted(secret, authority);
   }
 
   /** Starts both. */

@@ -70,7 +70,7 @@ public record ItemQueue(Backend backend, String name) {
   private Connection connect() throws IOException, TimeoutException {
     ConnectionFactory factory = new ConnectionFactory();
     try {
-      factory.setUri(backend.brokerUri(backend.broker().port()));
+      factory.setUri(backend.brokerUri("127.0.0.1:" + backend.broker().port()));
     } catch (URISyntaxException | GeneralSecurityException e) {
       throw new IllegalStateException("the harness' own address of the broker is none", e);
     }

@@ -29,6 +29,13 @@ class TakeoversTest {
   }
 
   @Test
+  void no_launcher_sees_a_worker_die_with_its_host() {
+    Plot plot = idleWorkerB().start("a", 0, 1, 10).event(EventKind.GONE, "a");
+    plot.event(EventKind.KILLED, "a", -1, 0, 0, JournalEvent.WITH_HOST).start("b", 0, 2, 20);
+    assertThat(takeovers(plot)).extracting(Takeover::way).containsExactly(Way.UNWATCHED);
+  }
+
+  @Test
   void an_unwatched_or_frozen_worker_may_take_a_lease_and_a_heartbeat() {
     for (EventKind kind : List.of(EventKind.KILLED, EventKind.FROZEN)) {
       Plot inTime = idleWorkerB().start("a", 0, 1, 10).event(kind, "a");

@@ -89,7 +89,7 @@ class FaultIT {
     RunOutcome outcome =
         holds(
             (gleaner, backend) ->
-                new FaultedJob(gleaner, backend, kinds, () -> false)
+                new FaultedJob(gleaner, backend, /* hosts= */ null, kinds, () -> false)
                     .run(
                         0,
                         SEED,
@@ -107,7 +107,15 @@ class FaultIT {
     RunOutcome unused =
         holds(
             (gleaner, backend) ->
-                new Soak(gleaner, backend, SEED, items, LEASE_MILLIS, folder, () -> false)
+                new Soak(
+                        gleaner,
+                        backend,
+                        /* hosts= */ null,
+                        SEED,
+                        items,
+                        LEASE_MILLIS,
+                        folder,
+                        () -> false)
                     .run(run));
   }
 

@@ -2,8 +2,6 @@ package io.gleaner.faults.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +9,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs through a stand-in for ssh, whose hosts are this machine with another home and name. */
@@ -77,7 +77,8 @@ class StandInSshIT {
         .contains("bare is left out of this run: there is no command tool in PATH")
         .containsPattern(
             "arm is left out of this run: it has no Java 17 .* Linux-riscv32. Install");
-    assertThat(here.sh("ls -A home/.cache/gleaner")).matches("classes-[0-9]+\nprogram-[0-9a-f]{16}");
+    assertThat(here.sh("ls -A home/.cache/gleaner"))
+        .matches("classes-[0-9]+\nprogram-[0-9a-f]{16}");
     assertThat(here.sh("ls -A")).doesNotContain("probe");
   }
 

@@ -1,0 +1,92 @@
+package io.gleaner.faults.servers;
+
+import io.gleaner.faults.process.Command;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * SSH hosts in namespaces of this machine, made by the scripts in {@code
+ * $GLEANER_TEST_HOST_SCRIPTS}. They are nodes of the test cluster for Slurm, because only those
+ * share a folder with this machine, which the journal needs.
+ */
+public final class SshHosts implements AutoCloseable {
+  /** The hosts' names, with which the ids of their workers begin. */
+  public static final List<String> NAMES = List.of("node1", "node2", "node3");
+
+  private static final String VARIABLE = "GLEANER_TEST_HOST_SCRIPTS";
+  private static final String SCRIPTS = System.getenv().getOrDefault(VARIABLE, "");
+
+  /** Returns why there can be no hosts, if that is so. */
+  public static Optional<String> missing() {
+    return !SCRIPTS.isEmpty() && Files.isExecutable(Path.of(SCRIPTS, "slurm"))
+        ? Optional.empty()
+        : Optional.of(VARIABLE + " does not name a folder with the scripts hosts and slurm");
+  }
+
+  /** Starts the hosts. */
+  public void start() {
+    Command.output(List.of(SCRIPTS + "/slurm", "up"));
+  }
+
+  /** Returns a PATH whose ssh logs in to the hosts. */
+  public String searchPath() {
+    return shell("echo \"$PATH\"");
+  }
+
+  /** Returns the folder that has the same path here and on all hosts. */
+  public Path sharedFolder() {
+    return Path.of(shell("echo \"$GLEANER_TEST_SHARED\""));
+  }
+
+  /** Returns this machine's address in the hosts' private network. */
+  public InetAddress thisMachine() {
+    try {
+      return InetAddress.getByName(shell("ssh " + NAMES.get(0) + " 'echo ${SSH_CLIENT%% *}'"));
+    } catch (UnknownHostException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Ends all processes of a host without closing a connection. */
+  public void crash(String host) {
+    control("crash", host);
+  }
+
+  /** Drops all packets of a host. */
+  public void cut(String host) {
+    control("cut", host);
+  }
+
+  /** Undoes a crash or a cut. */
+  public void heal(String host) {
+    control("heal", host);
+  }
+
+  /** Lists the user's processes on all hosts, apart from sshd, which may outlive a cut for long. */
+  public List<String> processes() {
+    String list = "ps -u tester -o args= | sed -e /^sshd:/d -e \"s/^/$(hostname): /\"";
+    return NAMES.stream()
+        .map(host -> Command.output(List.of(SCRIPTS + "/hosts", "root", host, "sh", "-c", list)))
+        .flatMap(String::lines)
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    Command.output(List.of(SCRIPTS + "/slurm", "down"));
+  }
+
+  private static void control(String action, String host) {
+    Command.output(List.of(SCRIPTS + "/hosts", action, host));
+  }
+
+  private static String shell(String line) {
+    String script = "variables=$(\"$0\" env) && eval \"$variables\" && " + line;
+    return Command.output(List.of("sh", "-c", script, SCRIPTS + "/slurm")).strip();
+  }
+}
