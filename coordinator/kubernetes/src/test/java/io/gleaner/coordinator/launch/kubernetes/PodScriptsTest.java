@@ -20,6 +20,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the scripts that pods run, on this machine. */
@@ -59,6 +61,31 @@ class PodScriptsTest {
 
     assertThat(folder.resolve("program/bin/java")).isExecutable().hasBinaryContent(content);
     assertThat(folder.resolve("program/other")).doesNotExist();
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aRequestThatIsNeverAnsweredIsGivenUpAndTheProgramIsFetchedAgain() throws Exception {
+    Path java = Files.writeString(folder.resolve("java"), "the program");
+    Bundle.of(List.of(new Bundle.Entry("java", java, false)))
+        .writeArchive(Files.newOutputStream(folder.resolve("archive")));
+    String client =
+        """
+        #!/bin/sh
+        case $* in
+          *LLEN*) echo 2 ;;
+          *' 0') echo hash ;;
+          *) mkdir unanswered && exec tail -f /dev/null; cat archive; echo ;;
+        esac
+        """;
+    assertThat(Files.writeString(folder.resolve("redis-cli"), client).toFile().setExecutable(true))
+        .isTrue();
+
+    Map<String, String> env = Map.of("PATH", folder + ":" + System.getenv("PATH"));
+    run(env, "fetch-program.sh", "127.0.0.1", "1", "/dev/null", "hash", "program");
+
+    assertThat(folder.resolve("unanswered")).exists();
+    assertThat(folder.resolve("program/java")).hasContent("the program");
   }
 
   @Test
