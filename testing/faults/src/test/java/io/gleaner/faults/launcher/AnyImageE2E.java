@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +66,7 @@ class AnyImageE2E {
         open(my $home, '>', "$ENV{HOME}/scratch") or die "home: $!";
         open(my $here, '>', 'scratch') or die "working folder: $!";
         select(undef, undef, undef, 0.3);
+        sleep 1 until $ARGV[0] < 150 or -e '/tmp/go';
         print "item $ARGV[0]\\n";
         """);
     Launch run = run(150, "-p 2 --send process.pl -- perl process.pl {}");
@@ -77,7 +79,9 @@ class AnyImageE2E {
     assertThat(run.printed()).hasSizeLessThan(150);
     await()
         .atMost(Duration.ofMinutes(4))
+        .pollInterval(Duration.ofSeconds(1))
         .until(() -> pods("worker", "--field-selector=status.phase=Running").size() == 2);
+    pods("worker").forEach(pod -> namespace.tryInPod(pod, "touch /tmp/go"));
 
     assertThat(run.await()).as("%s", run.said()).isZero();
     assertThat(run.printed()).containsExactlyInAnyOrderElementsOf(numbered(150));
@@ -102,9 +106,7 @@ class AnyImageE2E {
     await().atMost(Duration.ofMinutes(1)).until(() -> pods("worker").size() == 2);
     run.interrupt();
     assertThat(run.await()).as("%s", run.said()).isEqualTo(130);
-    await()
-        .atMost(Duration.ofMinutes(2))
-        .until(() -> namespace.kubectl("get", "pods", "-o", "name").isBlank());
+    awaitNoPods();
 
     assertThat(gleaner("results kept")).hasSizeBetween(1, 5);
     Launch rest = run(60, words);
@@ -113,6 +115,37 @@ class AnyImageE2E {
     assertThat(rest.said()).anyMatch(line -> line.endsWith("gleaner delete kept."));
 
     gleaner("delete kept");
+    awaitNothingLeft();
+  }
+
+  @Test
+  @Tag("soak")
+  void aDetachedRunShowsLogsIsScaledAndCancelledAndReturnsALargeOutput() throws Exception {
+    Files.writeString(
+        folder.resolve("work.sh"),
+        "echo busy with $1 >&2; [ $1 = 3 ] || exec sleep 1h; seq 5000000\n");
+    Launch run = run(3, "--job far -p 1 --detach --results each/ --send work.sh -- sh work.sh");
+    assertThat(run.await()).as("%s", run.said()).isZero();
+    try {
+      awaitLog("far", "busy with 1");
+      gleaner("scale far -p 2");
+      awaitLog("far", "busy with 2");
+      gleaner("cancel far --item 1");
+      await()
+          .atMost(Duration.ofMinutes(4))
+          .until(() -> Files.exists(folder.resolve("each/3/exitcode")));
+    } finally {
+      gleaner("cancel far");
+    }
+
+    assertThat(launch("attach far").await()).isEqualTo(3);
+    try (Stream<String> lines = Files.lines(folder.resolve("each/3/stdout"))) {
+      assertThat(lines.mapToInt(Integer::parseInt).toArray())
+          .isEqualTo(IntStream.rangeClosed(1, 5_000_000).toArray());
+    }
+    awaitNoPods();
+    assertThat(gleaner("logs far --item 2")).containsExactly("busy with 2");
+    gleaner("delete far");
     awaitNothingLeft();
   }
 
@@ -227,6 +260,21 @@ class AnyImageE2E {
         .atMost(Duration.ofMinutes(4))
         .untilAsserted(
             () -> assertThat(run.printed()).as("%s", run.said()).hasSizeGreaterThan(before + 5));
+  }
+
+  private void awaitLog(String job, String text) {
+    await()
+        .atMost(Duration.ofMinutes(4))
+        .pollInterval(Duration.ofSeconds(5))
+        .untilAsserted(
+            () -> assertThat(gleaner("logs " + job)).anyMatch(line -> line.endsWith(text)));
+  }
+
+  private void awaitNoPods() {
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> namespace.kubectl("get", "pods", "-o", "name").isBlank());
   }
 
   private void awaitNothingLeft() {

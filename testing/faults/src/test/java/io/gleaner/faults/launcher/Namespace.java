@@ -166,8 +166,12 @@ final class Namespace implements AutoCloseable {
   /** Ends a server with a signal; the cluster starts it again, with its data. */
   void end(String server, String signal) {
     // The pod shares its process namespace, so the server is not process 1 and gets the signal.
-    String kill = "kill -" + signal + " -1";
-    run("", List.of("kubectl", "-n", name, "exec", server, "--", "sh", "-c", kill));
+    tryInPod(server, "kill -" + signal + " -1");
+  }
+
+  /** Runs a shell line in a pod, which may end meanwhile. */
+  void tryInPod(String pod, String line) {
+    run("", List.of("kubectl", "-n", name, "exec", pod, "--", "sh", "-c", line));
   }
 
   /** A kubeconfig of a service account, which may do what its Role says. */
