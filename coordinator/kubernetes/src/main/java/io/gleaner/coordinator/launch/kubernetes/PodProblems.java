@@ -154,7 +154,9 @@ final class PodProblems {
 
   private static Optional<WorkerProblem> ended(PodState pod, ContainerStateTerminated end) {
     int code = end.getExitCode() == null ? 0 : end.getExitCode();
-    if (code == ExitCode.COMPLETE.code() || code == ExitCode.STOPPED.code()) {
+    if (code == ExitCode.COMPLETE.code()
+        || code == ExitCode.JOB_FAILED.code()
+        || code == ExitCode.STOPPED.code()) {
       return Optional.empty();
     }
     String detail = end.getMessage() == null ? "" : oneLine(end.getMessage());

@@ -54,6 +54,7 @@ class PodProblemsTest {
   @Test
   void aWorkerThatStoppedOrIsDoneIsNoTrouble() {
     assertThat(PodProblems.of(ended(0, "Completed", "The Job is complete."))).isEmpty();
+    assertThat(PodProblems.of(ended(3, "Error", "The Job has failed: Cancelled."))).isEmpty();
     assertThat(PodProblems.of(ended(75, "Error", "stopped"))).isEmpty();
   }
 
