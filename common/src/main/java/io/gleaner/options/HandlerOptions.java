@@ -149,6 +149,13 @@ public class HandlerOptions {
   private @Nullable String handler;
 
   @Option(
+      names = "--python",
+      paramLabel = "MODULE:FUNCTION",
+      description =
+          "Call this Python function for each item, in one long-lived process per slot, and print what it returns. COMMAND is then the interpreter. Default interpreter: python3.")
+  private @Nullable String python;
+
+  @Option(
       names = "--output",
       paramLabel = "FILE",
       description =
@@ -203,6 +210,13 @@ public class HandlerOptions {
     stdin = true;
   }
 
+  /** Sends the source of the {@code --python} function to the workers, as {@code --send} does. */
+  protected void sendPythonSource() {
+    if (python != null) {
+      PythonHandler.source(python).ifPresent(send::add);
+    }
+  }
+
   /** Adds column names that some items are known to have. */
   protected void addKeys(Set<String> more) {
     keys.addAll(more);
@@ -223,9 +237,12 @@ public class HandlerOptions {
 
   /**
    * Returns {@code words}, unless {@code --shell} was given without a command. Each item is then
-   * itself a command, so the result is the item's placeholder.
+   * itself a command, so the result is the item's placeholder. For {@code --python} without a command, the result is the default interpreter.
    */
   protected List<Bytes> orItem(List<Bytes> words) {
+    if (words.isEmpty() && python != null) {
+      return List.of(Bytes.utf8(PythonHandler.DEFAULT_INTERPRETER));
+    }
     return words.isEmpty() && shell && handlerClasspath == null && handler == null && !stdin
         ? List.of(Bytes.utf8(style().item()))
         : words;
@@ -252,7 +269,7 @@ public class HandlerOptions {
         drain,
         maxResult,
         handlerClasspath,
-        handler,
+        python == null ? handler : PythonHandler.NAMED + python,
         output == null ? null : new OutputSettings(output, whenNewer, columns, false),
         style(),
         Set.copyOf(keys),
@@ -272,8 +289,17 @@ public class HandlerOptions {
   /** Refuses what can mean nothing; {@code how} says what to do if there is no command. */
   public void check(List<String> words, String how) {
     refuseIf(words.isEmpty() && handlerClasspath == null, "What shall run for each item? " + how);
+    if (python != null) {
+      PythonHandler.check(python);
+      refuseIf(
+          handler != null || handlerClasspath != null || workdir != null,
+          "--python cannot be combined with --handler, --handler-classpath or --workdir.");
+      refuseIf(
+          shell || words.contains("{}"),
+          "With --python, the command names only the interpreter, as in: --python tasks:resize -- venv/bin/python");
+    }
     refuseIf(
-        handlerClasspath == null && handler != null && !handler.equals(HandlerSettings.STREAM),
+        handlerClasspath == null && handler != null && !settings(Duration.ZERO).isStream(),
         ("--handler %s names a Java WorkHandler, which needs --handler-classpath; a command can be"
                 + " --handler stream.")
             .formatted(handler));

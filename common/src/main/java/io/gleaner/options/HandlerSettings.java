@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param drain how long running items may continue after the worker has been asked to stop
  * @param maxResult the maximum size of an item's output in bytes, or {@link SizeLimits#UNLIMITED}
  * @param classpath the jars and folders of a Java handler, or null for a command
- * @param handler the name of the Java handler to use, or {@link #STREAM}, or null if neither was
+ * @param handler the name of the Java handler to use, {@link #STREAM} or a {@link PythonHandler}, or null if none was
  *     given
  * @param output the file that the command writes for each item, or null if there is none
  * @param style how the command's words are interpreted
@@ -179,7 +179,12 @@ public record HandlerSettings(
    * after another.
    */
   public boolean isStream() {
-    return classpath == null && Objects.equals(handler, STREAM);
+    return (classpath == null && Objects.equals(handler, STREAM)) || isPython();
+  }
+
+  /** Returns whether the handler is a Python function, and the command is its interpreter. */
+  public boolean isPython() {
+    return classpath == null && PythonHandler.is(handler);
   }
 
   /**
@@ -331,7 +336,7 @@ public record HandlerSettings(
         files);
   }
 
-  /** Returns a copy whose class path has been rewritten, because its files were copied. */
+  /** Returns a copy whose class path or Python source has a new path, because its files were copied. */
   public HandlerSettings withPaths(UnaryOperator<String> relocation) {
     return new HandlerSettings(
         concurrency,
@@ -342,7 +347,7 @@ public record HandlerSettings(
         drain,
         maxResult,
         classpath == null ? null : relocation.apply(classpath),
-        handler,
+        handler != null && isPython() ? relocation.apply(handler) : handler,
         output,
         style,
         keys,

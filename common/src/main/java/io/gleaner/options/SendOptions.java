@@ -26,6 +26,12 @@ final class SendOptions {
       description = "The worker does not run in the run's folder. Set by run.")
   private boolean scratchFolder;
 
+  void add(String file) {
+    if (!files.contains(file)) {
+      files.add(file);
+    }
+  }
+
   SendSettings settings(boolean columns) {
     return new SendSettings(List.copyOf(files), List.copyOf(inputs), columns, !scratchFolder);
   }

@@ -1,5 +1,6 @@
 package io.gleaner.worker.cli;
 
+import io.gleaner.worker.handler.exec.StreamProgram;
 import io.gleaner.config.Endpoints;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
@@ -65,8 +66,7 @@ public interface HandlerChoice {
       Bytes file = ProgramSearch.find(words.get(0), Environment.ofThisProcess());
       return (worker, guard, err, streams, outputs) ->
           new StreamHandler(
-              file,
-              words,
+              StreamProgram.of(file, words, settings),
               exec(settings, worker, outputs),
               provisions(settings).with(inputs),
               guard,

@@ -1,5 +1,6 @@
 package io.gleaner.worker.cli;
 
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.ServerWait;
@@ -130,10 +131,20 @@ public record WorkerRun(
         // If items have succeeded before, the handler's problem is local or temporary. Exit with 1
         // then, because exit code 2 would end the whole Job.
         boolean localProblem =
-            opened.defect() != null && ledger.summary().filter(it -> it.done() > 0).isPresent();
+            opened.defect() != null && ledger.summary().filter(this::provesHandler).isPresent();
         throw localProblem ? GleanerException.permanent(String.valueOf(e.getMessage()), e) : e;
       }
     }
+  }
+
+  /**
+   * Returns whether a Job shows that its handler can work. A Python function may have been edited
+   * since an earlier run, so only the workers that are alive count for it.
+   */
+  private boolean provesHandler(JobSummary summary) {
+    return handling.isPython()
+        ? summary.workers().stream().anyMatch(it -> summary.isLive(it) && it.info().done() > 0)
+        : summary.done() > 0;
   }
 
   private int slotsThatFit(int wanted, PrintStream err) {

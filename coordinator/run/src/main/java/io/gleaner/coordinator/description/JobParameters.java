@@ -53,7 +53,7 @@ public final class JobParameters {
       json.add(field("style", String.join(" ", style)));
     }
     if (handler.isStream()) {
-      json.add(field("handler", HandlerSettings.STREAM));
+      json.add(field("handler", Objects.requireNonNull(handler.handler())));
     }
     if (handler.output() != null) {
       json.add(field("output", handler.output().file()));

@@ -50,6 +50,7 @@ public final class Progress implements Screen {
   private @Nullable String pendingJson;
 
   private boolean json;
+  private boolean announcesEnd;
   private long beganAtMillis = -1;
   private long nextAtMillis;
   private boolean atLineStart = true;
@@ -75,6 +76,16 @@ public final class Progress implements Screen {
     Progress told = new Progress(err, false, columns, nowMillis);
     told.json = true;
     return told;
+  }
+
+  /**
+   * Returns a JSON display that also announces its end. A client can then tell the notices of a live
+   * run from the summary or the error that follows.
+   */
+  public Progress forClient() {
+    Progress display = asJson();
+    display.announcesEnd = true;
+    return display;
   }
 
   /**
@@ -260,6 +271,9 @@ public final class Progress implements Screen {
     if (pendingJson != null) {
       err.println(pendingJson);
       pendingJson = null;
+    }
+    if (announcesEnd) {
+      err.println("{\"ended\":true}");
     }
     erase();
     drawn = "";

@@ -57,6 +57,9 @@ public final class ItemVariables {
     }
     // The libraries fall back on OMP_NUM_THREADS, so their own variables would override the user's.
     double cpus = settings.resources().cpus();
+    if (cpus == 0 && settings.isPython()) {
+      cpus = (double) Runtime.getRuntime().availableProcessors() / settings.concurrency();
+    }
     if (cpus > 0 && !values.containsKey(OPEN_MP) && !env.containsKey(OPEN_MP)) {
       Bytes threads = Bytes.utf8(Long.toString(Math.max(1, (long) cpus)));
       THREAD_VARIABLES.stream()

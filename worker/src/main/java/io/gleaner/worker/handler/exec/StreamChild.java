@@ -72,7 +72,11 @@ final class StreamChild {
   /** The beginning of the current line, if that is long. */
   private @Nullable OutputBuffer longLine;
 
-  StreamChild(PipedProgram program, Allocation allocation, ExecSettings settings) {
+  /** True for the Python runner, which replies only when its standard error has been read. */
+  private final boolean isRunner;
+
+  StreamChild(PipedProgram program, Allocation allocation, ExecSettings settings, boolean isRunner) {
+    this.isRunner = isRunner;
     this.program = program;
     this.allocation = allocation;
     this.worker = settings.worker();
@@ -151,7 +155,7 @@ final class StreamChild {
     // Limits how long the program may keep running after it has closed its standard input or
     // output.
     ItemTimeout exitTimeout = new ItemTimeout(null, grace);
-    ItemTimeout silence = new ItemTimeout(hasReplied ? null : FLUSH_HINT_DELAY, grace);
+    ItemTimeout silence = new ItemTimeout(hasReplied || isRunner ? null : FLUSH_HINT_DELAY, grace);
     while (!lineTooLong()) {
       if (silence.dueSignal() == Child.TERM) {
         errors.warn("no answer yet: does the program flush its output after each line?");
@@ -164,7 +168,12 @@ final class StreamChild {
           earlier(silence.millisLeft(), earlier(alarm.millisLeft(), exitTimeout.millisLeft())));
       written = program.pipes.write(STDIN, request, written);
       boolean ended = program.ended();
-      program.read(timedOut ? (bytes, count) -> {} : lines::add, errors);
+      if (isRunner && !timedOut) {
+        boolean gotReplies = readInOrder(errors, ended);
+        ended &= !gotReplies;
+      } else {
+        program.read(timedOut ? (bytes, count) -> {} : lines::add, errors);
+      }
       if (ended) {
         program.readRest(lines::add, errors);
       }
@@ -172,9 +181,11 @@ final class StreamChild {
       if (line != null) {
         hasReplied = true;
         program.closeChildInputEnd();
-        // Collect what the program wrote to standard error before it replied.
-        program.pipes.await(0);
-        errors.accept(program.pipes.bytes(), program.pipes.read(STDERR));
+        if (!isRunner || !isAhead()) {
+          // Collect what the program wrote to standard error before it replied.
+          program.pipes.await(0);
+          errors.accept(program.pipes.bytes(), program.pipes.read(STDERR));
+        }
         return line;
       }
       if (ended) {
@@ -199,6 +210,24 @@ final class StreamChild {
       }
     }
     return null;
+  }
+
+  /**
+   * Reads replies, or standard error if there are none, and returns whether there were any. Standard
+   * error that no reply precedes belongs to the current item, even with pipelining.
+   */
+  private boolean readInOrder(ItemStderr errors, boolean ended) {
+    boolean printed = program.pipes.ready(STDERR);
+    if (printed || ended) {
+      // An earlier reply may have arrived just after standard output was polled.
+      program.pipes.await(0);
+    }
+    int count = program.pipes.read(STDOUT);
+    lines.add(program.pipes.bytes(), count);
+    if (printed && count == 0) {
+      errors.accept(program.pipes.bytes(), program.pipes.read(STDERR));
+    }
+    return count > 0;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.gleaner.worker.handler.exec;
 
+import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.AttemptOutcome;
@@ -40,8 +41,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
    */
   private static final int MAX_STARTS = 3;
 
-  private final Bytes file;
-  private final List<Bytes> words;
+  private final StreamProgram command;
   private final ExecSettings settings;
   private final ProcessGuard guard;
   private final ItemStderr.Sink stderr;
@@ -65,9 +65,13 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       Provisions provisions,
       ProcessGuard guard,
       ItemStderr.Sink stderr) {
+    this(new StreamProgram(file, words, StreamProgram.Kind.OWN), settings, provisions, guard, stderr);
+  }
+
+  /** Creates the handler for any kind of program, without starting a process. */
+  public StreamHandler(StreamProgram command, ExecSettings settings, Provisions provisions, ProcessGuard guard, ItemStderr.Sink stderr) {
     super("stream", thread -> {});
-    this.file = file;
-    this.words = words;
+    this.command = command;
     this.settings = settings;
     this.guard = guard;
     this.stderr = stderr;
@@ -115,7 +119,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   @Override
   protected AttemptOutcome run(ProcessAttempt run, Assignment assignment, Stopwatch watch) {
     InputFiles inputs = provisions.inputs();
-    return inputs == null
+    return inputs == null || !command.hasInputFiles(assignment.item())
         ? run(run, assignment, watch, 1)
         : inputs.run(assignment, watch, run::stopRequested, here -> run(run, here, watch, 1));
   }
@@ -145,7 +149,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     try {
       run.attach(child.program.process);
       reply.await(child, errors, alarm);
-      if (reply.hasLine()) {
+      if (reply.startError() != null && !everReplied) {
+        defect = "The Python function cannot be started:\n" + reply.startError();
+      } else if (reply.hasLine()) {
         child.wantsAhead = reply.wantsAhead();
         everReplied = true;
       }
@@ -153,8 +159,8 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       run.detach();
       if (reply.isBroken() || run.stopRequested()) {
         status = child.end();
-      } else if (assignment.outOfMemory() > 0) {
-        // Only this item was to get more memory.
+      } else if (assignment.outOfMemory() > 0 || reply.isLast()) {
+        // Only this item was to get more memory, or the program has asked to be replaced.
         idle.retire(List.of(child));
       } else {
         idle.put(assignment.slot(), child);
@@ -178,19 +184,21 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
           .failed(memory.kind(), memory.exitCode(), memory.error(), errors.tail())
           .using(peakOf(child));
     }
-    boolean exitedNormally = status.signal() == 0 && !child.timedOut && !run.stopRequested();
+    // An import can crash Python with a signal that nobody else has sent.
+    boolean crashed = command.isRunner() && status.signal() != Child.KILL && status.signal() != Child.TERM;
+    boolean endedByItself = (status.signal() == 0 || crashed) && !child.timedOut && !run.stopRequested();
     // The program counts as broken only if it has never replied. Otherwise this is an ordinary
     // failed attempt.
-    if (child.readNothing && exitedNormally && !everReplied) {
+    if (child.readNothing && endedByItself && !everReplied) {
       if (start < MAX_STARTS) {
         return run(run, assignment, watch, start + 1);
       }
-      String command = String.join(" ", words.stream().map(Bytes::text).toList());
+      String line = String.join(" ", command.words().stream().map(Bytes::text).toList());
       String lastStderrLine = OneLine.last(errors.tail(), MAX_QUOTE_LENGTH);
       defect =
-          "The stream handler (%s) ended before it had read an item: %s. Fix the program and run it again."
+          "%s ended before it had read an item: %s. Fix the program and run it again."
               .formatted(
-                  OneLine.of(command, MAX_QUOTE_LENGTH),
+                  command.isRunner() ? "Python" : "The stream handler (" + OneLine.of(line, MAX_QUOTE_LENGTH) + ")",
                   status.text()
                       + (lastStderrLine.isEmpty()
                           ? ""
@@ -199,7 +207,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     String error =
         child.timedOut
             ? settings.timedOut()
-            : "its program ended without an answer: " + status.text();
+            : (command.isRunner() ? "its Python process died: " : "its program ended without an answer: ") + status.text();
     // Exiting without a reply is a failure, even with exit code 0.
     return watch.failed(Kind.FAILED, Math.max(1, status.exitCode()), error, errors.tail());
   }
@@ -242,14 +250,15 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     try {
       List<Bytes> variables = provisions.variables().of(assignment, null, allocation);
       variables.addAll(settings.variables(assignment.job()));
+      variables.addAll(command.variables());
       Pipes pipes = PipedProgram.newPipes();
       PipedProgram program =
           shortage.retry(
               run,
               text -> stderr.line(assignment.workItem(), text),
-              () -> PipedProgram.start(spawner, guard, pipes, file, words, variables, true));
+              () -> PipedProgram.start(spawner, guard, pipes, command.file(), command.words(), variables, true));
       allocation.watch(program.process);
-      return new StreamChild(program, allocation, settings);
+      return new StreamChild(program, allocation, settings, command.isRunner());
     } catch (SpawnException | RuntimeException e) {
       allocation.close();
       throw e;
@@ -262,6 +271,6 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   }
 
   private String name() {
-    return words.get(0).text();
+    return command.words().get(0).text();
   }
 }

@@ -1,5 +1,6 @@
 package io.gleaner.worker.handler.exec;
 
+import java.util.Locale;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -53,6 +54,8 @@ final class StreamLines {
   private String error = "its program reported a failure without an error message";
   private long exitCode = 1;
   private boolean ahead;
+  private boolean last;
+  private @Nullable RunnerFailure failure;
 
   /** Receives the result of a reply that is too long for memory; null for any other reply. */
   private final @Nullable OutputBuffer longResult;
@@ -179,6 +182,8 @@ final class StreamLines {
       case "error" -> error = shortened(text(value, json).text(), MAX_ERROR_LENGTH);
       case "exitCode" -> exitCode = integer(name, value, json);
       case "ahead" -> ahead = flag(name, value);
+      case "gleaner.last" -> last = flag(name, value);
+      case "gleaner.failure" -> failure = RunnerFailure.valueOf(json.getText().toUpperCase(Locale.ROOT));
       default -> {
         hasOutput |= name.equals("output");
         json.skipChildren();
@@ -273,17 +278,18 @@ final class StreamLines {
           "is about index %s%s, which is not the current item"
               .formatted(index, attempt == null ? "" : ", attempt " + attempt));
     }
+    Bytes output = result == null ? Bytes.EMPTY : result;
     if (ok) {
       // Result files call this field "output", so the mistake is likely. Ignoring it would silently
       // lose all results.
       require(
           result != null || !hasOutput,
           "has an output field but no result: rename output to result");
-      return new Answer(false, 0, result == null ? Bytes.EMPTY : result, more, "", ahead);
+      return new Answer(false, 0, output, more, "", ahead, last, null);
     }
     return exitCode < 1 || exitCode > MAX_EXIT_CODE
         ? Answer.broken("has an exitCode that is not between 1 and 255: " + exitCode)
-        : new Answer(false, (int) exitCode, Bytes.EMPTY, List.of(), error, ahead);
+        : new Answer(false, (int) exitCode, output, List.of(), error, ahead, last, failure);
   }
 
   private static String excerpt(byte[] line) {
@@ -294,15 +300,25 @@ final class StreamLines {
     return text.length() <= maxLength ? text : text.substring(0, maxLength) + "…";
   }
 
+  /** The kinds of failure that the Python runner tells apart. Each of them keeps its result. */
+  enum RunnerFailure {
+    /** The item may be tried again. */
+    RETRY,
+    /** The item must not be tried again. */
+    FINAL,
+    /** The function could not be loaded or initialized, which is not the item's fault. */
+    START
+  }
+
   /**
    * A parsed reply. Exit code 0 means success, and any other code is treated like a command's. If
-   * {@code isBroken} is true, the reply was invalid and the program must be replaced.
+   * {@code isBroken} is true, the reply was invalid and the program must be replaced. If {@code last} is true, the program has asked to be replaced.
    */
   record Answer(
-      boolean isBroken, int exitCode, Bytes result, List<Bytes> more, String error, boolean ahead) {
+      boolean isBroken, int exitCode, Bytes result, List<Bytes> more, String error, boolean ahead, boolean last, @Nullable RunnerFailure failure) {
     static Answer broken(String what) {
       return new Answer(
-          true, 1, Bytes.EMPTY, List.of(), "the answer of its program " + what, false);
+          true, 1, Bytes.EMPTY, List.of(), "the answer of its program " + what, false, false, null);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.gleaner.worker.handler.exec;
 
+import io.gleaner.worker.handler.exec.StreamLines.RunnerFailure;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.worker.handler.Assignment;
@@ -63,6 +64,16 @@ final class StreamReply {
     return answer.isBroken();
   }
 
+  /** Returns whether the program has asked to be replaced after this item. */
+  boolean isLast() {
+    return answer.last();
+  }
+
+  /** Returns why the Python runner cannot run any item, or null if it can. */
+  @Nullable String startError() {
+    return answer.failure() == RunnerFailure.START ? answer.error() : null;
+  }
+
   /** Returns whether the program has asked for pipelining. */
   boolean wantsAhead() {
     return answer.ahead();
@@ -83,17 +94,19 @@ final class StreamReply {
       if (!hasLine) {
         return null;
       }
-      if (answer.exitCode() != 0) {
+      if (answer.exitCode() != 0 && answer.failure() == null) {
         return watch.failed(Kind.FAILED, answer.exitCode(), answer.error(), errorTail);
       }
-      AttemptOutcome done =
-          watch.outcome(Kind.DONE, 0, answer.result(), "", errorTail).finding(answer.more());
+      Kind failed = answer.failure() == RunnerFailure.FINAL ? Kind.FAILED_FOR_GOOD : Kind.FAILED;
+      Kind kind = answer.exitCode() == 0 ? Kind.DONE : failed;
+      AttemptOutcome ran =
+          watch.outcome(kind, answer.exitCode(), answer.result(), answer.error(), errorTail).finding(answer.more());
       if (result != null) {
-        return outputs.deliver(done, result, assignment, watch);
+        return outputs.deliver(ran, result, assignment, watch);
       }
-      return outputs.isTrivial(done.output())
-          ? done
-          : outputs.deliver(done, assignment, watch, attempt::stopRequested);
+      return outputs.isTrivial(ran.output())
+ ? ran
+          : outputs.deliver(ran, assignment, watch, attempt::stopRequested);
     }
   }
 }

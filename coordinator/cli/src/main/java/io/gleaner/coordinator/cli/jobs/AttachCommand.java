@@ -60,9 +60,10 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
   @Override
   public Integer call() {
     options.check();
+    options.watchClient();
     String left = "no longer following job %s; its run was not stopped.".formatted(job);
     Interruption interruption = Interruption.listen(context, LONGEST_STOP, () -> left).quietly();
-    Progress progress = progressOptions.of(context);
+    Progress progress = options.hasClient() ? context.progress().forClient() : progressOptions.of(context);
     interruption.during(progress, () -> {});
     try {
       return interruption
@@ -166,7 +167,7 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
       last = state;
       progress.update(
           state, state.total() < 0 ? OptionalLong.empty() : OptionalLong.of(state.total()));
-      if (results != null) {
+      if (results != null && !options.hasClient()) {
         tallyNewFailures(results.log());
       }
     }

@@ -35,6 +35,7 @@ public final class FillOptions {
 
   public void check() {
     results.check(items);
+    items.fromClient = results.hasClient();
     page.check();
     CommonOptions.require(
         onEnd == null || onEndUrl == null, "Give --on-end or --on-end-url, not both.");

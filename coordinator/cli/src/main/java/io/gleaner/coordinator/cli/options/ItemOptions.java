@@ -78,6 +78,9 @@ public final class ItemOptions {
   @Option(names = "--kept-input", hidden = true)
   private boolean keptInput;
 
+  /** Whether standard input follows the {@link ClientProtocol}. */
+  boolean fromClient;
+
   /** The input, if it can be read again. */
   private @Nullable ItemSource source;
 
@@ -299,7 +302,10 @@ public final class ItemOptions {
 
   /** Opens an input that can be read only once. */
   public InputStream stream(CliContext context) {
-    return standardInput() ? context.in() : FileItemSource.stream(Path.of(input));
+    if (!standardInput()) {
+      return FileItemSource.stream(Path.of(input));
+    }
+    return fromClient ? ClientProtocol.untilEndMark(context.in()) : context.in();
   }
 
   private void checkFirst(WorkItem item) {
@@ -364,7 +370,7 @@ public final class ItemOptions {
   }
 
   private void say(Spool spool, CliContext context) {
-    if (spool.complete()) {
+    if (spool.complete() && !fromClient) {
       context.say(
           "the items are kept from an earlier run; reading the input only to see that it is the"
               + " same (give it </dev/null to skip this).");

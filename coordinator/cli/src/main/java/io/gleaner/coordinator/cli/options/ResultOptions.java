@@ -76,6 +76,10 @@ public final class ResultOptions {
       description = "Log each finished item to this file, in GNU parallel's joblog format.")
   @Nullable Path jobLog;
 
+  /** The process that drives this command by the {@link ClientProtocol}. */
+  @Option(names = "--client", paramLabel = "PID", hidden = true)
+  private @Nullable Long client;
+
   // ParallelOptions sets these.
   @Nullable Function<WorkItem, Bytes> customTag;
   boolean commandsToStandardError;
@@ -145,6 +149,18 @@ public final class ResultOptions {
     require(
         results == null || !items.readFrom(results),
         "--results would replace the items, %s: name another file.".formatted(results));
+  }
+
+  /** Returns whether a program reads the results, and reports failed items itself. */
+  public boolean hasClient() {
+    return client != null;
+  }
+
+  /** Makes this process stop when its client dies, if it has one. */
+  public void watchClient() {
+    if (client != null) {
+      ClientProtocol.stopWith(client);
+    }
   }
 
   public boolean given() {
@@ -295,10 +311,12 @@ public final class ResultOptions {
     }
     boolean decorated = customTag != null || commandsToStandardOutput;
     kept.printTo(
-        new OutputPrinter(job.context().out(), tag && !decorated, job.screen(), place),
+        new OutputPrinter(job.context().out(), tag && !decorated && !hasClient(), job.screen(), place),
         keepOrder,
         again);
-    if (decorated) {
+    if (hasClient()) {
+      kept.decorate(ClientProtocol::frame);
+    } else if (decorated) {
       kept.decorate(outcome -> decorate(outcome, job));
     }
     if (isLive()) {

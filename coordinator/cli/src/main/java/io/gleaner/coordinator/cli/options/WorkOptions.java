@@ -47,7 +47,7 @@ public final class WorkOptions extends HandlerOptions {
     List<String> words = super.decodedCommand();
     items.fitCommand(this);
     items.combine(words.subList(SweepSigns.indexIn(words), words.size()));
-    if (items.haveColumns()) {
+    if (items.haveColumns() || (settings().isPython() && items.format() == ItemFormat.JSONL)) {
       readColumns();
     }
   }
@@ -166,6 +166,7 @@ public final class WorkOptions extends HandlerOptions {
 
   /** Checks a command that runs on other machines, without checking that its program exists. */
   public void checkWords() {
+    sendPythonSource();
     if (ImpliedShell.isCertain(decodedCommand())) {
       useShell();
     }

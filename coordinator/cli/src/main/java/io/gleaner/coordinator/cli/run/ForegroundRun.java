@@ -63,7 +63,7 @@ final class ForegroundRun {
     this.session = run.session();
     this.files = run.files();
     this.interruption = interruption;
-    this.progress = options.progress.of(context);
+    this.progress = options.results.hasClient() ? context.progress().forClient() : options.progress.of(context);
   }
 
   ExitCode run(Function<WorkItem, Bytes> lines, long itemMemory, WorkerBackend backend) {
@@ -80,6 +80,7 @@ final class ForegroundRun {
       FailureTally failures = failures(collected);
       ExitCode code;
       if (before.ended()) {
+        progress.end();
         if (!options.items.typed()) {
           // A user who gives a different input under this name must not be told that it is done.
           try (ItemSource input = open()) {
@@ -118,7 +119,9 @@ final class ForegroundRun {
 
   FailureTally failures(Results collected) {
     FailureTally failures = new FailureTally(progress::tell, session::errorTail);
-    collected.tell(failures);
+    if (!options.results.hasClient()) {
+      collected.tell(failures);
+    }
     return failures;
   }
 

@@ -119,6 +119,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     items.fitWorkers(backends.takeMaxArgs(), parallelism.requested());
     work.fit(items);
     options.check();
+    options.results.watchClient();
     backends.refuseOthers();
     place.check(work, parallelism, context.env());
     // Only another worker can start an item a second time, as --speculate asks.

@@ -1,0 +1,98 @@
+package io.gleaner.coordinator.cli.options;
+
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.output.Decoration;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ItemResult;
+import io.gleaner.process.Signals;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+
+/**
+ * What {@code --client} changes in {@code run} and {@code attach}, so that the Python package can
+ * drive them through their standard streams. See docs/internals/python.md.
+ */
+final class ClientProtocol {
+
+  private static final byte END_OF_INPUT = 4;
+  private static final int HEADER_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+
+  private ClientProtocol() {}
+
+  /**
+   * Makes this process stop as on SIGTERM when the client dies. A closed pipe would not show that,
+   * because a process that the client has forked keeps the pipe open.
+   */
+  static void stopWith(long client) {
+    Background.repeat(
+        "client",
+        POLL_INTERVAL,
+        new StopSignal(),
+        () -> {
+          if (!descendsFrom(ProcessHandle.current(), client)) {
+            Signals.raise("TERM");
+          }
+        });
+  }
+
+  private static boolean descendsFrom(ProcessHandle process, long ancestor) {
+    return process.pid() == ancestor
+        || process.parent().filter(parent -> descendsFrom(parent, ancestor)).isPresent();
+  }
+
+  /**
+   * Returns the input up to its end mark. A pipe that closes without the mark is an error, so that
+   * the death of the client never seals the Job with some of its items.
+   */
+  static InputStream untilEndMark(InputStream pipe) {
+    return new FilterInputStream(pipe) {
+      private boolean ended;
+
+      @Override
+      public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+      }
+
+      @Override
+      public int read(byte[] buffer, int offset, int length) throws IOException {
+        if (ended) {
+          return -1;
+        }
+        int count = in.read(buffer, offset, length);
+        if (count < 0) {
+          throw GleanerException.permanent("The calling program ended before its last item.");
+        }
+        ended = count > 0 && buffer[offset + count - 1] == END_OF_INPUT;
+        if (!ended) {
+          return count;
+        }
+        return count > 1 ? count - 1 : -1;
+      }
+    };
+  }
+
+  /**
+   * Returns what precedes an output: the index, the output's size, and the sizes and bytes of the
+   * error and the item. A successful result has neither of those, and its error's size is -1.
+   */
+  static Decoration frame(ItemResult result) {
+    Bytes error = result.done() ? Bytes.EMPTY : Bytes.utf8(result.error());
+    Bytes item = result.done() ? Bytes.EMPTY : result.item();
+    ByteBuffer header =
+        ByteBuffer.allocate(HEADER_BYTES + error.size() + item.size())
+            .putLong(result.index())
+            .putLong(result.outputSize())
+            .putInt(result.done() ? -1 : error.size())
+            .putInt(item.size())
+            .put(error.array())
+            .put(item.array());
+    return new Decoration(Bytes.wrap(header.array()), null);
+  }
+}

@@ -1,0 +1,71 @@
+package io.gleaner.worker.handler.exec;
+
+import io.gleaner.config.PackagedFile;
+import io.gleaner.item.Bytes;
+import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.PythonHandler;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The program that a stream handler starts in each slot.
+ *
+ * @param file the executable
+ * @param words the command line, in which placeholders are not expanded
+ */
+public record StreamProgram(Bytes file, List<Bytes> words, Kind kind) {
+
+  /**
+   * The variable that carries runner.py. Unlike a temporary file, it cannot be cleaned away during a
+   * long run, and it reaches an interpreter inside a container.
+   */
+  private static final String RUNNER = "GLEANER_PYTHON_RUNNER";
+
+  private static final String START_RUNNER =
+      "import os; exec(compile(os.environ.pop('" + RUNNER + "'), '<gleaner>', 'exec'))";
+
+  /** Who wrote the program, and what its items are. */
+  public enum Kind {
+    /** The user's own program. */
+    OWN,
+    /** Gleaner's Python runner, with items as text. */
+    PYTHON,
+    /** Gleaner's Python runner, with the Python package's pickled items. */
+    PICKLED
+  }
+
+  /** Returns the program for these settings. For Python, the command is only the interpreter. */
+  public static StreamProgram of(Bytes file, List<Bytes> command, HandlerSettings settings) {
+    if (!settings.isPython()) {
+      return new StreamProgram(file, command, Kind.OWN);
+    }
+    String handler = Objects.requireNonNull(settings.handler());
+    Stream<String> arguments =
+        Stream.of("-u", "-c", START_RUNNER, handler, settings.columns() ? "json" : "text");
+    return new StreamProgram(
+        file,
+        Stream.concat(command.stream(), arguments.map(Bytes::utf8)).toList(),
+        PythonHandler.isPickled(handler) ? Kind.PICKLED : Kind.PYTHON);
+  }
+
+  /** Returns whether the program is Gleaner's Python runner. */
+  boolean isRunner() {
+    return kind != Kind.OWN;
+  }
+
+  /** Returns the environment entries that the program needs in order to start. */
+  List<Bytes> variables() {
+    return isRunner()
+        ? List.of(Bytes.utf8(RUNNER + "=" + PackagedFile.text(StreamProgram.class, "runner.py")))
+        : List.of();
+  }
+
+  /**
+   * Returns whether {@code --send-input} applies to an item. The Python package gives only its large
+   * items a file, and such an item is that file's absolute path.
+   */
+  boolean hasInputFiles(Bytes item) {
+    return kind != Kind.PICKLED || (item.size() > 0 && item.array()[0] == '/');
+  }
+}

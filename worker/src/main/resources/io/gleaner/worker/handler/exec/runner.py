@@ -1,0 +1,184 @@
+"""The stream handler that calls a Python function for each item.
+
+Its arguments are the handler, ``python:MODULE:FUNCTION`` or ``pickled:FOLDER``, and the format of
+the items, ``text`` or ``json``. It needs only the standard library. docs/internals/python.md
+describes the fields that its replies add to the stream protocol.
+"""
+
+from __future__ import annotations
+
+import faulthandler
+import importlib
+import json
+import os
+import sys
+import time
+import traceback
+from binascii import a2b_base64, b2a_base64
+from fcntl import ioctl
+from termios import FIONREAD
+from typing import Any, BinaryIO, NoReturn, Protocol
+
+MAX_ERROR_LENGTH = 3000
+# A multiple of three, so that the pieces of a large result can be encoded one by one.
+PIECE_BYTES = 3 << 14
+LOG_TIMEOUT_SECONDS = 0.5
+
+
+class Task(Protocol):
+    """The function to call, with the encoding of its items and results."""
+
+    max_items: int | None
+    """The number of items after which this process is replaced."""
+
+    def call(self, item: bytes) -> bytes:
+        """Returns an item's result."""
+
+    def failure(self, error: BaseException) -> tuple[bytes, bool]:
+        """Returns the result of a failed item, and whether the item should be retried."""
+
+
+class NamedFunction:
+    """The task of ``--python``, whose items and results are text."""
+
+    max_items: int | None = None
+
+    def __init__(self, name: str, item_format: str) -> None:
+        module, _, attributes = name.rpartition(":")
+        folder = ""
+        if module.endswith(".py"):
+            folder, module = os.path.split(module[: -len(".py")])
+        sys.path.insert(0, os.path.abspath(folder))
+        self.function: Any = importlib.import_module(module)
+        for attribute in attributes.split("."):
+            self.function = getattr(self.function, attribute)
+        if not callable(self.function):
+            raise TypeError(f"{name} is not a function")
+        self.parses_json = item_format == "json"
+
+    def call(self, item: bytes) -> bytes:
+        text = item.decode(errors="surrogateescape")
+        value = json.loads(text) if self.parses_json else text
+        result = self.function(*value) if isinstance(value, list) else self.function(value)
+        if result is None or isinstance(result, bytes):
+            return result or b""
+        if not isinstance(result, str):
+            result = json.dumps(result, ensure_ascii=False, default=plain_value)
+        line: str = result if result.endswith("\n") else result + "\n"
+        return line.encode(errors="surrogateescape")
+
+    def failure(self, error: BaseException) -> tuple[bytes, bool]:
+        return b"", True
+
+
+def plain_value(value: Any) -> object:
+    """Converts a value that JSON does not know, such as a NumPy array or a path."""
+    if hasattr(value, "tolist"):
+        return value.tolist()
+    if type(value).__module__ in ("datetime", "decimal", "uuid") or isinstance(value, os.PathLike):
+        return str(value)
+    raise TypeError(f"a {type(value).__name__} cannot be printed: return text, bytes or JSON data")
+
+
+def load(handler: str, item_format: str) -> Task:
+    kind, _, target = handler.partition(":")
+    if kind == "python":
+        return NamedFunction(target, item_format)
+    sys.path.insert(0, os.path.join(target, "library"))
+    task: Task = importlib.import_module("gleaner._slot").Slot(target)
+    return task
+
+
+def is_internal(module: dict[str, Any]) -> bool:
+    return module is globals() or str(module.get("__name__")).startswith(("gleaner.", "importlib"))
+
+
+def describe(error: BaseException) -> str:
+    """Returns an exception's traceback without the frames of this program."""
+    frames = error.__traceback__
+    while frames and is_internal(frames.tb_frame.f_globals):
+        frames = frames.tb_next
+    return "".join(traceback.format_exception(type(error), error, frames))
+
+
+def failure_fields(message: str, kind: bytes) -> bytes:
+    text = json.dumps(message.encode(errors="replace").decode()).encode()
+    return b',"ok":false,"gleaner.failure":"%b","error":%b' % (kind, text)
+
+
+def item_of(request: bytes) -> bytes:
+    """Returns a request's item. Most need no JSON parser, which is slower than a short call."""
+    _, found, rest = request.partition(b',"item":"')
+    if found and b"\\" not in rest:
+        return rest[:-3]
+    fields = json.loads(request)
+    item: bytes = fields["item"].encode() if found else a2b_base64(fields["itemBase64"])
+    return item
+
+
+def await_log(log: int) -> None:
+    """Waits until the worker has read what an item printed, so that it goes to that item's log."""
+    deadline = time.monotonic() + LOG_TIMEOUT_SECONDS
+    while any(ioctl(log, FIONREAD, bytes(4))) and time.monotonic() < deadline:
+        time.sleep(0.0001)
+
+
+def serve(task: Task, requests: BinaryIO, replies: BinaryIO, log: int) -> None:
+    """Answers requests until they end. Each reply is flushed, so a crash costs only one item."""
+    call, last = task.call, task.max_items
+    usual_end = b'"}\n' if last else b'","ahead":true}\n'
+    unread, nothing = bytearray(4), bytearray(4)
+    for count, request in enumerate(requests, 1):
+        try:
+            result, fields = call(item_of(request)), b',"ok":true'
+        except BaseException as error:
+            os.write(log, describe(error).encode(errors="replace"))
+            result, retry = task.failure(error)
+            summary = "".join(traceback.format_exception_only(type(error), error)).strip()
+            fields = failure_fields(summary[:MAX_ERROR_LENGTH], b"retry" if retry else b"final")
+        ioctl(log, FIONREAD, unread)
+        if unread != nothing:
+            await_log(log)
+        # A reply begins as its request does, with the index.
+        start = request[: request.index(b",")] + fields + b',"resultBase64":"'
+        end = b'","gleaner.last":true}\n' if count == last else usual_end
+        if len(result) <= PIECE_BYTES:
+            replies.write(start + b2a_base64(result, newline=False) + end)
+        else:
+            replies.write(start)
+            for at in range(0, len(result), PIECE_BYTES):
+                replies.write(b2a_base64(result[at : at + PIECE_BYTES], newline=False))
+            replies.write(end)
+            del result
+        replies.flush()
+
+
+def refuse(error: BaseException, requests: BinaryIO, replies: BinaryIO) -> NoReturn:
+    """Tells the worker that no item can run."""
+    start = requests.readline().partition(b",")[0]
+    fields = failure_fields(describe(error).strip()[-MAX_ERROR_LENGTH:], b"start")
+    replies.write(start + fields + b',"gleaner.last":true}\n')
+    replies.flush()
+    sys.exit(1)
+
+
+def main() -> None:
+    # The protocol moves to private descriptors. Whatever else reads standard input gets nothing,
+    # and whatever writes to standard output, C code and child processes too, reaches the log.
+    with open(os.dup(0), "rb") as requests, open(os.dup(1), "wb") as replies:
+        log = os.dup(2)
+        with open(os.devnull, "rb") as nothing:
+            os.dup2(nothing.fileno(), 0)
+        os.dup2(2, 1)
+        faulthandler.enable()
+        handler, item_format = sys.argv[1:]
+        del sys.argv[1:]
+        try:
+            task = load(handler, item_format)
+        except BaseException as error:
+            refuse(error, requests, replies)
+        serve(task, requests, replies, log)
+
+
+if __name__ == "__main__":
+    main()
