@@ -1,0 +1,29 @@
+"""The exceptions that Gleaner raises itself."""
+
+
+class GleanerError(Exception):
+    """A Job could not be started, or stopped before all its items had ended."""
+
+    __module__ = "gleaner"
+
+
+class JobChangedError(GleanerError):
+    """A Job of this name exists, and it has another function or other items."""
+
+    __module__ = "gleaner"
+
+
+class ItemError(GleanerError):
+    """An item failed without an exception that can be raised in the caller.
+
+    Its process crashed, timed out or ran out of memory, the item was cancelled, or its exception
+    could not be pickled.
+    """
+
+    __module__ = "gleaner"
+
+
+class RemoteTraceback(Exception):
+    """The ``__cause__`` of an item's exception, which names the item and shows where it failed."""
+
+    __module__ = "gleaner"

@@ -1,0 +1,85 @@
+"""Sorts the program's standard error into progress, items' output, notices and its last words."""
+
+from __future__ import annotations
+
+import json
+import re
+import threading
+from collections import deque
+from collections.abc import Callable
+from typing import IO
+
+from ._display import Counts, Display
+
+_ITEM_OUTPUT = re.compile(r'(?:gleaner: )?(?:\S+ )?\[item (\d+) "(.*?)"\] ?(.*)')
+_START_SECONDS = 5
+
+
+class Messages:
+    """Shows the notices of a live run, and keeps the final messages for an exception."""
+
+    def __init__(self, display: Display, total: int | None, show_output: bool) -> None:
+        self.counts = Counts(total)
+        self._display = display
+        self._show_output = show_output
+        self._lock = threading.RLock()
+        self._held: deque[str] = deque(maxlen=200)
+        self._live = False
+        self._muted = False
+
+    def read(self, stream: IO[bytes], started: Callable[[], None]) -> None:
+        """Reads to the end. Calls ``started`` once the program has taken charge of the Job."""
+        # An early message is probably an error, unless the program is merely slow to start.
+        timer = threading.Timer(_START_SECONDS, self._go_live)
+        timer.daemon = True
+        timer.start()
+        has_started = False
+        for data in stream:
+            line = data.decode(errors="replace").rstrip("\n")
+            if line.startswith(('{"total":', '{"ended":')):
+                if not has_started:
+                    has_started = True
+                    started()
+                self._progress(line)
+            elif output := _ITEM_OUTPUT.match(line):
+                if self._show_output:
+                    label = output[2].partition(" #")[0]
+                    self._display.say(f"[item {output[1]}: {label}] {output[3]}")
+            else:
+                with self._lock:
+                    self._held.append(line)
+                    if self._live and not self._muted:
+                        self._display.say(line)
+        timer.cancel()
+
+    def mute(self) -> None:
+        """Stops showing notices, which from now on are about the end of the run."""
+        self._muted = True
+
+    def last(self) -> list[str]:
+        """Returns the messages since the last item ended, which explain a failure."""
+        with self._lock:
+            return list(self._held)
+
+    def _progress(self, line: str) -> None:
+        fields = json.loads(line)
+        if "ended" in fields:
+            self.mute()
+            return
+        self._go_live()
+        before = self.counts
+        total = before.total if fields["total"] is None else fields["total"]
+        self.counts = Counts(
+            total, fields["done"], fields["failed"], fields["running"], fields["perSecond"]
+        )
+        if self.counts.finished > before.finished > 0:
+            with self._lock:
+                self._held.clear()
+        self._display.update(self.counts)
+
+    def _go_live(self) -> None:
+        with self._lock:
+            if not self._live and not self._muted:
+                self._live = True
+                for line in self._held:
+                    self._display.say(line)

@@ -1,0 +1,147 @@
+"""The options that ``map`` and ``Executor`` share, and their command-line form."""
+
+from __future__ import annotations
+
+import difflib
+import math
+import os
+import shlex
+import sys
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+from typing import Any, TypedDict
+
+
+class Options(TypedDict, total=False):
+    """Where and how calls run. An option that is None has its default."""
+
+    parallelism: int | None
+    """Calls at once, or pods on Kubernetes. Default: one per processor, or as many as fit."""
+    ssh: str | Sequence[str] | None
+    """Hosts to run on, such as ``["lab1", "8/lab2"]``."""
+    slurm: bool | str | Sequence[str] | None
+    """Options for sbatch, or True for none."""
+    kubernetes: str | None
+    """The image of the pods to run in."""
+    python: str | os.PathLike[str] | Sequence[str] | None
+    """The workers' interpreter, or a command that starts it."""
+    setup: str | None
+    """A shell command that each SSH host runs first, such as ``module load python``."""
+    send: Sequence[str | os.PathLike[str]] | None
+    """Files and folders to copy to workers that cannot see them."""
+    env: Mapping[str, str] | None
+    """Environment variables for the workers. Other users can see them in the list of processes."""
+    item_cpus: float | None
+    """The CPUs that each call uses."""
+    item_gpus: float | None
+    """The GPUs that each call gets. With 0.5, two calls share one."""
+    item_memory: int | str | None
+    """The memory that each call may use, in bytes or as in ``"4G"``."""
+    item_timeout: float | str | None
+    """The time limit of each call, in seconds or as in ``"5m"``."""
+    max_attempts: int | None
+    """Attempts at an item that crashes, times out or raises one of ``retry_on``. Default: 3."""
+    retry_on: type[Exception] | tuple[type[Exception], ...] | None
+    """The exceptions after which an item is tried again. Default: none."""
+    initializer: Callable[..., object] | None
+    """Called with ``initargs`` in each new process."""
+    initargs: Sequence[Any] | None
+    max_items_per_process: int | None
+    """Replaces each process after this many calls. Default: never."""
+    show_output: bool | None
+    """Shows what calls print, as it comes. It is kept in their logs either way."""
+    progress: bool | None
+    """Shows a progress bar. Default: in a terminal and in a notebook."""
+    args: Sequence[str] | None
+    """Further options of ``gleaner run``, such as ``["--rate=5/s"]``."""
+
+
+_SAME_NAME = ("parallelism", "setup", "item_cpus", "item_gpus", "item_memory", "max_attempts")
+_PLACES = ("ssh", "slurm", "kubernetes")
+_OTHER_LIBRARIES = {"n_jobs", "processes", "max_workers", "workers"}
+
+# These would change the input or the output, which belong to the package.
+_RESERVED = frozenset(
+    {
+        *("-0", "-a", "-k", "-N", "-v", "-X", "--", "--colsep", "--csv", "--detach", "--dry-run"),
+        *("--items", "--job", "--jsonl", "--keep-order", "--max-args", "--null", "--pipe"),
+        *("--results", "--resume", "--send-input", "--skip-rows", "--update"),
+    }
+)
+
+# Tries the caller's own interpreter, which a shared file system may offer, and then the PATH.
+_FIND_PYTHON = (
+    'for p in "$0" python3 python{0}.{1} python; do'
+    ' "$p" -Sc "import sys; sys.exit(sys.version_info[:2] != ({0}, {1}))" 2>/dev/null </dev/null'
+    ' && exec "$p" "$@"; done; exec python3 "$@"'
+)
+
+
+def check(options: Options) -> None:
+    """Raises TypeError or ValueError for a mistake that the program could not explain."""
+    given: Mapping[str, Any] = options
+    for name in given.keys() - Options.__annotations__.keys():
+        close = difflib.get_close_matches(name, Options.__annotations__, 1)
+        close = ["parallelism"] if name in _OTHER_LIBRARIES else close
+        hint = f" Did you mean {close[0]}?" if close else ""
+        raise TypeError(f"There is no option {name}.{hint}")
+    for name in ("parallelism", "max_attempts", "max_items_per_process"):
+        value = given.get(name)
+        if value is not None and (not isinstance(value, int) or value < 1):
+            raise ValueError(f"{name} must be a whole number of at least 1, not {value!r}.")
+    if len(_places(options)) > 1:
+        raise ValueError("Give only one of ssh, slurm and kubernetes.")
+    if given.get("initializer") is not None and not callable(given["initializer"]):
+        raise TypeError("initializer must be a function.")
+    retry_on = given.get("retry_on") or ()
+    for kind in retry_on if isinstance(retry_on, tuple) else (retry_on,):
+        if not (isinstance(kind, type) and issubclass(kind, BaseException)):
+            raise TypeError("retry_on must be an exception class or a tuple of them.")
+    for word in _words(given.get("args")):
+        if word.partition("=")[0] in _RESERVED:
+            raise ValueError(f"args cannot have {word}: the package handles items and results.")
+
+
+def command_line(options: Options, task: Path) -> list[str]:
+    """Returns the end of a ``gleaner run`` command that runs the task in this folder."""
+    given: Mapping[str, Any] = {name: it for name, it in options.items() if it is not None}
+    further = _words(given.get("args"))
+    words = [f"--handler=pickled:{task}", "--raw-items"]
+    words += [f"--{name.replace('_', '-')}={given[name]}" for name in _SAME_NAME if name in given]
+    words += [f"--env={name}={value}" for name, value in given.get("env", {}).items()]
+    words += [f"--send={path}" for path in _words(given.get("send"))]
+    if "item_timeout" in given:
+        words.append(f"--item-timeout={_duration(given['item_timeout'])}")
+    if not any(word.startswith("--drain") for word in further):
+        words.append("--drain=0s")
+    places = _places(options)
+    if places:
+        words += [*_place(places[0], given[places[0]]), f"--send={task}", "--send-input={}"]
+    python = [sys.executable]
+    if places and places != ["slurm"]:
+        python = ["sh", "-c", _FIND_PYTHON.format(*sys.version_info), sys.executable]
+    return [*words, *further, "--", *_words(given.get("python", python))]
+
+
+def _places(options: Options) -> list[str]:
+    return [name for name in _PLACES if options.get(name) not in (None, False)]
+
+
+def _place(name: str, value: Any) -> list[str]:
+    if name == "ssh":
+        return ["--ssh=" + ",".join(_words(value))]
+    if name == "kubernetes":
+        return ["--on=kubernetes", f"--image={value}"]
+    if value is True or not value:
+        return ["--on=slurm"]
+    return ["--on=slurm", "--slurm=" + (value if isinstance(value, str) else shlex.join(value))]
+
+
+def _duration(value: float | str) -> str:
+    return value if isinstance(value, str) else f"{math.ceil(value * 1000)}ms"
+
+
+def _words(value: Any) -> list[str]:
+    if isinstance(value, (str, os.PathLike)):
+        return [os.fspath(value)]
+    return [str(word) for word in value or ()]

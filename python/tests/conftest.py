@@ -1,0 +1,28 @@
+"""Gives each test its own folder and state. Jobs use GLEANER_BROKER and GLEANER_LEDGER if set."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+import gleaner
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
+    monkeypatch.setenv("PYTHONPATH", str(Path(gleaner.__file__).parent.parent))
+    yield tmp_path
+    if "GLEANER_LEDGER" in os.environ:
+        for job in tmp_path.glob("state/gleaner/jobs/[a-z]*"):
+            gleaner.delete(job.name)
+
+
+@pytest.fixture
+def job() -> str:
+    """Returns a name that no Job on shared servers has."""
+    return f"test-{os.urandom(4).hex()}"

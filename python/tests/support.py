@@ -1,0 +1,67 @@
+"""Starts scripts and commands for the tests, and waits for what they do."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+import textwrap
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+from gleaner import _program
+
+TIMEOUT = 180
+
+
+def write(name: str, source: str) -> str:
+    Path(name).parent.mkdir(exist_ok=True)
+    Path(name).write_text(textwrap.dedent(source))
+    return name
+
+
+def output(*words: str, code: int = 0, stdin: str = "", **env: str) -> str:
+    """Returns a command's standard output, followed by its standard error if it is to fail."""
+    ended = subprocess.run(
+        words, input=stdin, capture_output=True, text=True, timeout=TIMEOUT, env=os.environ | env
+    )
+    assert ended.returncode == code, ended.stdout + ended.stderr
+    return ended.stdout + (ended.stderr if code else "")
+
+
+def script(source: str, *arguments: str, code: int = 0, seed: int = 0) -> str:
+    file = write("script.py", source)
+    return output(sys.executable, file, *arguments, code=code, PYTHONHASHSEED=str(seed))
+
+
+def command(*arguments: str, code: int = 0, stdin: str = "") -> str:
+    return output(_program.locate(), *arguments, code=code, stdin=stdin)
+
+
+def until(condition: Callable[[], object]) -> None:
+    """Polls until a condition holds."""
+    deadline = time.monotonic() + TIMEOUT
+    while not condition():
+        assert time.monotonic() < deadline, "the condition never held"
+        time.sleep(0.02)
+
+
+def note(name: str, value: object) -> None:
+    with open(name, "a") as file:
+        print(value, file=file)
+
+
+def notes(name: str) -> list[int]:
+    return sorted(map(int, Path(name).read_text().split())) if Path(name).exists() else []
+
+
+def is_alive(pid: int) -> bool:
+    try:
+        return Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2][0] != "Z"
+    except OSError:
+        return False
+
+
+def kept_jobs() -> list[str]:
+    return [folder.name for folder in Path("state/gleaner/jobs").glob("[a-z]*")]

@@ -1,0 +1,126 @@
+from __future__ import annotations
+
+import os
+import signal
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+from support import TIMEOUT, command, is_alive, note, notes, script, until, write
+
+import gleaner
+
+# Until the file "go" exists, item 2 hangs and the input stays open.
+SWEEP = """
+    import dataclasses, os, signal, sys, threading, gleaner
+
+    @dataclasses.dataclass
+    class Config:
+        number: int
+        tags: set
+
+    def train(config):
+        if config.number == 2 and not os.path.exists("go"):
+            print(os.getpid(), os.getppid(), file=open("pids", "w"), flush=True)
+            signal.pause()
+        print(config.number, file=open("calls", "a"), flush=True)
+        return config if "a" in config.tags & {"a", "b", "x", "y"} else None
+
+    configs = [Config(number, set("abcdefg")) for number in range(5)]
+
+    def items():
+        yield from configs[:3]
+        os.path.exists("go") or threading.Event().wait()
+        yield from configs[3:]
+
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    for index, result in gleaner.map(train, items(), job=sys.argv[1], parallelism=3).indexed():
+        print(result == configs[index], flush=True)
+"""
+
+
+@pytest.mark.parametrize(
+    "stop", [signal.SIGINT, pytest.param(signal.SIGKILL, marks=pytest.mark.servers)]
+)
+def test_a_stopped_script_resumes_with_moved_lines_and_another_hash_seed(
+    job: str, stop: signal.Signals
+) -> None:
+    words = [sys.executable, write("first.py", SWEEP), job]
+    env = os.environ | {"PYTHONHASHSEED": "1"}
+    with subprocess.Popen(words, stdout=subprocess.PIPE, env=env) as first:
+        assert first.stdout and first.stdout.read(10) == b"True\nTrue\n"
+        until(lambda: notes("pids"))
+        first.send_signal(stop)
+        assert first.wait(TIMEOUT) == -stop
+    until(lambda: not any(map(is_alive, notes("pids"))))
+    Path("go").touch()
+
+    assert script(SWEEP.replace("\n", "\n\n"), job, seed=2) == "True\n" * 5
+    assert notes("calls") == [0, 1, 2, 3, 4]
+
+
+def test_a_changed_function_keeps_or_recomputes_results_only_when_told(job: str) -> None:
+    with pytest.raises(ZeroDivisionError):
+        list(gleaner.map(lambda x: 1 // x, [1, 0], job=job))
+    with pytest.raises(gleaner.JobChangedError, match="changed: the function"):
+        gleaner.map(str, [1, 0], job=job)
+    assert list(gleaner.map(str, [1, 0], job=job, if_changed="keep")) == [1, "0"]
+    assert list(gleaner.map(str, [1, 0], job=job)) == [1, "0"]
+    assert list(gleaner.map(hex, [1, 0], job=job, if_changed="recompute")) == ["0x1", "0x0"]
+
+
+def test_other_items_are_refused_unless_their_keys_match(job: str) -> None:
+    def run(*items: str, **options: Any) -> list[str]:
+        return list(gleaner.map(str.upper, items, job=job, **options))
+
+    assert run("a1", "b1") == ["A1", "B1"]
+    with pytest.raises(gleaner.JobChangedError, match="item 2 is now 'b2'"):
+        run("a1", "b2")
+    with pytest.raises(gleaner.JobChangedError, match="it has only 2"):
+        run("a1", "b1", "c1")
+    assert run("a2", "b2", key=lambda item: item[0]) == ["A1", "B1"]
+
+
+def test_a_job_of_the_command_line_is_left_alone(job: str) -> None:
+    command("run", f"--job={job}", "echo", ":::", "1")
+    with pytest.raises(gleaner.JobChangedError, match="did not start it"):
+        gleaner.map(str, [1], job=job, if_changed="recompute")
+    assert command("results", job) == "1\n"
+
+
+@pytest.mark.servers
+def test_a_detached_job_can_be_left_and_read_again() -> None:
+    def work(x: int) -> int:
+        note("calls", x)
+        until(lambda: x == 0 or Path("go").exists())
+        return -x
+
+    name = gleaner.map(work, range(3), parallelism=3, detach=True)
+    with gleaner.results(name) as results:
+        assert next(results) == 0
+    Path("go").touch()
+    assert list(gleaner.results(name)) == [0, -1, -2]
+    assert list(gleaner.results(name)) == [0, -1, -2]
+    assert notes("calls") == [0, 1, 2]
+    gleaner.delete(name)
+    with pytest.raises(gleaner.GleanerError, match="has no job"):
+        gleaner.results(name)
+
+
+def test_a_module_that_is_edited_during_a_run_changes_only_the_next_run(job: str) -> None:
+    write("model/__init__.py", "from weights import WEIGHT")
+    write("weights.py", "WEIGHT = 1")
+    source = """
+        import pathlib, sys, gleaner
+
+        def work(x):
+            import model
+            pathlib.Path("weights.py").write_text("WEIGHT = 1000")
+            return model.WEIGHT
+
+        print(*gleaner.map(work, [1, 2], job=sys.argv[1], parallelism=1, max_items_per_process=1))
+    """
+    assert script(source, job) == "1 1\n"
+    assert "What has changed: weights.py" in script(source, job, code=1)
