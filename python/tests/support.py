@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 import textwrap
@@ -12,6 +13,7 @@ from pathlib import Path
 
 from gleaner import _program
 
+ROOT = Path(__file__).parent.parent.parent
 TIMEOUT = 180
 
 
@@ -65,3 +67,8 @@ def is_alive(pid: int) -> bool:
 
 def kept_jobs() -> list[str]:
     return [folder.name for folder in Path("state/gleaner/jobs").glob("[a-z]*")]
+
+
+def examples(page: str) -> list[str]:
+    """Returns the Python blocks of a page of the documentation."""
+    return re.findall(r"(?ms)^```python\n(.*?)^```$", (ROOT / page).read_text())

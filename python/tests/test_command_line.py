@@ -8,7 +8,7 @@ TASKS = """
 
     def convert(*arguments):
         print("working")
-        return {("text",): "a", ("none",): None, ("bytes",): b"b\\n"}.get(arguments, arguments)
+        return {"text": "a", "none": None, "bytes": b"b\\n"}.get(str(arguments[0]), arguments)
 """
 
 

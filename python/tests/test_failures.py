@@ -104,7 +104,7 @@ def test_a_failed_initializer_uses_no_attempt_even_after_earlier_results(job: st
     with pytest.raises(gleaner.GleanerError, match=r"FileNotFoundError.*model"):
         run()
     status = json.loads(command("status", job, "-o", "json"))
-    assert (status["phase"], status["done"], status["failed"]) == ("Sealed", 1, 0)
+    assert (status["phase"], status["done"], status["failed"]) == ("Active", 1, 0)
 
 
 @pytest.mark.quick

@@ -48,13 +48,14 @@ class Job:
     def open(self, task: Task, if_changed: str = "error") -> None:
         """Locks the Job for a run of this task, and refuses one that would mix up results."""
         if self.folder.parent.exists() and not self.folder.exists():
-            raise JobChangedError(
-                f"Job {self.name} exists, and gleaner.map did not start it. {self.alternatives()}"
-            )
+            raise self._foreign()
         self._take_lock()
         self._fingerprints = task.fingerprints
         if not self.is_new:
             status = _program.status(self.name)
+            if status and status["filled"] and not self._has_collected(status["uid"]):
+                # On shared servers, someone else may have used this name.
+                raise self._foreign()
             changes = self._changes()
             nothing_to_keep = status and status["done"] == 0 and not status["leader"]
             if nothing_to_keep or (changes and if_changed == "recompute"):
@@ -121,6 +122,14 @@ class Job:
                 f"Another process is running job {self.name}. Follow it with"
                 f" gleaner.results({self.name!r}), or choose another job name."
             ) from None
+
+    def _has_collected(self, uid: str) -> bool:
+        return (self.folder.parent / f"results-{uid}").exists()
+
+    def _foreign(self) -> JobChangedError:
+        return JobChangedError(
+            f"Job {self.name} exists, and gleaner.map did not start it here. {self.alternatives()}"
+        )
 
     def _record_task(self) -> None:
         stored = {"format": FORMAT, "fingerprints": self._fingerprints}

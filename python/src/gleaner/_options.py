@@ -60,12 +60,14 @@ _SAME_NAME = ("parallelism", "setup", "item_cpus", "item_gpus", "item_memory", "
 _PLACES = ("ssh", "slurm", "kubernetes")
 _OTHER_LIBRARIES = {"n_jobs", "processes", "max_workers", "workers"}
 
-# These would change the input or the output, which belong to the package.
+# These would change the input or the output, which belong to the package, or would hide the Job
+# from the package's other commands.
 _RESERVED = frozenset(
     {
         *("-0", "-a", "-k", "-N", "-v", "-X", "--", "--colsep", "--csv", "--detach", "--dry-run"),
         *("--items", "--job", "--jsonl", "--keep-order", "--max-args", "--null", "--pipe"),
         *("--results", "--resume", "--send-input", "--skip-rows", "--update"),
+        *("--broker", "--broker-file", "--ledger", "--ledger-file"),
     }
 )
 
@@ -98,8 +100,11 @@ def check(options: Options) -> None:
         if not (isinstance(kind, type) and issubclass(kind, BaseException)):
             raise TypeError("retry_on must be an exception class or a tuple of them.")
     for word in _words(given.get("args")):
-        if word.partition("=")[0] in _RESERVED:
-            raise ValueError(f"args cannot have {word}: the package handles items and results.")
+        if (name := word.partition("=")[0]) in _RESERVED:
+            raise ValueError(
+                f"args cannot have {name}: the package handles items and results, and takes servers"
+                " from GLEANER_BROKER and GLEANER_LEDGER."
+            )
 
 
 def command_line(options: Options, task: Path) -> list[str]:

@@ -1,5 +1,9 @@
 package io.gleaner.faults.examples;
 
+import org.junit.jupiter.api.Tag;
+import java.nio.file.DirectoryStream;
+import java.util.Map;
+import io.gleaner.faults.python.Pytest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.servers.Containers;
@@ -69,6 +73,23 @@ class ReleaseE2E {
   @Test
   void a_user_installs_it_where_there_is_nothing() throws Exception {
     inContainer("--user=1000", "-e=HOME=/tmp/me", "-e=PATH=/tmp/me/.local/bin:/usr/bin:/bin");
+  }
+
+  @Test
+  void aWheelIsBuiltFromItAndInstalled() throws Exception {
+    Pytest.assertPasses("wheel and not hosts", archive());
+  }
+
+  @Test
+  @Tag("soak")
+  void theWheelRunsOnSshHostsAndSlurmWhileAHostCrashes() throws Exception {
+    Pytest.assertPasses("hosts", archive());
+  }
+
+  private static Map<String, String> archive() throws IOException {
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(RELEASE, "gleaner-*.tar.gz")) {
+      return Map.of("GLEANER_TEST_RELEASE", found.iterator().next().toString());
+    }
   }
 
   private static void inContainer(String... options) throws Exception {

@@ -1,0 +1,38 @@
+package io.gleaner.faults.python;
+
+import io.gleaner.servers.Promised;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The Python tests that PythonIT leaves out. ReleaseE2E runs those of the wheel. */
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class PythonE2E {
+
+  @Test
+  void theSlowerTestsPassOnTheEmbeddedQueue() throws Exception {
+    Pytest.assertPasses("not quick and not wheel", Map.of());
+  }
+
+  @Test
+  void theTestsThatDependOnTheQueuePassOnRabbitMq() throws Exception {
+    Pytest.assertPasses("servers", servers());
+  }
+
+  @Test
+  @Tag("soak")
+  void allOtherTestsPassOnRabbitMq() throws Exception {
+    Pytest.assertPasses("not servers and not wheel", servers());
+  }
+
+  private static Map<String, String> servers() {
+    String broker = System.getenv().getOrDefault("GLEANER_TEST_BROKER", "");
+    String ledger = System.getenv().getOrDefault("GLEANER_TEST_LEDGER", "");
+    if (broker.isEmpty() || ledger.isEmpty()) {
+      Promised.missing("servers", "GLEANER_TEST_BROKER and GLEANER_TEST_LEDGER are not set");
+    }
+    return Map.of("GLEANER_BROKER", broker, "GLEANER_LEDGER", ledger);
+  }
+}

@@ -1,0 +1,16 @@
+package io.gleaner.faults.python;
+
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** One short run of each kind from Python. */
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class PythonIT {
+
+  @Test
+  void theQuickTestsPass() throws Exception {
+    Pytest.assertPasses("quick", Map.of());
+  }
+}
