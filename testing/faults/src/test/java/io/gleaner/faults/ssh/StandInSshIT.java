@@ -126,6 +126,16 @@ class StandInSshIT {
   }
 
   @Test
+  void aListOfHostsMayComeFromWindows() {
+    here.write("one.error", "Permission denied (publickey).");
+    here.sh("printf '# hosts\\r\\none\\r\\n' | iconv -t UTF-16 >hosts");
+
+    here.run(2, "--ssh-file hosts -- echo ::: 1");
+
+    assertThat(here.text("err")).contains("one: Permission denied");
+  }
+
+  @Test
   void theTotalIsDividedAmongTheHostsAndCanBeScaled() {
     here.write("items", String.join("\n", Workspace.numbers(9)));
     Process run =

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli.backend.ssh;
 
+import io.gleaner.coordinator.manifest.TextEncoding;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -122,7 +123,9 @@ public final class SshOptions implements BackendOptions {
 
   private static String read(Path file) {
     try {
-      return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+      byte[] bytes = Files.readAllBytes(file);
+      // Host names are ASCII, so an unknown encoding can only affect comments.
+      return TextEncoding.decode(bytes).orElseGet(() -> new String(bytes, StandardCharsets.ISO_8859_1));
     } catch (IOException e) {
       throw FileErrors.opening(file, e);
     }
