@@ -26,13 +26,13 @@ class Messages:
         self._held: deque[str] = deque(maxlen=200)
         self._live = False
         self._muted = False
+        # An early message is probably an error, unless the program is merely slow to start.
+        self._timer = threading.Timer(_START_SECONDS, self._go_live)
+        self._timer.daemon = True
+        self._timer.start()
 
     def read(self, stream: IO[bytes], started: Callable[[], None]) -> None:
         """Reads to the end. Calls ``started`` once the program has taken charge of the Job."""
-        # An early message is probably an error, unless the program is merely slow to start.
-        timer = threading.Timer(_START_SECONDS, self._go_live)
-        timer.daemon = True
-        timer.start()
         has_started = False
         for data in stream:
             line = data.decode(errors="replace").rstrip("\n")
@@ -50,7 +50,7 @@ class Messages:
                     self._held.append(line)
                     if self._live and not self._muted:
                         self._display.say(line)
-        timer.cancel()
+        self._timer.cancel()
 
     def mute(self) -> None:
         """Stops showing notices, which from now on are about the end of the run."""
