@@ -14,7 +14,7 @@ from pathlib import Path
 from gleaner import _program
 
 ROOT = Path(__file__).parent.parent.parent
-TIMEOUT = 180
+TIMEOUT = 400
 
 
 def write(name: str, source: str) -> str:

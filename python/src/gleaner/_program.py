@@ -48,7 +48,7 @@ def _archive_classes_once(release: Path) -> None:
         installed = (release / "bin/gleaner").stat().st_mtime_ns
         (release / f"lib/archived-{installed}").touch(exist_ok=False)
         subprocess.run(
-            ["sh", "-c", 'nice "$0" archive-classes >/dev/null 2>&1 &', release / "bin/gleaner"],
+            ["sh", "-c", '"$0" archive-classes >/dev/null 2>&1 &', release / "bin/gleaner"],
             stdin=subprocess.DEVNULL,
             start_new_session=True,
         )
