@@ -48,8 +48,19 @@ final class Connection {
    */
   private final Queue<Long> sentAt = new ConcurrentLinkedQueue<>();
 
+  /** The digests of the scripts that {@link #evalCached} has loaded on this connection. */
+  private final Map<String, CompletableFuture<String>> cached = new ConcurrentHashMap<>();
+
+  private volatile long lastReplyAt = System.nanoTime();
+  private volatile @Nullable ReplyTimeout timeout;
+
   Connection(StatefulRedisPubSubConnection<byte[], byte[]> delegate) {
     this.delegate = delegate;
+  }
+
+  /** Tells the timeout from now on how long Redis was silent before each reply. */
+  void reportRepliesTo(ReplyTimeout listener) {
+    timeout = listener;
   }
 
   /** Loads the scripts into Redis. A script cannot be called until it has been loaded once. */
@@ -58,10 +69,7 @@ final class Connection {
         scripts.stream()
             .map(
                 script ->
-                    delegate
-                        .async()
-                        .scriptLoad(script.text())
-                        .toCompletableFuture()
+                    command(redis -> redis.scriptLoad(script.text()))
                         .thenAccept(sha -> SHA.put(script, sha)))
             .toArray(CompletableFuture[]::new));
   }
@@ -76,6 +84,20 @@ final class Connection {
     return command(redis -> redis.<List<?>>eval(text, ScriptOutputType.MULTI, keys, arguments));
   }
 
+  /**
+   * Runs a script like {@link #eval}, but sends only its digest once Redis has loaded it. No call
+   * waits for the loading, so commands keep their order.
+   */
+  CompletableFuture<List<?>> evalCached(String script, byte[][] keys, byte[]... arguments) {
+    CompletableFuture<String> digest =
+        cached.computeIfAbsent(
+            script, text -> command(redis -> redis.scriptLoad(Bytes.utf8(text).array())));
+    return digest.isDone() && !digest.isCompletedExceptionally()
+        ? command(
+            redis -> redis.<List<?>>evalsha(digest.join(), ScriptOutputType.MULTI, keys, arguments))
+        : eval(script, keys, arguments);
+  }
+
   <T> CompletableFuture<T> command(
       Function<RedisPubSubAsyncCommands<byte[], byte[]>, ? extends CompletionStage<T>> command) {
     sentAt.add(System.nanoTime());
@@ -84,13 +106,23 @@ final class Connection {
         .toCompletableFuture()
         .whenComplete(
             (value, error) -> {
-              sentAt.poll();
+              ended(error == null);
               if (RedisErrors.needsReconnect(error)) {
                 // Closing forces a reconnect, which finds the current primary and loads the scripts
                 // again.
                 close();
               }
             });
+  }
+
+  private void ended(boolean succeeded) {
+    long now = System.nanoTime();
+    ReplyTimeout listener = timeout;
+    if (succeeded && listener != null) {
+      listener.answeredAfter(silenceNanos(now), now);
+    }
+    lastReplyAt = now;
+    sentAt.poll();
   }
 
   /**
@@ -166,7 +198,7 @@ final class Connection {
             onHint.accept(Bytes.wrap(message).text());
           }
         });
-    return delegate.async().subscribe(channel).toCompletableFuture();
+    return command(redis -> redis.subscribe(channel));
   }
 
   void whenLost(Runnable lost) {
@@ -183,12 +215,12 @@ final class Connection {
   }
 
   /**
-   * Returns true if a command that was sent before the given {@link System#nanoTime} is still
-   * waiting for its reply.
+   * Returns how long Redis has owed a reply without sending any, at the given {@link
+   * System#nanoTime}. A server that is working through earlier commands is not silent.
    */
-  boolean stuckSince(long nanos) {
+  long silenceNanos(long now) {
     Long first = sentAt.peek();
-    return first != null && first - nanos < 0;
+    return first == null ? 0 : Math.min(now - first, now - lastReplyAt);
   }
 
   void close() {

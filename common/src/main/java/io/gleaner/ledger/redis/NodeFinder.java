@@ -96,8 +96,9 @@ record NodeFinder(RedisClient client, RedisOptions options) {
                     .whenComplete((found, error) -> connection.close()));
   }
 
-  CompletableFuture<Connection> open(Host node) {
+  CompletableFuture<Connection> open(Host node, Duration timeout) {
     RedisURI uri = options.uri(node, true);
+    uri.setTimeout(timeout);
     uri.setDatabase(options.database());
     return open(uri);
   }

@@ -5,6 +5,7 @@ import static io.gleaner.failure.GleanerException.behind;
 import io.gleaner.config.Authority.Host;
 import io.gleaner.failure.GleanerException;
 import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisCommandTimeoutException;
 import io.lettuce.core.RedisException;
 import java.io.EOFException;
 import java.io.IOException;
@@ -70,6 +71,8 @@ record RedisErrors(String where) {
         return transientError("cannot be reached: connection refused or timed out", cause);
       } else if (cause instanceof TimeoutException) {
         return GleanerException.unreachable(where + " does not answer", cause);
+      } else if (cause instanceof RedisCommandTimeoutException) {
+        return translate(new TimeoutException(cause.getMessage()));
       } else if (cause instanceof IOException) {
         return GleanerException.unreachable("the connection to " + where + " broke", cause);
       }

@@ -48,7 +48,7 @@ public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements
    */
   public CompletableFuture<List<?>> send(String script, List<String> keys, byte[]... arguments) {
     byte[][] names = keys.stream().map(keeper.keys::named).toArray(byte[][]::new);
-    return keeper.call(session -> session.connection().eval(script, names, arguments));
+    return keeper.call(session -> session.connection().evalCached(script, names, arguments));
   }
 
   /**

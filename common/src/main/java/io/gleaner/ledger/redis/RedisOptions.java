@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param socket a Unix socket to connect to in place of the hosts, or null. Workers on SSH hosts
  *     reach the embedded Redis that way.
  * @param clientName the name of the connections in CLIENT LIST
- * @param timeout how long a reply may take before the connection counts as broken
+ * @param timeout how long Redis may be silent before the connection counts as broken, unless {@link
+ *     ReplyTimeout} allows longer
  */
 public record RedisOptions(
     boolean tls,

@@ -82,12 +82,13 @@ final class RedisSession {
     connections().forEach(Connection::close);
   }
 
-  /**
-   * Returns true if either connection still awaits the reply to a command that was sent before the
-   * given {@link System#nanoTime}.
-   */
-  boolean stuckSince(long nanos) {
-    return connections().anyMatch(each -> each.stuckSince(nanos));
+  String runId() {
+    return runId;
+  }
+
+  /** Returns the longer {@link Connection#silenceNanos silence} of the two connections. */
+  long silenceNanos(long now) {
+    return Math.max(connection.silenceNanos(now), barrierConnection.silenceNanos(now));
   }
 
   /** Requests a barrier, and completes when all writes confirmed before this call are durable. */

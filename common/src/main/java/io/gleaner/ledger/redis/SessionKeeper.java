@@ -17,6 +17,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,8 @@ final class SessionKeeper implements AutoCloseable {
 
   private final NodeFinder nodes;
   private final RedisErrors errors;
+  private final ReplyTimeout timeout;
+  private final AtomicInteger handshakeTimeouts = new AtomicInteger();
   private final ScheduledExecutorService timer;
   private final List<Ledger.Hints> listeners = new CopyOnWriteArrayList<>();
 
@@ -58,12 +61,20 @@ final class SessionKeeper implements AutoCloseable {
   private GleanerException unavailableReason;
   private boolean closed;
   private int failures;
+  private long lastSilenceNanos;
+
+  /**
+   * The run id of the Redis process whose silence ended the last session, or null. That process
+   * still has the scripts, and sending them again would add to its load.
+   */
+  private volatile @Nullable String silentRunId;
 
   SessionKeeper(NodeFinder nodes, JobKeys keys, ScheduledExecutorService timer) {
     this.nodes = nodes;
     this.keys = keys;
     this.options = nodes.options();
     this.errors = new RedisErrors(options.toString());
+    this.timeout = new ReplyTimeout(options.timeout());
     this.timer = timer;
     this.unavailableReason = GleanerException.unreachable(options + " is not connected yet", null);
   }
@@ -79,10 +90,18 @@ final class SessionKeeper implements AutoCloseable {
   }
 
   private CompletableFuture<RedisSession> handshake(Host node, Connection connection) {
+    connection.reportRepliesTo(timeout);
     CompletableFuture<Map<String, String>> info =
         connection.checkHoldsKeys(keys).thenCombine(connection.info(), (here, facts) -> facts);
     CompletableFuture<Map<String, String>> config = connection.config();
-    CompletableFuture<@Nullable Void> loaded = connection.load(keys.scripts());
+    String known = silentRunId;
+    CompletableFuture<@Nullable Void> loaded =
+        known == null
+            ? connection.load(keys.scripts())
+            : info.thenCompose(
+                fields ->
+                    connection.load(
+                        known.equals(fields.get("run_id")) ? List.of() : keys.scripts()));
     CompletableFuture<@Nullable Void> subscribed =
         connection.subscribe(keys.named("hints"), this::onHint);
     // Check the server's facts first, because they may explain why the other commands failed.
@@ -90,8 +109,7 @@ final class SessionKeeper implements AutoCloseable {
         .thenCompose(
             facts ->
                 CompletableFuture.allOf(loaded, subscribed)
-                    .thenCompose(done -> session(node, connection, facts)))
-        .orTimeout(options.timeout().toMillis(), TimeUnit.MILLISECONDS);
+                    .thenCompose(done -> session(node, connection, facts)));
   }
 
   private CompletableFuture<RedisSession> session(
@@ -108,20 +126,48 @@ final class SessionKeeper implements AutoCloseable {
         .thenCompose(checked -> separate ? opened(node, session) : session.apply(connection));
   }
 
-  /** Opens a connection and passes it to {@code use}. Closes the connection if that fails. */
+  /**
+   * Opens a connection and passes it to {@code use}. Closes the connection if that fails, or if
+   * Redis falls silent before it is done.
+   */
   private CompletableFuture<RedisSession> opened(
       Host node, Function<Connection, CompletableFuture<RedisSession>> use) {
     return nodes
-        .open(node)
+        .open(node, Duration.ofNanos(handshakeNanos()))
         .thenCompose(
-            connection ->
-                use.apply(connection)
-                    .whenComplete(
-                        (fresh, error) -> {
-                          if (error != null) {
-                            connection.close();
-                          }
-                        }));
+            connection -> {
+              CompletableFuture<RedisSession> handshake = use.apply(connection);
+              watchHandshake(connection, handshake);
+              return handshake.whenComplete(
+                  (fresh, error) -> {
+                    if (RedisErrors.needsReconnect(error)) {
+                      // The scripts may have been flushed.
+                      silentRunId = null;
+                    }
+                    if (error != null) {
+                      connection.close();
+                    }
+                  });
+            });
+  }
+
+  private void watchHandshake(Connection connection, CompletableFuture<RedisSession> handshake) {
+    if (connection.silenceNanos(System.nanoTime()) >= handshakeNanos()) {
+      handshake.completeExceptionally(new TimeoutException());
+    } else if (!handshake.isDone()) {
+      checkLater(() -> watchHandshake(connection, handshake));
+    }
+  }
+
+  private long handshakeNanos() {
+    // Where another node may have taken over, waiting longer for this one would delay the failover.
+    boolean onlyNode = !options.sentinels() && options.nodes().size() == 1;
+    return timeout.handshakeNanos(System.nanoTime(), onlyNode ? handshakeTimeouts.get() : 0);
+  }
+
+  private void checkLater(Runnable check) {
+    long quarter = Math.max(1, options.timeout().toMillis() / 4);
+    var unused = timer.schedule(check, quarter, TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -214,6 +260,12 @@ final class SessionKeeper implements AutoCloseable {
     }
     session = fresh;
     failures = 0;
+    handshakeTimeouts.set(0);
+    if (fresh.runId().equals(silentRunId)) {
+      // Redis was alive all along, so the same timeout might fail the same requests again.
+      timeout.answeredAfter(lastSilenceNanos, System.nanoTime());
+    }
+    silentRunId = null;
     listeners.forEach(Ledger.Hints::connected);
     fresh.whenLost(() -> lost(fresh, "the connection to " + options + " broke"));
     watch(fresh);
@@ -224,12 +276,18 @@ final class SessionKeeper implements AutoCloseable {
    * reply can then never arrive.
    */
   private synchronized void watch(RedisSession watched) {
-    long timeoutMillis = options.timeout().toMillis();
-    if (watched.stuckSince(System.nanoTime() - options.timeout().toNanos())) {
-      lost(watched, options + " gave no answer for " + timeoutMillis + " ms");
-    } else if (session == watched) {
-      long quarter = Math.max(1, timeoutMillis / 4);
-      var unused = timer.schedule(() -> watch(watched), quarter, TimeUnit.MILLISECONDS);
+    if (session != watched) {
+      return;
+    }
+    long now = System.nanoTime();
+    long limit = timeout.nanos(now);
+    if (watched.silenceNanos(now) > limit) {
+      silentRunId = watched.runId();
+      lastSilenceNanos = limit;
+      lost(
+          watched, options + " gave no answer for " + TimeUnit.NANOSECONDS.toMillis(limit) + " ms");
+    } else {
+      checkLater(() -> watch(watched));
     }
   }
 
@@ -246,8 +304,10 @@ final class SessionKeeper implements AutoCloseable {
   }
 
   private void connectLater() {
-    long pause = BACKOFF.after(failures + 1, ThreadLocalRandom.current().nextDouble()).toMillis();
-    var unused = timer.schedule(this::connect, pause, TimeUnit.MILLISECONDS);
+    double random = ThreadLocalRandom.current().nextDouble();
+    long backoff = BACKOFF.after(failures + 1, random).toNanos();
+    long spread = silentRunId == null ? 0 : timeout.reconnectPause(System.nanoTime(), random);
+    var unused = timer.schedule(this::connect, Math.max(backoff, spread), TimeUnit.NANOSECONDS);
   }
 
   /**
@@ -262,6 +322,9 @@ final class SessionKeeper implements AutoCloseable {
   private synchronized @Nullable Void failed(Throwable error) {
     if (!closed) {
       failures++;
+      if (GleanerException.behind(error, TimeoutException.class) != null) {
+        handshakeTimeouts.incrementAndGet();
+      }
       unavailableReason = errors.translate(error);
       LOG.debug("cannot connect: {}", unavailableReason.getMessage());
       connectLater();
