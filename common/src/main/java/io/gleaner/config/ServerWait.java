@@ -3,6 +3,8 @@ package io.gleaner.config;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -12,6 +14,9 @@ import java.util.function.Supplier;
  * not ready yet. Only transient errors are retried.
  */
 public final class ServerWait {
+  /** The pause after a timeout doubles up to this many retry intervals. */
+  private static final int MAX_INTERVALS = 16;
+
   private final long deadlineNanos;
   private final Duration retryInterval;
   private final Consumer<String> notices;
@@ -36,14 +41,30 @@ public final class ServerWait {
    * it is not transient, the time limit has passed or the thread is interrupted.
    */
   public <T> T connect(Supplier<T> connection) {
+    return connect(connection, Duration.ZERO);
+  }
+
+  /**
+   * Connects like {@link #connect(Supplier)}, but retries a server that answers too slowly for at
+   * least {@code overloadLimit}, even if the time limit has passed.
+   */
+  public <T> T connect(Supplier<T> connection, Duration overloadLimit) {
+    long overloadDeadline = System.nanoTime() + overloadLimit.toNanos();
+    int intervals = 1;
     while (true) {
       try {
         return connection.get();
       } catch (GleanerException e) {
-        if (e.kind() != ErrorKind.TRANSIENT || deadlineNanos - System.nanoTime() <= 0) {
+        boolean timedOut = GleanerException.behind(e, TimeoutException.class) != null;
+        long now = System.nanoTime();
+        long left = Math.max(deadlineNanos - now, timedOut ? overloadDeadline - now : 0);
+        if (e.kind() != ErrorKind.TRANSIENT || left <= 0) {
           throw e;
         }
-        LockSupport.parkNanos(retryInterval.toNanos());
+        intervals = timedOut ? Math.min(2 * intervals, MAX_INTERVALS) : 1;
+        long pause = intervals * retryInterval.toNanos();
+        long jitter = ThreadLocalRandom.current().nextLong(pause / 2 + 1);
+        LockSupport.parkNanos(Math.min(pause - jitter, left));
         if (Thread.currentThread().isInterrupted()) {
           throw e;
         }

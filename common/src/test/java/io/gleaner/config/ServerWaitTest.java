@@ -7,6 +7,8 @@ import io.gleaner.failure.GleanerException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ServerWaitTest {
@@ -66,6 +68,25 @@ class ServerWaitTest {
     assertThatThrownBy(() -> wait.connect(() -> answerAt(Integer.MAX_VALUE)))
         .hasMessage("The server does not answer.");
     assertThat(tries).isEqualTo(before + 1);
+  }
+
+  @Test
+  void anOverloadedServerIsRetriedBeyondTheLimit() {
+    Supplier<String> overloaded =
+        () -> {
+          if (++tries < 3) {
+            throw GleanerException.unreachable("Redis does not answer", new TimeoutException());
+          }
+          return "connected";
+        };
+    assertThat(limited(Duration.ZERO).connect(overloaded, LONG)).isEqualTo("connected");
+  }
+
+  @Test
+  void theLimitForOverloadDoesNotApplyToOtherErrors() {
+    assertThatThrownBy(() -> limited(Duration.ZERO).connect(() -> answerAt(2), LONG))
+        .isInstanceOf(GleanerException.class);
+    assertThat(tries).isEqualTo(1);
   }
 
   private ServerWait limited(Duration limit) {

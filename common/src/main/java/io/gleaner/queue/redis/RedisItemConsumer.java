@@ -77,7 +77,7 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
 
   @Override
   public void changed() {
-    inSession(current -> current.take(false));
+    inSession(StreamSession::onHint);
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,8 @@ final class StreamSession implements Lanes {
   /** This session's consumer name in the stream's consumer group. It is never reused. */
   private final byte[] name;
 
-  private final byte[] livenessTimeoutMillis;
+  private final long livenessTimeoutMillis;
+  private final PollBackoff backoff = new PollBackoff(now());
 
   /** The maximum number of unacknowledged messages of each lane, by lane number. */
   private final SortedMap<Integer, Integer> credits = new TreeMap<>();
@@ -55,7 +57,7 @@ final class StreamSession implements Lanes {
     this.consumer = consumer;
     this.queue = queue;
     this.name = bytes(name);
-    this.livenessTimeoutMillis = bytes(Long.toString(livenessTimeout.toMillis()));
+    this.livenessTimeoutMillis = livenessTimeout.toMillis();
     queue.appear(name);
   }
 
@@ -130,7 +132,25 @@ final class StreamSession implements Lanes {
   void poll() {
     refused.forEach(Runnable::run);
     refused.clear();
-    take(true);
+    if (mayPoll()) {
+      take(true);
+    }
+  }
+
+  /** Fetches the messages that a hint has announced, or leaves them to a poll if Redis is slow. */
+  void onHint() {
+    if (mayPoll()) {
+      take(false);
+    }
+  }
+
+  private boolean mayPoll() {
+    // A poll during a fetch is sent as soon as that is answered, which would skip the next pause.
+    return taking ? !backoff.isSlow() : backoff.mayPoll(now());
+  }
+
+  private static long now() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
   /**
@@ -154,20 +174,21 @@ final class StreamSession implements Lanes {
    * nothing, because the worker holds no messages.
    *
    * @param requeueAbandoned true to first requeue the messages that dead workers left
-   *     unacknowledged
+   *     unacknowledged, unless Redis is slow and that was done recently
    */
-  void take(boolean requeueAbandoned) {
+  private void take(boolean requeueAbandoned) {
     hinted = taking;
     if (taking || credits.isEmpty()) {
       return;
     }
     taking = true;
+    long sentAt = now();
+    boolean search = requeueAbandoned && backoff.maySearch(sentAt);
+    byte[] liveness = bytes(Long.toString(livenessTimeoutMillis + backoff.extraLivenessMillis()));
     byte[] room = bytes(Integer.toString(credits.keySet().stream().mapToInt(this::room).sum()));
     var unused =
         queue
-            .send(
-                "take",
-                List.of(name, livenessTimeoutMillis, room, bytes(requeueAbandoned ? "1" : "0")))
+            .send("take", List.of(name, liveness, room, bytes(search ? "1" : "0")))
             .whenComplete(
                 (answer, error) ->
                     consumer.inSession(
@@ -176,6 +197,8 @@ final class StreamSession implements Lanes {
                           // that session's consumer is gone.
                           if (current == this) {
                             taking = false;
+                            backoff.answered(
+                                sentAt, now(), search, ThreadLocalRandom.current().nextDouble());
                             taken(answer, error);
                           }
                         }));

@@ -64,6 +64,12 @@ public record WorkerRun(
     boolean launched,
     @Nullable AttemptFolder attempts) {
 
+  /**
+   * How long a launched worker tries to connect to an overloaded ledger. Its failure would count
+   * towards the Job's back-off limit.
+   */
+  private static final Duration OVERLOAD_WAIT = Duration.ofMinutes(5);
+
   /** The caller's code that runs a worker once it has been set up. */
   @FunctionalInterface
   public interface Work {
@@ -109,8 +115,8 @@ public record WorkerRun(
         Handler opened = handler.open(id, guard, err, streams, outputs);
         RedisLedger ledger =
             wait.connect(
-                () ->
-                    RedisLedgers.connect(endpoints.ledger(), job.value(), "gleaner-worker-" + id));
+                () -> RedisLedgers.connect(endpoints.ledger(), job.value(), "gleaner-worker-" + id),
+                launched ? OVERLOAD_WAIT : Duration.ZERO);
         LogShipper logs = LogShipper.start(id, logSink(ledger))) {
       opened.logTo(logs);
       connected.complete(ledger.streams());

@@ -5,10 +5,15 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.retry.ReconnectDelay;
 import io.gleaner.worker.state.WorkerEvent;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,22 +22,23 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends a worker's requests to the ledger in order, and retries each until it is answered. All
  * requests are safe to repeat except heartbeats, which list the grants held at one moment and are
- * therefore dropped on failure.
+ * therefore dropped on failure. While replies are slow, it makes the worker pause its claims.
  *
  * <p>Only the worker's thread may use this class. An error that retrying cannot fix is thrown on
  * that thread.
  */
 final class LedgerSender {
   private static final Logger LOG = LoggerFactory.getLogger(LedgerSender.class);
-  private static final long FIRST_PAUSE_MILLIS = 50;
-  private static final long MAX_PAUSE_MILLIS = 2_000;
+  private static final ReconnectDelay PAUSES =
+      new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(2));
 
   private final Ledger ledger;
   private final Mailbox mailbox;
   private final ArrayDeque<LedgerRequest> unanswered = new ArrayDeque<>();
   private int round;
   private boolean waiting;
-  private long pauseMillis = FIRST_PAUSE_MILLIS;
+  private int failures;
+  private ClaimBackoff claimBackoff = new ClaimBackoff(LedgerSpec.DEFAULT_LEASE_MILLIS);
 
   LedgerSender(Ledger ledger, Mailbox mailbox) {
     this.ledger = ledger;
@@ -81,10 +87,29 @@ final class LedgerSender {
     }
     if (reply != null) {
       unanswered.remove();
-      pauseMillis = FIRST_PAUSE_MILLIS;
+      failures = 0;
+      if (reply instanceof LedgerReply.Registered registered) {
+        claimBackoff = new ClaimBackoff(registered.spec().leaseMillis());
+      }
+      paceClaims(request, sentAt);
       mailbox.deliver(new WorkerEvent.Answered(request, reply, sentAt));
     } else {
       failed(error);
+    }
+  }
+
+  private void paceClaims(LedgerRequest request, long sentAt) {
+    boolean claimed =
+        request instanceof LedgerRequest.Exchange exchange && !exchange.claims().isEmpty();
+    long now = Mailbox.now();
+    OptionalLong until =
+        claimBackoff.answered(sentAt, now, claimed, ThreadLocalRandom.current().nextDouble());
+    if (until.isPresent()) {
+      LOG.debug(
+          "the ledger answered in {} ms; claiming again in {} ms",
+          now - sentAt,
+          until.getAsLong() - now);
+      mailbox.deliver(new WorkerEvent.ClaimsPaused(until.getAsLong()));
     }
   }
 
@@ -104,10 +129,11 @@ final class LedgerSender {
               error);
     }
     waiting = true;
+    long pauseMillis =
+        PAUSES.after(++failures, ThreadLocalRandom.current().nextDouble()).toMillis();
     LOG.debug("the ledger does not answer; retrying in {} ms", pauseMillis, known);
     CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS, mailbox::run)
         .execute(this::resendAll);
-    pauseMillis = Math.min(pauseMillis * 2, MAX_PAUSE_MILLIS);
     for (LedgerRequest request : List.copyOf(unanswered)) {
       if (request instanceof LedgerRequest.Renew renew) {
         unanswered.remove(request);

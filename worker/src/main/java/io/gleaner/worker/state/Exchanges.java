@@ -212,7 +212,8 @@ final class Exchanges {
         // The rate limit applies to all items, so the whole worker waits for its turn.
         draft.state.turnAt = draft.now + tooSoon.waitMillis();
       } else if (outcome instanceof ClaimOutcome.ResultsFull full) {
-        draft.state.claimsPausedUntil = draft.now + draft.settings.pollMillis();
+        draft.state.claimsPausedUntil =
+            Math.max(draft.state.claimsPausedUntil, draft.now + draft.settings.pollMillis());
         draft.effect(new WorkerEffect.ResultsWait(full.waitingBytes()));
       }
       // The item keeps waiting. If the Job is suspended or has ended, the Job view in the same

@@ -24,6 +24,12 @@ public sealed interface WorkerEvent {
   record Unanswered(LedgerRequest.Renew request) implements WorkerEvent {}
 
   /**
+   * The ledger is overloaded, so the worker is to claim nothing before the given time. A time that
+   * has passed ends the pause.
+   */
+  record ClaimsPaused(long until) implements WorkerEvent {}
+
+  /**
    * A barrier has passed: everything that the ledger answered before the barrier was requested is
    * durable.
    */

@@ -121,6 +121,8 @@ public record WorkerMachine(WorkerSettings settings) {
     } else if (event instanceof WorkerEvent.Unanswered) {
       draft.answered(LedgerRequest.Renew.class);
       draft.state.renewDue = draft.now;
+    } else if (event instanceof WorkerEvent.ClaimsPaused paused) {
+      draft.state.claimsPausedUntil = paused.until();
     } else if (event instanceof WorkerEvent.Resized resized) {
       Resizing.resize(draft, resized.slots());
     } else if (event instanceof WorkerEvent.Limited limited) {

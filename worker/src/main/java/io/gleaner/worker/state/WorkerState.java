@@ -79,7 +79,7 @@ public final class WorkerState implements Cloneable {
   long seekDue = NEVER;
 
   // No item is claimed before these times. The first is set when too many results wait to be
-  // collected, the second by the Job's rate limit.
+  // collected or the ledger is overloaded, the second by the Job's rate limit.
   long claimsPausedUntil;
   long turnAt;
 

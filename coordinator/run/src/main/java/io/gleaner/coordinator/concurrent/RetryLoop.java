@@ -3,33 +3,34 @@ package io.gleaner.coordinator.concurrent;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.retry.ReconnectDelay;
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Retries a call after transient errors, with exponential backoff, until it succeeds or the work is
- * stopped.
+ * Retries a call after transient errors, with exponential backoff and jitter, until it succeeds or
+ * the work is stopped.
  *
  * <p>The user is notified once per outage, even if several loops wait for the same server. There is
  * no notice if a quick retry succeeds, or if the cause is a full disk, which has already been
  * reported.
  */
 public record RetryLoop(StopToken stopToken, Consumer<String> notices) {
-  private static final Duration FIRST_DELAY = Duration.ofMillis(100);
-  private static final Duration MAX_SILENT_DELAY = Duration.ofMillis(200);
-  private static final long MAX_DELAY_MILLIS = 2_000;
+  private static final ReconnectDelay DELAYS =
+      new ReconnectDelay(Duration.ofMillis(200), Duration.ofSeconds(2));
+  private static final int MAX_SILENT_FAILURES = 2;
 
   /**
    * Returns the call's result, retrying after transient errors. Rethrows any other error, and
    * throws {@link StoppedException} if the work is stopped.
    */
   public <T> T insist(Supplier<T> call) {
-    Duration delay = FIRST_DELAY;
     boolean explained = false;
     Outage outage = null;
     try {
-      while (true) {
+      for (int failures = 1; ; failures++) {
         try {
           T answer = call.get();
           if (outage != null) {
@@ -43,12 +44,11 @@ public record RetryLoop(StopToken stopToken, Consumer<String> notices) {
           // Check for a stop first, because work that is stopping need not report an outage.
           stopToken.goOnOrThrow(Duration.ZERO);
           explained |= DiskSpace.isAwaited();
-          if (outage == null && !explained && delay.compareTo(MAX_SILENT_DELAY) > 0) {
+          if (outage == null && !explained && failures > MAX_SILENT_FAILURES) {
             outage = Outage.join(e, notices);
           }
         }
-        stopToken.goOnOrThrow(delay);
-        delay = Duration.ofMillis(Math.min(2 * delay.toMillis(), MAX_DELAY_MILLIS));
+        stopToken.goOnOrThrow(DELAYS.after(failures, ThreadLocalRandom.current().nextDouble()));
       }
     } finally {
       if (outage != null) {
