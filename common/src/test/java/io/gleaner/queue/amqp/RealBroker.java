@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import org.jspecify.annotations.Nullable;
 
 /** The real broker that a build may promise its tests. */
-final class RealBroker {
+public final class RealBroker {
   private RealBroker() {}
 
   /** Its address. Without one the test is skipped, or fails if the build promised servers. */
-  static String uri() {
+  public static String uri() {
     @Nullable String uri = System.getenv("GLEANER_TEST_BROKER");
     String backends = String.valueOf(System.getenv("GLEANER_TEST_BACKENDS"));
     boolean given = uri != null && !uri.isEmpty();
