@@ -117,7 +117,7 @@ public final class JobScreen {
     long total = picture.total().getAsLong();
     String percent = " %3d %%".formatted(Texts.percent(job.done(), total));
     int room = Math.max(0, width - size(name) - size(percent) - 2);
-    return name + Texts.bar(room, job.done() + job.failed(), total) + percent;
+    return name + Texts.bar(room, job.done(), total) + percent;
   }
 
   private static String figures(JobOverview picture) {

@@ -28,7 +28,7 @@ final class ProgressLine {
     if (total.isPresent()) {
       long all = total.getAsLong();
       if (bar) {
-        parts.add(new Part(5, "", Texts.bar(BAR_WIDTH, ended, all)));
+        parts.add(new Part(5, "", Texts.bar(BAR_WIDTH, job.done(), all)));
       }
       parts.add(new Part(0, " ", done + " of " + Texts.number(all) + " done"));
       parts.add(new Part(3, " ", "(" + Texts.percent(job.done(), all) + " %)"));

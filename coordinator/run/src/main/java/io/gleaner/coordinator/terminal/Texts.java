@@ -45,8 +45,8 @@ public final class Texts {
   }
 
   /** Returns a progress bar of this many columns, plus its two brackets. */
-  public static String bar(int columns, long ended, long total) {
-    int filled = total == 0 ? columns : (int) (columns * Math.min(ended, total) / total);
+  public static String bar(int columns, long done, long total) {
+    int filled = total == 0 ? columns : (int) (columns * Math.min(done, total) / total);
     return "[" + "#".repeat(filled) + ".".repeat(columns - filled) + "]";
   }
 

@@ -31,7 +31,7 @@ class JobScreenTest {
   void theLongestRunningItemStandsFirstAndFailuresAreGrouped() {
     assertThat(JobScreen.lines(picture(3), 80, 24, KEYS))
         .containsExactly(
-            "thumbs [#############################....................................]  44 %",
+            "thumbs [############################.....................................]  44 %",
             "44 of 100 done, 2 failed, 3 running, 2.00/s, 1 min 00 s so far, 27 s left",
             "",
             "WORKER  ITEM            ATTEMPT           FOR  × MEDIAN",

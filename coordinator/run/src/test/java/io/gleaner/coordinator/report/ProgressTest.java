@@ -52,7 +52,7 @@ class ProgressTest {
   void aLineSaysHowFarHowFastAndHowLong() {
     assertThat(line(sealed(1000, 449, 1, 4), 40.6, 100))
         .isEqualTo(
-            "[#########...........] 449 of 1,000 done (44 %), 1 failed, 4 running, 40.6/s, 14 s"
+            "[########............] 449 of 1,000 done (44 %), 1 failed, 4 running, 40.6/s, 14 s"
                 + " left");
   }
 
@@ -101,6 +101,14 @@ class ProgressTest {
     assertThat(screen.toString(UTF_8).lines())
         .containsExactly(
             "gleaner: 1 item published, 0.500/s", "gleaner: 5,001 items published, 714/s");
+  }
+
+  @Test
+  void theBarAndThePercentageBothLeaveOutFailedItems() {
+    assertThat(
+            ProgressLine.format(
+                sealed(10, 5, 5, 0), OptionalLong.of(10), OptionalDouble.empty(), 100, true))
+        .startsWith("[##########..........] 5 of 10 done (50 %), 5 failed");
   }
 
   @Test
