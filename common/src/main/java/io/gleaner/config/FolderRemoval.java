@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * first renamed, which frees its name at once, and anything that cannot be deleted yet is left for
  * a later removal.
  */
-final class FolderRemoval {
+public final class FolderRemoval {
   private static final Logger LOG = LoggerFactory.getLogger(FolderRemoval.class);
 
   /**
@@ -39,6 +39,13 @@ final class FolderRemoval {
 
   FolderRemoval(Deleter deleter) {
     this.deleter = deleter;
+  }
+
+  /**
+   * Deletes a file, or a folder with its contents, if it exists. Symbolic links are not followed.
+   */
+  public static void delete(Path path) throws IOException {
+    new FolderRemoval(Files::deleteIfExists).deleteTree(path);
   }
 
   /**

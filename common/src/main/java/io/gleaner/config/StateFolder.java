@@ -123,7 +123,7 @@ public record StateFolder(JobName job, Path path) {
   /** Deletes a file, or a subfolder with everything in it, if it exists. */
   public void delete(String name) {
     try {
-      new FolderRemoval(Files::deleteIfExists).deleteTree(file(name));
+      FolderRemoval.delete(file(name));
     } catch (IOException e) {
       throw notWritable(file(name), e);
     }

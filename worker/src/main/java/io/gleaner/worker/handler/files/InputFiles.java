@@ -1,5 +1,6 @@
 package io.gleaner.worker.handler.files;
 
+import io.gleaner.config.FolderRemoval;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
@@ -15,11 +16,9 @@ import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +26,6 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -202,13 +200,9 @@ public final class InputFiles {
           release(file);
         }
         if (privateFolder != null) {
-          try (Stream<Path> all = Files.walk(privateFolder)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-              Files.deleteIfExists(path);
-            }
-          }
+          FolderRemoval.delete(privateFolder);
         }
-      } catch (IOException | UncheckedIOException e) {
+      } catch (IOException e) {
         LOG.debug(
             "The input files of {} stay until the worker's folder is removed",
             assignment.workItem(),
