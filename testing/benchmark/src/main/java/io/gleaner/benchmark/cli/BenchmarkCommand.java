@@ -1,6 +1,8 @@
 package io.gleaner.benchmark.cli;
 
+import io.gleaner.benchmark.contender.Contenders;
 import io.gleaner.benchmark.contender.Site;
+import io.gleaner.benchmark.measure.MachineLoad;
 import io.gleaner.benchmark.measure.Measure;
 import io.gleaner.benchmark.process.MachineClock;
 import io.gleaner.benchmark.report.BenchmarkReport;
@@ -15,6 +17,7 @@ import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +36,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Measures Gleaner side by side with its peers, on a RabbitMQ and a Redis of its own, and"
           + " writes a report.",
-      "Without options it measures all but the curves, which takes some twenty minutes. A peer that"
+      "Without options it measures all but the curves, which takes some forty minutes. A peer that"
           + " is not there is skipped, and the report says so."
     })
 final class BenchmarkCommand implements Callable<Integer> {
@@ -45,7 +48,8 @@ final class BenchmarkCommand implements Callable<Integer> {
   @Option(
       names = "--measure",
       split = ",",
-      description = "Only these, separated by commas: ${COMPLETION-CANDIDATES}.")
+      description =
+          "Only these, separated by commas: ${COMPLETION-CANDIDATES}. The other sections of an existing report are kept.")
   private @Nullable List<Measure> chosen;
 
   @Option(
@@ -71,6 +75,9 @@ final class BenchmarkCommand implements Callable<Integer> {
   @Option(names = "--versions", required = true, hidden = true)
   private String versions = "";
 
+  @Option(names = "--embedded-versions", required = true, hidden = true)
+  private String embeddedVersions = "";
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -81,17 +88,31 @@ final class BenchmarkCommand implements Callable<Integer> {
           before + " is not there. Build that checkout: mvn package -DskipTests -P'!strict'";
       throw new ParameterException(spec.commandLine(), why);
     }
+    if (repetitions != null && repetitions < 1) {
+      throw new ParameterException(spec.commandLine(), "--repetitions must be at least 1.");
+    }
     Racing racing = new Racing(site, BenchmarkCommand::say);
     MachineClock clock = MachineClock.start(site.servers());
-    List<Measure> measures = measures();
+    String page = report != null && Files.exists(report) ? Files.readString(report) : "";
     List<Race> races = new ArrayList<>();
     boolean whole = true;
-    for (Measure measure : measures) {
+    for (Measure measure : measures()) {
+      MachineClock sectionClock = MachineClock.start(site.servers());
       Race race = racing.race(measure, repetitions(measure));
       races.add(race);
       whole &= race.entries().stream().allMatch(each -> notFailed(each.absent()));
-      // After each: what was measured is not lost with what comes later.
-      write(clock, races, races.size() == measures.size());
+      page =
+          chosen == null
+              ? BenchmarkReport.of(facts(races, clock.load()), races)
+              : BenchmarkReport.withSection(page, facts(List.of(race), sectionClock.load()), race);
+      // Write after each measure, so that a later failure loses nothing.
+      if (report != null) {
+        Files.writeString(report, page);
+      }
+    }
+    if (report == null) {
+      System.out.write(page.getBytes(StandardCharsets.UTF_8));
+      System.out.flush();
     }
     return whole ? 0 : 1;
   }
@@ -113,15 +134,29 @@ final class BenchmarkCommand implements Callable<Integer> {
     return absent == null || absent.startsWith("skipped");
   }
 
-  private void write(MachineClock clock, List<Race> races, boolean last) throws IOException {
-    String what = commit + (site.quick() ? ", `--quick`: a tenth of the sizes, once" : "");
-    String text = BenchmarkReport.of(Facts.now(what, versions, clock.load()), races);
-    if (report != null) {
-      Files.writeString(report, text);
-    } else if (last) {
-      System.out.write(text.getBytes(StandardCharsets.UTF_8));
-      System.out.flush();
+  /** Returns when, how and on what the races were measured. */
+  private List<String> facts(List<Race> races, MachineLoad load) throws IOException {
+    Measure first = races.get(0).measure();
+    String selection =
+        chosen != null
+            ? " --measure " + first.name().toLowerCase(Locale.ROOT)
+            : curves ? " --curves" : "";
+    String how =
+        "%s, `testing/bench%s --repetitions %s%s"
+            .formatted(
+                commit,
+                selection,
+                repetitions(first),
+                site.quick() ? " --quick`: a tenth of the sizes" : "`");
+    boolean embedded = races.stream().allMatch(race -> race.measure().embedded());
+    // SSH hosts may be containers on this machine, whose work cannot be told from other load.
+    MachineLoad others = first == Measure.SSH ? new MachineLoad(0) : load;
+    List<String> facts =
+        new ArrayList<>(Facts.now(how, embedded ? embeddedVersions : versions, others));
+    for (Race race : races) {
+      Contenders.note(race.measure(), site).ifPresent(facts::add);
     }
+    return facts;
   }
 
   private static void say(String sentence) {

@@ -28,7 +28,7 @@ final class Racing {
     for (int repetition = 0; repetition < repetitions; repetition++) {
       for (Lane lane : lanes) {
         if (lane.absent == null && repetition < lane.contender.most()) {
-          lane.turn(measure.title());
+          lane.turn(lane.contender.work().isEmpty() ? measure.title() : lane.contender.work());
         }
       }
     }
@@ -65,7 +65,7 @@ final class Racing {
     }
 
     Entry entry() {
-      return new Entry(contender.name(), contender.goals(), samples, absent);
+      return new Entry(contender.name(), contender.goals(), samples, absent, contender.work());
     }
   }
 }

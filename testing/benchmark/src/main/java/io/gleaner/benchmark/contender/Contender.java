@@ -15,9 +15,10 @@ import java.util.stream.Stream;
  * @param turn runs it
  * @param goals what is wanted of it, or of Gleaner beside it; nothing if there is only to see
  * @param most repetitions
+ * @param work what it runs, if the race has several kinds of work; otherwise empty
  */
 public record Contender(
-    String name, Optional<String> missing, Turn turn, List<Goal> goals, int most) {
+    String name, Optional<String> missing, Turn turn, List<Goal> goals, int most, String work) {
   /** One repetition. */
   public interface Turn {
     /** Runs and cleans up behind. */
@@ -26,7 +27,7 @@ public record Contender(
 
   /** One without goals. */
   Contender(String name, Optional<String> missing, Turn turn) {
-    this(name, missing, turn, List.of(), Integer.MAX_VALUE);
+    this(name, missing, turn, List.of(), Integer.MAX_VALUE, "");
   }
 
   /** One that can always take part. */
@@ -38,7 +39,7 @@ public record Contender(
   Contender goal(Column column, Goal.Kind kind, double limit) {
     Goal goal = new Goal(column, kind, limit);
     return new Contender(
-        name, missing, turn, Stream.concat(goals.stream(), Stream.of(goal)).toList(), most);
+        name, missing, turn, Stream.concat(goals.stream(), Stream.of(goal)).toList(), most, work);
   }
 
   /** The same with so many times a peer's items a second as Gleaner's goal. */
@@ -48,6 +49,11 @@ public record Contender(
 
   /** The same, which takes so long that it runs once, however many repetitions there are. */
   Contender once() {
-    return new Contender(name, missing, turn, goals, 1);
+    return new Contender(name, missing, turn, goals, 1, work);
+  }
+
+  /** Returns a copy that is compared only with the contenders that run the same work. */
+  Contender running(String description) {
+    return new Contender(name, missing, turn, goals, most, description);
   }
 }

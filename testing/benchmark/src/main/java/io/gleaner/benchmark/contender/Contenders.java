@@ -28,6 +28,7 @@ public final class Contenders {
     GleanerTimes times = new GleanerTimes(site);
     PlainJvms plain = new PlainJvms(site);
     return switch (measure) {
+      case WHOLE -> new WholeRuns(site).all();
       case FILL -> List.of(rates.fill(), queues.perfTestFill().times(12), queues.bullMqFill());
       case DRAIN ->
           List.of(
@@ -79,6 +80,15 @@ public final class Contenders {
               rates.lasting("10000", 32, 128));
       case ITEMS -> items(new GleanerSizes(site), site.largest());
       case WORKERS -> workers(new GleanerSizes(site), site.quick() ? 100 : 1_000);
+    };
+  }
+
+  /** Returns what the report should say about a measure's programs or hosts, if anything. */
+  public static Optional<String> note(Measure measure, Site site) throws IOException {
+    return switch (measure) {
+      case WHOLE -> new WholeRuns(site).pythonVersions();
+      case SSH -> site.sshNote();
+      default -> Optional.empty();
     };
   }
 

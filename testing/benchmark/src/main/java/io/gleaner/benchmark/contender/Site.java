@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -58,7 +59,24 @@ public final class Site {
       description = "Two hosts for the measure ssh, the first without Java and the second with it.")
   private List<String> sshHosts = List.of();
 
-  @Option(names = "--python", defaultValue = "/usr/bin/python3", hidden = true)
+  @Option(
+      names = "--ssh-note",
+      paramLabel = "TEXT",
+      description = "A description of those hosts and their network, for the report.")
+  private @Nullable String sshNote;
+
+  @Option(
+      names = "--dask-limit",
+      defaultValue = "300",
+      paramLabel = "SECONDS",
+      description = "Stop Dask after this time, and report a lower bound (${DEFAULT-VALUE}).")
+  private int daskLimit;
+
+  @Option(
+      names = "--python",
+      defaultValue = "/usr/bin/python3",
+      paramLabel = "PROGRAM",
+      description = "The Python that has cloudpickle and the peers' libraries (${DEFAULT-VALUE}).")
   private String python = "";
 
   @Option(names = "--root", required = true, hidden = true)
@@ -97,6 +115,19 @@ public final class Site {
   /** Returns the hosts that were given for the measure of SSH. */
   List<String> sshHosts() {
     return sshHosts;
+  }
+
+  Optional<String> sshNote() {
+    return Optional.ofNullable(sshNote);
+  }
+
+  Duration daskLimit() {
+    return Duration.ofSeconds(daskLimit);
+  }
+
+  /** Returns the folder that contains Gleaner's Python package. */
+  Path pythonSources() {
+    return root.resolve("python/src");
   }
 
   /** The server processes: RabbitMQ's and Redis'. */

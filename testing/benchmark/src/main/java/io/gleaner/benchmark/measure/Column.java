@@ -6,8 +6,9 @@ import java.util.Locale;
 public enum Column {
   /** Items, or commands. */
   RATE("items/s", "%,.0f"),
-  /** Processor time of everybody. */
+  /** Megabytes of output a second. */
   THROUGHPUT("MB/s", "%,.0f"),
+  /** Processor time of everybody. */
   CPU("CPU µs/item", "%.1f"),
   /** RabbitMQ's part of it. */
   CPU_BROKER("broker", "%.1f"),
@@ -27,6 +28,10 @@ public enum Column {
   START("ms to the first claim", "%.0f"),
   /** Milliseconds from a program's start to its end. */
   RUN("elapsed ms", "%,.0f"),
+  /** Seconds from a program's start to its exit. */
+  SECONDS("s", "%.2f"),
+  /** The time limit in seconds, for a program that had not finished by then. */
+  STOPPED_AFTER("s until it was stopped", "%.0f"),
   /** Its processor time in milliseconds, with all that it has started. */
   RUN_CPU("CPU ms", "%,.0f"),
   /** Milliseconds from a program's start until it prints a result. */

@@ -2,6 +2,18 @@ package io.gleaner.benchmark.measure;
 
 /** What is measured. Each is a race: the contenders of a measure take turns. */
 public enum Measure {
+  /** What a user waits for: the whole command. */
+  WHOLE(
+      "Whole runs",
+"""
+Each program is timed from its start to its exit, with its default settings, so Gleaner's time includes starting its embedded server. \
+Gleaner and its peers take turns. The ratio is the median over those pairs of runs; above 1, Gleaner is faster.
+
+Commands get their items through a pipe, as in `cat items | gleaner run -p 2 -- true` and `cat items | xargs -P 2 -n 1 true`. \
+Python programs use two processes and return their results in order, as in `gleaner.map(f, range(n), parallelism=2, progress=False)`. \
+A tiny call squares a number, and a call of 20 ms also keeps a core busy for that long. \
+A run counts only if it exits with 0, every checksum or square is correct, and the other commands print nothing. \
+Dask runs once. A figure after > is a lower bound, from a run that was stopped at its time limit."""),
   /** Publishing. */
   FILL(
       "Fill",
@@ -20,10 +32,11 @@ public enum Measure {
       "The program `true` runs for each item, two at once. For Gleaner, only the second half of a worker's run is timed, so a whole run is slower."),
   /** What a person waits for who tries it. */
   RUN("A short run", "`echo` for ten lines, two at once, from program start to exit."),
-  /** Many items for each start of a program. */
+  /** Outputs that do not fit in memory. */
   OUTPUT(
       "Large output",
       "Four items print 1 GB each, one item at a time, into a pipe. Timed from program start to exit, on the embedded servers."),
+  /** Many items for each start of a program. */
   STREAM(
       "One program for many items",
       "A Python echo program, two at once. Gleaner tracks every item; the peers track only whole batches."),
@@ -78,6 +91,11 @@ public enum Measure {
   /** Whether it shows how a figure changes with size, without peers. */
   public boolean curve() {
     return this == LENGTHS || this == ITEMS || this == WORKERS;
+  }
+
+  /** Returns true if Gleaner runs only on its embedded server, and no peer needs a server. */
+  public boolean embedded() {
+    return this == WHOLE || this == OUTPUT || this == SSH;
   }
 
   /** How it is measured, in a few sentences. */

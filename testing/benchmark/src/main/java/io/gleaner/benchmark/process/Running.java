@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -75,6 +76,11 @@ public final class Running implements AutoCloseable {
     if (!ended || process.exitValue() != 0) {
       throw failed(ended ? "exit code " + process.exitValue() : "it does not end");
     }
+  }
+
+  /** Waits for the program's exit, and returns false if it still runs after the time limit. */
+  public boolean endsWithin(Duration limit) throws InterruptedException {
+    return process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** A failure of this program, with the end of its log. */

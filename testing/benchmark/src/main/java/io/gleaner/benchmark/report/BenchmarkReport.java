@@ -2,6 +2,7 @@ package io.gleaner.benchmark.report;
 
 import io.gleaner.benchmark.measure.Column;
 import io.gleaner.benchmark.measure.Goal;
+import io.gleaner.benchmark.measure.Measure;
 import io.gleaner.benchmark.measure.Spread;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.DoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The report as Markdown: a table for each measure, whose figures stand beside their goals. */
 public final class BenchmarkReport {
@@ -17,8 +19,7 @@ public final class BenchmarkReport {
       """
       # Benchmarks
 
-      `testing/bench` writes this page. Gleaner and the other programs take turns on the same servers.
-      For whole runs of commands compared with `xargs`, see [Speed and scaling](scaling.md#compared-with-xargs).
+      `testing/bench` writes this page. Gleaner and the other programs take turns on the same machine.
 
       Each figure is a median, with the lowest and highest value in parentheses. A column headed ÷ divides
       the first row's figure by this row's. CPU time includes the servers. Goals in bold were missed.
@@ -50,16 +51,55 @@ public final class BenchmarkReport {
   public static String of(List<String> facts, List<Race> races) {
     BenchmarkReport report = new BenchmarkReport();
     report.line(races.stream().allMatch(race -> race.measure().curve()) ? HEAD_OF_CURVES : HEAD);
+    report.line("Unless a section says otherwise:\n");
     facts.forEach(fact -> report.line("- " + fact));
-    for (Race race : races) {
-      report.race(race);
-      processors(race.base()).ifPresent(sentence -> report.line("\n" + sentence));
-    }
+    races.forEach(race -> report.section(race, List.of()));
     return report.text.toString().stripTrailing() + "\n";
   }
 
-  private void race(Race race) {
-    line("\n## " + race.measure().title() + "\n\n" + race.measure().method() + "\n");
+  /**
+   * Returns a page in which one race's section is replaced, or added in the order of the measures.
+   * The section states its own facts, and the rest of the page stays as it is.
+   *
+   * @param page an earlier report, or an empty string to begin a new one
+   */
+  public static String withSection(String page, List<String> facts, Race race) {
+    String head = race.measure().curve() ? HEAD_OF_CURVES : HEAD;
+    List<String> parts =
+        new ArrayList<>(List.of((page.isBlank() ? head : page).split("(?m)^(?=## )", -1)));
+    parts.removeIf(part -> part.startsWith(heading(race.measure())));
+    List<String> later =
+        Stream.of(Measure.values())
+            .filter(each -> each.compareTo(race.measure()) > 0)
+            .map(BenchmarkReport::heading)
+            .toList();
+    long position =
+        parts.stream().takeWhile(part -> later.stream().noneMatch(part::startsWith)).count();
+    BenchmarkReport report = new BenchmarkReport();
+    report.section(race, facts);
+    parts.add((int) position, report.text.toString());
+    return parts.stream().map(String::strip).collect(Collectors.joining("\n\n", "", "\n"));
+  }
+
+  private static String heading(Measure measure) {
+    return "## " + measure.title() + "\n";
+  }
+
+  private void section(Race race, List<String> facts) {
+    line("\n" + heading(race.measure()) + "\n" + race.measure().method() + "\n");
+    if (race.measure() == Measure.WHOLE) {
+      WholeRunTable.lines(race).forEach(this::line);
+    } else {
+      table(race);
+    }
+    processors(race.base()).ifPresent(sentence -> line("\n" + sentence));
+    if (!facts.isEmpty()) {
+      line("");
+      facts.forEach(fact -> line("- " + fact));
+    }
+  }
+
+  private void table(Race race) {
     List<Column> columns = race.columns().stream().filter(each -> !PARTS.contains(each)).toList();
     List<String> head = new ArrayList<>(List.of(""));
     for (Column column : columns) {
@@ -124,19 +164,19 @@ public final class BenchmarkReport {
     return entry.absent() == null ? entry.name() : entry.name() + " (" + entry.absent() + ")";
   }
 
-  private static String ratio(double ratio) {
+  static String ratio(double ratio) {
     return String.format(Locale.ROOT, "%.2f", ratio);
   }
 
   /** The median, and the range unless it would only repeat the median. */
-  private static String show(Spread spread, DoubleFunction<String> format) {
+  static String show(Spread spread, DoubleFunction<String> format) {
     String median = format.apply(spread.median());
     String low = format.apply(spread.low());
     String high = format.apply(spread.high());
     return low.equals(high) ? median : median + " (" + low + "–" + high + ")";
   }
 
-  private static String row(List<String> cells) {
+  static String row(List<String> cells) {
     return cells.stream().collect(Collectors.joining(" | ", "| ", " |")).replace("\n", " ");
   }
 

@@ -15,8 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param goals what is wanted
  * @param samples its repetitions, in their order
  * @param absent why it did not take part, or not to the end
+ * @param work what it ran, if the race has several kinds of work; otherwise empty
  */
-public record Entry(String name, List<Goal> goals, List<Sample> samples, @Nullable String absent) {
+public record Entry(
+    String name, List<Goal> goals, List<Sample> samples, @Nullable String absent, String work) {
+  Entry(String name, List<Goal> goals, List<Sample> samples, @Nullable String absent) {
+    this(name, goals, samples, absent, "");
+  }
+
   /** A figure over its repetitions; nothing if it has none. */
   Optional<Spread> spread(Column column) {
     List<Double> figures =

@@ -32,6 +32,18 @@ public record Race(Measure measure, List<Entry> entries) {
     return entries.get(0);
   }
 
+  /** Splits the race into one race for each kind of work, in their order. */
+  List<Race> byWork() {
+    return entries.stream()
+        .map(Entry::work)
+        .distinct()
+        .map(
+            work ->
+                new Race(
+                    measure, entries.stream().filter(each -> each.work().equals(work)).toList()))
+        .toList();
+  }
+
   /** Those columns that somebody has figures for. */
   List<Column> columns() {
     return Arrays.stream(Column.values())

@@ -103,4 +103,57 @@ class BenchmarkReportTest {
         .contains("\n\n|  | items/s |\n|---|---|\n")
         .endsWith("|\n");
   }
+
+  @Test
+  void aSectionIsReplacedAndTheOthersAreKept() {
+    Race fill = new Race(Measure.FILL, List.of(entry("Gleaner", List.of(), 11)));
+    Race idle = new Race(Measure.IDLE, List.of(entry("Gleaner", List.of(), 33)));
+    String page =
+        BenchmarkReport.of(
+            List.of("old"), List.of(fill, race(entry("Gleaner", List.of(), 22)), idle));
+
+    assertThat(
+            BenchmarkReport.withSection(
+                page, List.of("new"), race(entry("Gleaner", List.of(), 44))))
+        .isEqualTo(page.replace("| 22 |\n", "| 44 |\n\n- new\n"));
+  }
+
+  @Test
+  void newSectionsAreAddedInTheOrderOfTheMeasures() {
+    String page = "";
+    for (Measure measure : List.of(Measure.DRAIN, Measure.SSH, Measure.WHOLE, Measure.OUTPUT)) {
+      page =
+          BenchmarkReport.withSection(
+              page, List.of(), new Race(measure, List.of(entry("Gleaner", List.of(), 1))));
+    }
+
+    assertThat(page.lines().filter(line -> line.startsWith("#")))
+        .containsExactly(
+            "# Benchmarks", "## Whole runs", "## Drain", "## Large output", "## SSH hosts");
+  }
+
+  @Test
+  void aWholeRunIsComparedWithGleanerOnTheSameWork() {
+    List<Entry> entries =
+        List.of(
+            timed("a", "Gleaner", Column.SECONDS, 2),
+            timed("a", "peer", Column.SECONDS, 4, HALF),
+            timed("b", "Gleaner", Column.SECONDS, 10),
+            timed("b", "peer", Column.SECONDS, 4, HALF),
+            timed("b", "other", Column.SECONDS, 1),
+            timed("b", "slow", Column.STOPPED_AFTER, 60, HALF));
+
+    assertThat(report(new Race(Measure.WHOLE, entries)).lines())
+        .endsWith(
+            "| a | peer | 2.00 | 4.00 | 2.00 | ≥ 0.5 |",
+            "| b | peer | 10.00 | 4.00 | 0.40 | **≥ 0.5: missed** |",
+            "| b | other | 10.00 | 1.00 | 0.10 | none |",
+            "| b | slow | 10.00 | > 60 | > 6.00 | ≥ 0.5 |");
+  }
+
+  private static Entry timed(
+      String work, String name, Column column, double seconds, Goal... goals) {
+    Sample sample = Sample.of(Column.RATE, 1 / seconds).and(column, seconds);
+    return new Entry(name, List.of(goals), List.of(sample), null, work);
+  }
 }
