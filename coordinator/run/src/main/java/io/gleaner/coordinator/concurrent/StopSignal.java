@@ -29,7 +29,7 @@ public final class StopSignal implements StopToken {
 
   /** Returns whether a stop was requested or the timeout has passed. */
   public boolean requested() {
-    return requested.getCount() == 0 || remainingNanos() <= 0;
+    return requested.getCount() == 0 || (timeoutNanos != Long.MAX_VALUE && remainingNanos() <= 0);
   }
 
   @Override

@@ -252,7 +252,8 @@ public final class Filler {
 
   private ItemPublisher publisher() {
     int chunk = session.spec().paced() ? 0 : session.spec().chunk();
-    return ChunkingPublisher.of(queue.waitingPublisher(session, retry.stopToken()), chunk);
+    ItemPublisher messages = queue.waitingPublisher(session, retry.stopToken());
+    return ChunkingPublisher.of(new WriteAheadPublisher(input, messages), chunk);
   }
 
   /**
@@ -290,7 +291,7 @@ public final class Filler {
     if (passes++ > 0) {
       restore(QUEUE_RECREATED);
     }
-    try (ItemCursor cursor = input.items();
+    try (ItemCursor cursor = input.bufferedItems();
         ItemPublisher publisher = publisher()) {
       ItemDigest digest = mark.check(cursor);
       try {
@@ -325,7 +326,7 @@ public final class Filler {
           publisher.publish(item);
         }
         digest.add(item.body());
-        moveMark(digest, publisher.confirmedBelow());
+        moveMark(digest, publisher);
       }
     } while (!ended && retry.stopToken().pause(Duration.ZERO));
     publisher.flush();
@@ -340,7 +341,7 @@ public final class Filler {
    * a second if items arrive slowly. A digest is valid for one exact item count, so it is taken
    * when the items are published and held until the broker has confirmed them.
    */
-  private void moveMark(ItemDigest published, long confirmedBelow) {
+  private void moveMark(ItemDigest published, ItemPublisher publisher) {
     long now = System.nanoTime();
     HighWaterMark last = unconfirmed.isEmpty() ? mark : unconfirmed.getLast();
     boolean many = published.count() - last.items() >= ITEMS_PER_MARK;
@@ -349,7 +350,7 @@ public final class Filler {
       markedNanos = now;
     }
     HighWaterMark next = null;
-    while (!unconfirmed.isEmpty() && unconfirmed.getFirst().items() <= confirmedBelow) {
+    while (!unconfirmed.isEmpty() && unconfirmed.getFirst().items() <= publisher.confirmedBelow()) {
       next = unconfirmed.removeFirst();
     }
     if (next != null) {

@@ -38,8 +38,8 @@ public final class ItemDigest {
   public void add(Bytes item) {
     length.putInt(0, item.size());
     for (Checksum sum : sums) {
-      sum.update(length.array());
-      sum.update(item.array());
+      sum.update(length.array(), 0, Integer.BYTES);
+      sum.update(item.array(), 0, item.size());
     }
     count++;
   }

@@ -9,6 +9,20 @@ public interface ItemSource extends AutoCloseable {
   /** Returns a cursor over all items from the first one. The caller closes it. */
   ItemCursor items();
 
+  /**
+   * Returns a faster cursor than {@link #items}, whose items survive a kill of this process only
+   * after {@link #flush}.
+   */
+  default ItemCursor bufferedItems() {
+    return items();
+  }
+
+  /**
+   * Makes the items read so far survive a kill. Any thread may call this, even while a cursor waits
+   * for input.
+   */
+  default void flush() {}
+
   /** Returns the number of items, once the end of the input has been read. */
   OptionalLong total();
 

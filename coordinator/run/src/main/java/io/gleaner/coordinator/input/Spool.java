@@ -14,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -22,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file that makes a pipe's items readable more than once. Each item is written before it is
- * handed on, so a kill loses none. Once the end of the input is recorded, a resumed run needs no
- * input. Before that, the input must be given again, and must begin with the recorded items.
+ * handed on, so a kill loses none; only {@link #bufferedItems} leaves that to the caller. Once the
+ * end of the input is recorded, a resumed run needs no input. Before that, the input must be given
+ * again, and must begin with the recorded items.
  *
  * <p>Each line holds a checksum and one item in base64, and the last line holds the total and the
  * digest. A damaged line, and everything after it, is removed when the spool is opened. The class
@@ -33,13 +33,19 @@ public final class Spool implements ItemSource {
   private static final byte[] TITLE = "gleaner-spool 2".getBytes(ISO_8859_1);
   private static final byte[] NEWLINE = {'\n'};
   private static final int CHECKSUM_DIGITS = 8;
+  private static final byte[] HEX_DIGITS = "0123456789abcdef".getBytes(ISO_8859_1);
 
   /** Marks the last line, after its checksum. No base64 text begins with this character. */
   private static final String END = "=";
 
   private static final int LONGEST_END = 100;
 
+  /**
+   * The file, and the lock for writing it. Unlike the spool's lock, it is not held while waiting
+   * for input.
+   */
   private final AppendChannel lines;
+
   private final ItemDigest digest = new ItemDigest();
   private @Nullable ItemCursor input;
   private SpoolCursor repeated;
@@ -129,9 +135,19 @@ public final class Spool implements ItemSource {
   }
 
   private static byte[] line(String content) {
+    return line(content.getBytes(ISO_8859_1));
+  }
+
+  private static byte[] line(byte[] content) {
     CRC32C checksum = new CRC32C();
-    checksum.update(content.getBytes(ISO_8859_1));
-    return (HexFormat.of().toHexDigits((int) checksum.getValue()) + content).getBytes(ISO_8859_1);
+    checksum.update(content, 0, content.length);
+    byte[] line = new byte[CHECKSUM_DIGITS + content.length];
+    int rest = (int) checksum.getValue();
+    for (int at = CHECKSUM_DIGITS - 1; at >= 0; at--, rest >>>= 4) {
+      line[at] = HEX_DIGITS[rest & 0xf];
+    }
+    System.arraycopy(content, 0, line, CHECKSUM_DIGITS, content.length);
+    return line;
   }
 
   /** Returns a line's content after its checksum, or null if the checksum does not match. */
@@ -185,7 +201,24 @@ public final class Spool implements ItemSource {
 
   @Override
   public ItemCursor items() {
+    ItemCursor buffered = bufferedItems();
+    return () -> {
+      WorkItem item = buffered.next();
+      flush();
+      return item;
+    };
+  }
+
+  @Override
+  public ItemCursor bufferedItems() {
     return new SpoolCursor();
+  }
+
+  @Override
+  public void flush() {
+    synchronized (lines) {
+      lines.flush();
+    }
   }
 
   /** Reads the input's next item, and either compares it with the recorded one or records it. */
@@ -204,8 +237,10 @@ public final class Spool implements ItemSource {
     } else if (complete) {
       throw HighWaterMark.otherInput("it has more than the " + count + " items of the first run.");
     } else {
-      lines.append(line(Base64.getEncoder().encodeToString(item.body().array())), NEWLINE);
-      lines.flush();
+      byte[] line = line(Base64.getEncoder().encode(item.body().array()));
+      synchronized (lines) {
+        lines.append(line, NEWLINE);
+      }
       add(item.body());
     }
     taken++;
@@ -221,23 +256,31 @@ public final class Spool implements ItemSource {
           "it ends after " + taken + " items; there were " + count + " before.");
     }
     if (!complete) {
-      lines.append(line(summary()), NEWLINE);
-      lines.sync();
+      synchronized (lines) {
+        lines.append(line(summary()), NEWLINE);
+        lines.sync();
+      }
       complete = true;
     }
   }
 
   /** Syncs the recorded items to the disk, so that they survive a power cut. */
   @Override
-  public synchronized void sync() {
-    lines.sync();
+  public void sync() {
+    synchronized (lines) {
+      lines.sync();
+    }
   }
 
   @Override
   public void close() {
-    try (lines) {
+    try {
       if (input != null) {
         input.close();
+      }
+    } finally {
+      synchronized (lines) {
+        lines.close();
       }
     }
   }
@@ -262,6 +305,7 @@ public final class Spool implements ItemSource {
     WorkItem kept() {
       if (!file.next()) {
         // Another cursor has appended lines since this reader reached the end of the file.
+        flush();
         file = lines.lines(file.offset());
         if (!file.next()) {
           String why = "item " + (next + 1) + " is damaged";

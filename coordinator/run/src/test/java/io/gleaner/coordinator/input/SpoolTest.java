@@ -81,6 +81,17 @@ class SpoolTest {
   }
 
   @Test
+  void anotherCursorSeesTheItemsThatAreStillBuffered() {
+    try (Spool spool = open().record(Inputs.of(Inputs.texts("a", "b", "c")))) {
+      ItemCursor first = spool.bufferedItems();
+      ItemCursor second = spool.items();
+
+      assertThat(first.next()).isNotNull().isEqualTo(second.next());
+      assertThat(first.next()).isNotNull().isEqualTo(second.next());
+    }
+  }
+
+  @Test
   void anEmptyInputMakesACompleteSpoolOfNoItems() {
     try (Spool spool = open()) {
       assertThat(spool.record(Inputs.of(List.of())).items().next()).isNull();
