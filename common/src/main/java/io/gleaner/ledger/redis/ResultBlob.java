@@ -51,7 +51,7 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
     long references = 0;
     for (Commit commit : commits) {
       AttemptOutcome outcome = commit.outcome();
-      long error = Bytes.utf8(outcome.error()).size();
+      long error = error(outcome).size();
       weight +=
           OVERHEAD + error + commit.item().size() + outcome.output().size() + outcome.file().size();
       references += reference(outcome.large()).size() + reference(outcome.file().large()).size();
@@ -78,7 +78,7 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
       out.put(outcome.exitCode(), Integer.BYTES);
       out.put(outcome.startedAt() - start, Long.BYTES).put(outcome.durationMillis(), Long.BYTES);
       out.put(largeOutput ? reference(outcome.large()) : outcome.output());
-      out.put(Bytes.utf8(outcome.error())).put(outcome.file().name());
+      out.put(error(outcome)).put(outcome.file().name());
       out.put(largeFile ? reference(outcome.file().large()) : outcome.file().content());
       if (usage.isKnown()) {
         out.put(usage.peakMemoryBytes() + 1, Long.BYTES).put(usage.cpuMillis() + 1, Long.BYTES);
@@ -169,6 +169,10 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
     return results;
   }
 
+  private static Bytes error(AttemptOutcome outcome) {
+    return outcome.error().isEmpty() ? Bytes.EMPTY : Bytes.utf8(outcome.error());
+  }
+
   private static Bytes reference(LargeOutput large) {
     return large.isThere() ? Bytes.latin1(large.size() + " " + large.name()) : Bytes.EMPTY;
   }
@@ -184,7 +188,10 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
   }
 
   private ResultBlob put(Bytes value) {
-    put(value.size(), Integer.BYTES).buffer.put(value.array());
+    put(value.size(), Integer.BYTES);
+    if (value.size() > 0) {
+      buffer.put(value.array());
+    }
     return this;
   }
 

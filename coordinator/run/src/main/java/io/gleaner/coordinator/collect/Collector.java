@@ -43,6 +43,14 @@ public final class Collector {
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
+  /**
+   * A round costs three requests and a disk sync however few results it finds, so a round that logs
+   * less than {@link #SMALL_ROUND_BYTES} is followed by this pause.
+   */
+  private static final Duration BATCHING_PAUSE = Duration.ofMillis(50);
+
+  private static final long SMALL_ROUND_BYTES = 2L << 20;
+
   /** How many poll intervals an interrupted run waits for printing to finish before it gives up. */
   private static final int MAX_POLLS_AFTER_INTERRUPT = 40;
 
@@ -128,8 +136,12 @@ public final class Collector {
         outputs.sweep(this::catchUp);
         sweepAt = System.nanoTime() + SWEEP_INTERVAL.toNanos();
       }
+      long bytesBefore = results.bytes();
       if (collectOnce()) {
         pause = MIN_PAUSE;
+        if (results.bytes() - bytesBefore < SMALL_ROUND_BYTES) {
+          stopCollecting.pause(BATCHING_PAUSE);
+        }
       } else {
         stopCollecting.pause(pause);
         pause = Duration.ofMillis(Math.min(pause.toMillis() * 3 / 2, MAX_PAUSE_MILLIS));

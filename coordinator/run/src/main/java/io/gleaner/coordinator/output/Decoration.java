@@ -4,6 +4,7 @@ import io.gleaner.item.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,11 @@ public record Decoration(Bytes heading, @Nullable Bytes tag) {
   public Bytes apply(Bytes output) {
     if (tag == null && heading.size() == 0) {
       return output;
+    }
+    if (tag == null) {
+      byte[] both = Arrays.copyOf(heading.array(), heading.size() + output.size());
+      System.arraycopy(output.array(), 0, both, heading.size(), output.size());
+      return Bytes.wrap(both);
     }
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     try {

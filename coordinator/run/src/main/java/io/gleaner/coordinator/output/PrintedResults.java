@@ -23,6 +23,7 @@ final class PrintedResults implements AutoCloseable {
   private final OutputPrinter printer;
   private final boolean keepOrder;
   private final ItemOffsets held = new ItemOffsets();
+  private final HeldResults cache;
   private final ReentrantLock printing = new ReentrantLock();
   private Function<ItemResult, Decoration> decoration = outcome -> Decoration.NONE;
   private @Nullable LiveLines live;
@@ -36,6 +37,7 @@ final class PrintedResults implements AutoCloseable {
    */
   PrintedResults(ResultLog log, OutputPrinter printer, boolean keepOrder, long from) {
     this.log = log;
+    this.cache = new HeldResults(log);
     this.printer = printer;
     this.keepOrder = keepOrder;
     Shown before = printer.shown();
@@ -100,6 +102,7 @@ final class PrintedResults implements AutoCloseable {
     if (log.isNewest(entry)) {
       if (index > shown.next()) {
         long unused = held.put(index, covered ? SHOWN : entry.offset());
+        cache.offer(entry);
       } else {
         shown = new Shown(shown.all(), Math.max(shown.next(), index + 1), shown.seen());
         if (!covered) {
@@ -126,7 +129,7 @@ final class PrintedResults implements AutoCloseable {
     long offset = held.put(index, ItemOffsets.NONE);
     shown = new Shown(shown.all(), index + 1, shown.seen());
     if (offset != SHOWN) {
-      print(log.at(offset));
+      print(cache.take(index, offset));
     }
   }
 

@@ -18,13 +18,13 @@ public final class ItemOffsets {
   private final Map<Long, long[]> pages = new HashMap<>();
 
   public long get(long index) {
-    long[] page = pages.get(index / PAGE);
+    long[] page = pages.isEmpty() ? null : pages.get(index / PAGE);
     return page == null ? NONE : page[(int) (index % PAGE)] - 1;
   }
 
   /** Sets an item's offset, or removes it with {@link #NONE}, and returns the previous one. */
   public long put(long index, long offset) {
-    if (offset == NONE && !pages.containsKey(index / PAGE)) {
+    if (offset == NONE && get(index) == NONE) {
       return NONE;
     }
     long[] page = pages.computeIfAbsent(index / PAGE, first -> new long[PAGE + 1]);

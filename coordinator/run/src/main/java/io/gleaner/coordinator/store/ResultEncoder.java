@@ -25,6 +25,8 @@ final class ResultEncoder {
   private static final byte[] OUTPUT = utf8(",\"output\":");
   private static final byte[] PEAK_MEMORY = utf8(",\"peakMemoryBytes\":");
   private static final byte[] CPU = utf8(",\"cpuMillis\":");
+  private static final byte[] BASE64 = utf8("{\"base64\":\"");
+  private static final byte[] BASE64_END = utf8("\"}");
   private static final byte[] END = utf8("}\n");
 
   /** The number of bytes that the base64 wrapper adds to a JSON string. */
@@ -112,9 +114,11 @@ final class ResultEncoder {
 
   private void bytes(Bytes bytes) {
     int before = size;
-    if (!text(bytes, bytes.size())) {
+    // No UTF-8 text begins with a continuation byte, but every pickle does.
+    boolean binary = bytes.size() > 0 && (bytes.array()[0] & 0xc0) == 0x80;
+    if (binary || !text(bytes, bytes.size())) {
       size = before;
-      put(utf8("{\"base64\":\"")).put(Base64.getEncoder().encode(bytes.array())).put(utf8("\"}"));
+      put(BASE64).put(Base64.getEncoder().encode(bytes.array())).put(BASE64_END);
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -335,5 +336,20 @@ class PrintedResultsTest {
 
   private String file() throws IOException {
     return Files.readString(folder.resolve("out"));
+  }
+
+  @Test
+  void moreWaitingResultsThanTheCacheHoldsArePrintedInOrder() throws IOException {
+    keepOrder = true;
+    int count = HeldResults.CAPACITY + 10;
+
+    run(
+        EMPTIED,
+        IntStream.rangeClosed(1, count)
+            .mapToObj(i -> ItemResults.done(count - i, (count - i) + "\n"))
+            .toArray(ItemResult[]::new));
+
+    assertThat(file().lines().toList())
+        .isEqualTo(IntStream.range(0, count).mapToObj(Integer::toString).toList());
   }
 }
