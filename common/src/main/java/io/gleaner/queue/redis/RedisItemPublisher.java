@@ -35,6 +35,7 @@ final class RedisItemPublisher implements ItemPublisher {
   private final String uid;
   private final long maxQueueBytes;
   private final ConfirmWindow window;
+  private final AddBatches batches;
   private final Semaphore windowBytes = new Semaphore(WINDOW_BYTES);
 
   /**
@@ -46,6 +47,7 @@ final class RedisItemPublisher implements ItemPublisher {
   RedisItemPublisher(RedisQueue queue, String uid, int window, boolean awaitsRoom) {
     this.queue = queue;
     this.uid = uid;
+    this.batches = new AddBatches(fields -> queue.send("add", fields));
     this.maxQueueBytes = awaitsRoom ? MAX_QUEUE_BYTES : Long.MAX_VALUE;
     this.window = new ConfirmWindow(window, Long.MAX_VALUE);
   }
@@ -59,8 +61,8 @@ final class RedisItemPublisher implements ItemPublisher {
     // pending messages and releases their permits.
     windowBytes.acquireUninterruptibly(size);
     var unused =
-        queue
-            .send("add", StreamEntry.fields(uid, message))
+        batches
+            .add(StreamEntry.fields(uid, message))
             .whenComplete(
                 (answer, error) -> {
                   windowBytes.release(size);
@@ -68,7 +70,8 @@ final class RedisItemPublisher implements ItemPublisher {
                     window.fail(RedisQueue.translate(error));
                     return;
                   }
-                  window.confirm(sequence, false);
+                  // All earlier messages are stored too, though their callbacks may run later.
+                  window.confirm(sequence, true);
                   if (!full) {
                     blockIfFull((Long) answer.get(0));
                   }

@@ -1,6 +1,6 @@
 -- A Job's queue in Redis: a stream of messages, with one consumer group for the workers. A delivered message stays
--- pending until it is settled. Waiting workers requeue the messages of dead ones. This text is sent with every call, so
--- keep it short.
+-- pending until it is settled. Waiting workers requeue the messages of dead ones. This text is sent with every call,
+-- without its comment lines, so keep the code short.
 --
 -- KEYS  1 stream of items; 2 stream of foreign messages; 3 flag that a worker waits for messages; 4 channel for hints;
 --       5 total bytes of unsettled messages; 6 prefix of each worker's own channel (subscribed while it is connected)
@@ -136,9 +136,12 @@ function commands.depth()
     tonumber(redis.call('GET', BYTES) or 0) }
 end
 
--- Publishes a message. ARGV: its fields. Returns the total bytes of unsettled messages.
-function commands.add(...)
-  local bytes = add('*', { ... })
+-- Publishes messages. ARGV: three field names and values for each. Returns the total bytes of unsettled messages.
+function commands.add()
+  local bytes
+  for first = 2, #ARGV, 6 do
+    bytes = add('*', { unpack(ARGV, first, first + 5) })
+  end
   wake()
   return { bytes }
 end
