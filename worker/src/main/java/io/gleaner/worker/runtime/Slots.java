@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ final class Slots {
   /** Limits the output that the running chunks of all slots hold, by ending each of them sooner. */
   private static final long MAX_OUTPUT_BYTES_OF_ALL_CHUNKS = 64 << 20;
 
+  /** The most items that a handler may have received without having answered them. */
+  private static final int MAX_PIPELINED = 256;
+
   /**
    * The time limit of a chunk. A chunk that is projected to exceed it ends after half this time, so
    * that other workers get its remaining items sooner.
@@ -46,11 +50,21 @@ final class Slots {
   private final String job;
   private final Handler handler;
   private final Mailbox mailbox;
+  private final LongSupplier nanoTime;
   private final Map<Grant, Running> runs = new HashMap<>();
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private final BitSet taken = new BitSet();
   private int size;
   private boolean closed;
+
+  /**
+   * True if the latest chunk ended so quickly that the next one may be pipelined fully after its
+   * first items.
+   */
+  private boolean lastChunkWasQuick;
+
+  /** The time at which more than three quarters of the slots were last in use. */
+  private long lastBusyAt;
 
   Slots(
       String job,
@@ -59,6 +73,19 @@ final class Slots {
       long longestChunkMillis,
       Handler handler,
       Mailbox mailbox) {
+    this(job, firstSlot, size, longestChunkMillis, handler, mailbox, System::nanoTime);
+  }
+
+  Slots(
+      String job,
+      int firstSlot,
+      int size,
+      long longestChunkMillis,
+      Handler handler,
+      Mailbox mailbox,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.lastBusyAt = nanoTime.getAsLong();
     this.longestChunkMicros = TimeUnit.MILLISECONDS.toMicros(longestChunkMillis);
     this.job = job;
     this.size = size;
@@ -141,6 +168,10 @@ final class Slots {
     runs.put(running.grant, running);
   }
 
+  private boolean manySlotsAreIdle() {
+    return 4L * runs.size() <= 3L * size;
+  }
+
   private long maxChunkOutput() {
     return Math.min(MAX_CHUNK_OUTPUT_BYTES, MAX_OUTPUT_BYTES_OF_ALL_CHUNKS / Math.max(1, size));
   }
@@ -158,7 +189,7 @@ final class Slots {
   private final class Running {
     private final Waiting request;
     private final int slot;
-    private final long beganAt = System.nanoTime();
+    private final long beganAt = nanoTime.getAsLong();
     private final List<WorkItem> items;
     private final List<AttemptOutcome> outcomes = new ArrayList<>();
 
@@ -210,7 +241,8 @@ final class Slots {
 
     /**
      * Returns further items of the chunk for the handler to pipeline: as many as have finished so
-     * far. Returns none once the chunk has used a quarter of its time or output limit.
+     * far, or the maximum after a quick chunk. Returns none once the chunk has used a quarter of
+     * its time or output limit.
      */
     private List<Assignment> handOut() {
       synchronized (Slots.this) {
@@ -219,8 +251,15 @@ final class Slots {
           return List.of();
         }
         int from = outcomes.size() + 1;
-        handedOut = Math.min(items.size(), 2 * from);
-        return items.subList(from, handedOut).stream().map(this::assignment).toList();
+        // The first items show whether the list has become slow since the last chunk.
+        boolean quick = lastChunkWasQuick && from > 1 && micros() < longestChunkMicros / 64;
+        int more = quick ? MAX_PIPELINED - 1 : Math.min(from, MAX_PIPELINED - 1);
+        handedOut = Math.min(items.size(), from + more);
+        List<Assignment> assignments = new ArrayList<>(more);
+        for (int i = from; i < handedOut; i++) {
+          assignments.add(assignment(items.get(i)));
+        }
+        return assignments;
       }
     }
 
@@ -265,15 +304,40 @@ final class Slots {
      */
     private void freeSlot(WorkerEvent itemEvent) {
       handler.takeBack(slot);
+      if (Chunk.is(request.grant.index())) {
+        lastChunkWasQuick =
+            outcomes.size() == items.size()
+                && micros() < longestChunkMicros / 16
+                && output < maxChunkOutput() / 4;
+      }
+      if (!manySlotsAreIdle()) {
+        lastBusyAt = nanoTime.getAsLong();
+      }
       mailbox.post(Chunk.is(grant.index()) ? chunkEnded(false) : itemEvent);
       runs.remove(grant);
       taken.clear(slot);
       startNext();
     }
 
+    /** Returns whether the chunk should continue after it has run for this long. */
     private boolean fits(long micros) {
+      if (micros >= longestChunkMicros / 16 && isWorthSharing(micros)) {
+        return false;
+      }
       return micros < longestChunkMicros / 2
           || micros * items.size() < longestChunkMicros * outcomes.size();
+    }
+
+    /**
+     * Returns true if slots have been idle for a while, and much of the chunk's time is still to
+     * come. That happens when fewer chunks are left than there are slots.
+     */
+    private boolean isWorthSharing(long micros) {
+      long remaining = micros * (items.size() - outcomes.size()) / outcomes.size();
+      long idle = TimeUnit.NANOSECONDS.toMicros(nanoTime.getAsLong() - lastBusyAt);
+      return manySlotsAreIdle()
+          && idle >= longestChunkMicros / 16
+          && remaining >= longestChunkMicros / 2;
     }
 
     private WorkerEvent chunkEnded(boolean running) {
@@ -281,7 +345,7 @@ final class Slots {
     }
 
     private long micros() {
-      return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - beganAt);
+      return TimeUnit.NANOSECONDS.toMicros(nanoTime.getAsLong() - beganAt);
     }
   }
 }

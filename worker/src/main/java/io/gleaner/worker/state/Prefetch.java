@@ -35,7 +35,9 @@ record Prefetch(
    * Limits the number of prefetched chunks. If the worker is lost, all their items must be granted
    * again one at a time.
    */
-  private static final int MAX_CHUNKS = 8;
+  private static final int MAX_CHUNKS = 16;
+
+  private static final int CHUNKS_PER_SLOT = 8;
 
   private static final long SINGLE_ITEMS_PER_SLOT = 32;
   private static final int MAX_AWAITING_BARRIER = 8_192;
@@ -46,10 +48,14 @@ record Prefetch(
   private static final long MAX_LINGER_MILLIS = 20;
 
   /**
-   * Events are collected for at most 1/8 of the time that the prefetched work takes, because each
-   * item is delayed by that four times: on delivery, claim, commit and barrier.
+   * While few items wait for a slot, events are collected for at most 1/8 of the time that the
+   * prefetched work takes, because each item is delayed by that four times: on delivery, claim,
+   * commit and barrier.
    */
   private static final int LINGER_DIVISOR = 8;
+
+  /** The limit on collecting events while every slot has items waiting for it. */
+  private static final long MAX_SUPPLIED_LINGER_MILLIS = 50;
 
   private static final long NANOS_PER_MICRO = 1_000;
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -87,7 +93,8 @@ record Prefetch(
     long fitting = Math.min(room / Math.max(1, meanNanos), MAX_BYTES / Math.max(1, meanBytes));
     int used = Math.max(FIRST_STEP, leasedItems > ahead / 2 ? GROWTH_FACTOR * ahead : ahead);
     int singles = Math.min(used, maxSingleItems(settings.slots()));
-    int max = Math.min(chunks ? MAX_CHUNKS : singles, settings.maxAhead());
+    int maxChunks = Math.min(MAX_CHUNKS, CHUNKS_PER_SLOT * settings.slots());
+    int max = Math.min(chunks ? maxChunks : singles, settings.maxAhead());
     int next = chunks ? ahead(fitting / items, 1, max) : ahead(fitting, FIRST_STEP, max);
     return new Prefetch(meanNanos, meanBytes, next, lastProgressAt, barrierMillis);
   }
@@ -161,7 +168,12 @@ record Prefetch(
    */
   long lingerMillis(int granted, WorkerSettings settings) {
     long work = granted * meanNanos / settings.slots() / NANOS_PER_MILLI;
-    return Math.max(0, Math.min(work / LINGER_DIVISOR, MAX_LINGER_MILLIS));
+    long brief = Math.min(work / LINGER_DIVISOR, MAX_LINGER_MILLIS);
+    // Each step costs up to four requests. Even if all running items end now, no slot is idle
+    // before the whole rounds of waiting items have run, so half of that time can be spared.
+    long rounds = granted / settings.slots();
+    long supplied = Math.min(rounds * meanNanos / NANOS_PER_MILLI / 2, MAX_SUPPLIED_LINGER_MILLIS);
+    return Math.max(0, Math.max(brief, supplied));
   }
 
   /**

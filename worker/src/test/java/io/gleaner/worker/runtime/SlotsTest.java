@@ -3,17 +3,24 @@ package io.gleaner.worker.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.Chunk;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Grant;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.RunningAttempt;
+import io.gleaner.worker.handler.Stopwatch;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SlotsTest {
@@ -27,6 +34,67 @@ class SlotsTest {
     handler.closer.join();
     slots.start(new WorkItem(1, Bytes.EMPTY), new Grant(1, 2), 1, Long.MAX_VALUE, 0);
     assertThat(handler.startedBeforeTheEnd).containsExactly(true);
+  }
+
+  @Test
+  void aChunkAfterAQuickOneIsFullyPipelinedOnceItsFirstItemHasEnded() {
+    Manual handler = new Manual();
+    Slots slots =
+        new Slots("job", 1, 1, Duration.ofDays(1).toMillis(), handler, new Mailbox(event -> {}));
+    startChunk(slots, 0);
+    startChunk(slots, Chunk.SIZE);
+
+    handler.finish();
+    assertThat(handler.started.get(1).ahead().get()).hasSize(2);
+    for (int i = 1; i < Chunk.SIZE; i++) {
+      handler.finish();
+    }
+    assertThat(handler.started.get(Chunk.SIZE).ahead().get()).hasSize(1);
+    handler.finish();
+
+    assertThat(handler.started.get(Chunk.SIZE + 1).ahead().get())
+        .extracting(Assignment::index)
+        .hasSize(255)
+        .startsWith(Chunk.SIZE + 2L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2", "2, 1"})
+  void aSlowChunkEndsEarlyOnlyIfOtherSlotsAreIdle(int size, int itemsStarted) {
+    Manual handler = new Manual();
+    AtomicLong nanos = new AtomicLong();
+    Slots slots = new Slots("job", 1, size, 1_000, handler, new Mailbox(event -> {}), nanos::get);
+    startChunk(slots, 0);
+
+    nanos.set(Duration.ofMillis(100).toNanos());
+    handler.finish();
+
+    assertThat(handler.started).hasSize(itemsStarted);
+  }
+
+  private static void startChunk(Slots slots, long first) {
+    WorkItem chunk = Chunk.pack(WorkItem.from(first, Collections.nCopies(Chunk.SIZE, Bytes.EMPTY)));
+    slots.start(chunk, new Grant(chunk.index(), first + 1), 1, Long.MAX_VALUE, 0);
+  }
+
+  /** A handler whose latest attempt succeeds when the test says so. */
+  private static final class Manual implements Handler {
+    private final List<Assignment> started = new ArrayList<>();
+    private Consumer<AttemptOutcome> latest = outcome -> {};
+
+    @Override
+    public RunningAttempt start(Assignment assignment, Consumer<AttemptOutcome> whenEnded) {
+      started.add(assignment);
+      latest = whenEnded;
+      return FakeHandler.patient().start(assignment, outcome -> {});
+    }
+
+    void finish() {
+      latest.accept(Stopwatch.start().outcome(AttemptOutcome.Kind.DONE, 0, Bytes.EMPTY, "", ""));
+    }
+
+    @Override
+    public void close() {}
   }
 
   /** While it starts, another thread closes the slots. */

@@ -25,7 +25,7 @@ class LingerTest {
 
   @Test
   void singleItemsBehindAChunkAreNotTakenForChunks() {
-    assertThat(linger(-1, 100, 101, 102)).isZero();
+    assertThat(linger(-1, 100, 101, 102)).isEqualTo(linger(99, 100, 101, 102));
   }
 
   private static long linger(long... granted) {

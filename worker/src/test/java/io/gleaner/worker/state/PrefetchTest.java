@@ -154,10 +154,18 @@ class PrefetchTest {
       prefetch = Prefetch.UNKNOWN;
       run(2_000, i -> micros);
       long work = prefetch.ahead() * micros / 1_000;
-      assertThat(prefetch.lingerMillis(prefetch.ahead(), SETTINGS)).isBetween(0L, work / 8);
+      assertThat(prefetch.lingerMillis(prefetch.ahead(), SETTINGS)).isBetween(0L, work / 2);
       assertThat(prefetch.lingerMillis(0, SETTINGS)).isZero();
     }
     assertThat(prefetch.lingerMillis(8, SETTINGS)).isPositive();
+  }
+
+  @Test
+  void aStepWaitsLongerOnlyIfEverySlotHasAnItemWaiting() {
+    Prefetch slow = Prefetch.UNKNOWN.ended(1, 100_000, 64, 0);
+
+    assertThat(slow.lingerMillis(63, SETTINGS.withSlots(64))).isEqualTo(12);
+    assertThat(slow.lingerMillis(64, SETTINGS.withSlots(64))).isEqualTo(50);
   }
 
   /** As it is when the queue has brought all that there was credit for, often enough. */
