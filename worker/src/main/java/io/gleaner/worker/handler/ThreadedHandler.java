@@ -47,6 +47,9 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
    */
   private final Queue<Runnable> withoutThread = new ArrayDeque<>();
 
+  /** True once a task has had to wait for a thread. Until then, no thread needs to take turns. */
+  private volatile boolean lackedThread;
+
   private int busyThreads;
   private volatile AttemptLogs logs = AttemptLogs.NONE;
 
@@ -111,6 +114,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
           throw noThread;
         }
         withoutThread.add(task);
+        lackedThread = true;
       }
     }
   }
@@ -162,7 +166,8 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     while (task != null) {
       current.next = null;
       task.run();
-      task = nextTask(current.next);
+      Runnable own = current.next;
+      task = own != null && !lackedThread ? own : nextTask(own);
     }
   }
 

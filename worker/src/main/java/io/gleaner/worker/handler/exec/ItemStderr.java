@@ -23,13 +23,15 @@ public final class ItemStderr {
 
   static final long PROGRESS_INTERVAL_NANOS = 2_000_000_000L;
 
+  private static final byte[] EMPTY = {};
+
   private final Sink sink;
   private final Assignment assignment;
   private final AttemptLogs logs;
   private final WorkItem item;
-  private byte[] line = new byte[256];
+  private byte[] line = EMPTY;
   private int length;
-  private byte[] tail = new byte[0];
+  private byte[] tail = EMPTY;
 
   /** When the current line got its first carriage return, or was last shown as a progress bar. */
   private long redrawnAt;
@@ -95,6 +97,9 @@ public final class ItemStderr {
    * boundary.
    */
   String tail() {
+    if (tail.length == 0) {
+      return "";
+    }
     int from = Math.max(0, tail.length - TAIL);
     String text = new String(tail, from, tail.length - from, StandardCharsets.UTF_8);
     return from == 0 ? text : text.replaceFirst("^\uFFFD{1,3}", "");
@@ -131,7 +136,7 @@ public final class ItemStderr {
       emitLine(endOfWholeCharacters());
     }
     if (length == line.length) {
-      line = Arrays.copyOf(line, Math.min(2 * length, MAX_LINE_BYTES));
+      line = Arrays.copyOf(line, Math.min(2 * length + 256, MAX_LINE_BYTES));
     }
     line[length++] = next;
   }

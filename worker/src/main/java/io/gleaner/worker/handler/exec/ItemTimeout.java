@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
 final class ItemTimeout {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  private final long startedAt = System.nanoTime();
+  private final long startedAt;
   private final long graceNanos;
   private long dueAfterNanos;
   private int next;
 
   /** Starts the timer now. If {@code timeout} is null, no signal is ever due. */
   ItemTimeout(@Nullable Duration timeout, Duration grace) {
+    // Most items have no timeout, and reading the clock is a noticeable part of a short one.
+    startedAt = timeout == null ? 0 : System.nanoTime();
     graceNanos = grace.toNanos();
     dueAfterNanos = timeout == null ? 0 : timeout.toNanos();
     next = timeout == null ? 0 : Child.TERM;

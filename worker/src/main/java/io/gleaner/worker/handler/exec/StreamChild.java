@@ -36,6 +36,7 @@ final class StreamChild {
   // for each reply would cost more than the item itself.
   private static final int BATCHING_THRESHOLD = 8;
   private static final long BATCHING_PAUSE_NANOS = 100_000;
+  private static final long PAUSE_NANOS_PER_REPLY = 2_000;
 
   final PipedProgram program;
   final Allocation allocation;
@@ -75,7 +76,8 @@ final class StreamChild {
   /** True for the Python runner, which replies only when its standard error has been read. */
   private final boolean isRunner;
 
-  StreamChild(PipedProgram program, Allocation allocation, ExecSettings settings, boolean isRunner) {
+  StreamChild(
+      PipedProgram program, Allocation allocation, ExecSettings settings, boolean isRunner) {
     this.isRunner = isRunner;
     this.program = program;
     this.allocation = allocation;
@@ -121,7 +123,10 @@ final class StreamChild {
     lastErrors = errors;
     if (!isAhead()) {
       List<Assignment> others = wantsAhead ? assignment.ahead().get() : List.of();
-      request = StreamLines.request(assignment, others, worker);
+      request =
+          isRunner
+              ? RunnerLines.request(assignment, others)
+              : StreamLines.request(assignment, others, worker);
       written = 0;
       unanswered = 1 + others.size();
     }
@@ -161,7 +166,7 @@ final class StreamChild {
         errors.warn("no answer yet: does the program flush its output after each line?");
       }
       if (unanswered > BATCHING_THRESHOLD && written == request.length) {
-        LockSupport.parkNanos(BATCHING_PAUSE_NANOS);
+        LockSupport.parkNanos(Math.max(BATCHING_PAUSE_NANOS, unanswered * PAUSE_NANOS_PER_REPLY));
       }
       program.pipes.watch(STDIN, written < request.length);
       program.await(
@@ -213,8 +218,8 @@ final class StreamChild {
   }
 
   /**
-   * Reads replies, or standard error if there are none, and returns whether there were any. Standard
-   * error that no reply precedes belongs to the current item, even with pipelining.
+   * Reads replies, or standard error if there are none, and returns whether there were any.
+   * Standard error that no reply precedes belongs to the current item, even with pipelining.
    */
   private boolean readInOrder(ItemStderr errors, boolean ended) {
     boolean printed = program.pipes.ready(STDERR);
@@ -351,10 +356,15 @@ final class StreamChild {
 
     /** Returns the offset of the next newline, or the end of the data if there is none. */
     private int firstEnd() {
-      while (searched < length && bytes[searched] != '\n') {
-        searched++;
+      // The C1 compiler keeps local variables in registers, but not fields.
+      byte[] all = bytes;
+      int end = length;
+      int at = searched;
+      while (at < end && all[at] != '\n') {
+        at++;
       }
-      return searched;
+      searched = at;
+      return at;
     }
   }
 }

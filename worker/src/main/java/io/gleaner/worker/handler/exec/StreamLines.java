@@ -1,6 +1,5 @@
 package io.gleaner.worker.handler.exec;
 
-import java.util.Locale;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -22,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,6 +111,10 @@ final class StreamLines {
    * Parses a reply line, given without its newline, and checks that it refers to the assigned item.
    */
   static Answer answer(byte[] line, Assignment assignment) {
+    Answer usual = RunnerLines.success(line, assignment.index());
+    if (usual != null) {
+      return usual;
+    }
     try (JsonParser json = JSON.createParser(line)) {
       return new StreamLines(null).parse(json, assignment);
     } catch (IllegalArgumentException e) {
@@ -183,7 +187,8 @@ final class StreamLines {
       case "exitCode" -> exitCode = integer(name, value, json);
       case "ahead" -> ahead = flag(name, value);
       case "gleaner.last" -> last = flag(name, value);
-      case "gleaner.failure" -> failure = RunnerFailure.valueOf(json.getText().toUpperCase(Locale.ROOT));
+      case "gleaner.failure" ->
+          failure = RunnerFailure.valueOf(json.getText().toUpperCase(Locale.ROOT));
       default -> {
         hasOutput |= name.equals("output");
         json.skipChildren();
@@ -234,12 +239,16 @@ final class StreamLines {
   }
 
   private static boolean flag(String name, JsonToken value) {
-    require(value.isBoolean(), "has an " + name + " that is neither true nor false");
+    if (!value.isBoolean()) {
+      throw new IllegalArgumentException("has an " + name + " that is neither true nor false");
+    }
     return value == JsonToken.VALUE_TRUE;
   }
 
   private static long integer(String name, JsonToken value, JsonParser json) throws IOException {
-    require(value == JsonToken.VALUE_NUMBER_INT, "has an " + name + " that is not a whole number");
+    if (value != JsonToken.VALUE_NUMBER_INT) {
+      throw new IllegalArgumentException("has an " + name + " that is not a whole number");
+    }
     return json.getLongValue();
   }
 
@@ -312,10 +321,18 @@ final class StreamLines {
 
   /**
    * A parsed reply. Exit code 0 means success, and any other code is treated like a command's. If
-   * {@code isBroken} is true, the reply was invalid and the program must be replaced. If {@code last} is true, the program has asked to be replaced.
+   * {@code isBroken} is true, the reply was invalid and the program must be replaced. If {@code
+   * last} is true, the program has asked to be replaced.
    */
   record Answer(
-      boolean isBroken, int exitCode, Bytes result, List<Bytes> more, String error, boolean ahead, boolean last, @Nullable RunnerFailure failure) {
+      boolean isBroken,
+      int exitCode,
+      Bytes result,
+      List<Bytes> more,
+      String error,
+      boolean ahead,
+      boolean last,
+      @Nullable RunnerFailure failure) {
     static Answer broken(String what) {
       return new Answer(
           true, 1, Bytes.EMPTY, List.of(), "the answer of its program " + what, false, false, null);

@@ -23,6 +23,7 @@ MAX_ERROR_LENGTH = 3000
 # A multiple of three, so that the pieces of a large result can be encoded one by one.
 PIECE_BYTES = 3 << 14
 LOG_TIMEOUT_SECONDS = 0.5
+RESULT = b',"resultBase64":"'
 
 
 class Task(Protocol):
@@ -106,16 +107,6 @@ def failure_fields(message: str, kind: bytes) -> bytes:
     return b',"ok":false,"gleaner.failure":"%b","error":%b' % (kind, text)
 
 
-def item_of(request: bytes) -> bytes:
-    """Returns a request's item. Most need no JSON parser, which is slower than a short call."""
-    _, found, rest = request.partition(b',"item":"')
-    if found and b"\\" not in rest:
-        return rest[:-3]
-    fields = json.loads(request)
-    item: bytes = fields["item"].encode() if found else a2b_base64(fields["itemBase64"])
-    return item
-
-
 def await_log(log: int) -> None:
     """Waits until the worker has read what an item printed, so that it goes to that item's log."""
     deadline = time.monotonic() + LOG_TIMEOUT_SECONDS
@@ -125,12 +116,15 @@ def await_log(log: int) -> None:
 
 def serve(task: Task, requests: BinaryIO, replies: BinaryIO, log: int) -> None:
     """Answers requests until they end. Each reply is flushed, so a crash costs only one item."""
-    call, last = task.call, task.max_items
+    call, last, write = task.call, task.max_items, replies.write
     usual_end = b'"}\n' if last else b'","ahead":true}\n'
     unread, nothing = bytearray(4), bytearray(4)
     for count, request in enumerate(requests, 1):
+        # RunnerLines writes exactly {"index":N,"itemBase64":"ITEM"}, and a reply begins the same
+        # way. A JSON parser would take longer than a short call.
+        start, _, item = request.partition(b',"itemBase64":"')
         try:
-            result, fields = call(item_of(request)), b',"ok":true'
+            result, fields = call(a2b_base64(item[:-3])), b',"ok":true'
         except BaseException as error:
             os.write(log, describe(error).encode(errors="replace"))
             result, retry = task.failure(error)
@@ -139,16 +133,14 @@ def serve(task: Task, requests: BinaryIO, replies: BinaryIO, log: int) -> None:
         ioctl(log, FIONREAD, unread)
         if unread != nothing:
             await_log(log)
-        # A reply begins as its request does, with the index.
-        start = request[: request.index(b",")] + fields + b',"resultBase64":"'
         end = b'","gleaner.last":true}\n' if count == last else usual_end
         if len(result) <= PIECE_BYTES:
-            replies.write(start + b2a_base64(result, newline=False) + end)
+            write(b"".join((start, fields, RESULT, b2a_base64(result, newline=False), end)))
         else:
-            replies.write(start)
+            write(start + fields + RESULT)
             for at in range(0, len(result), PIECE_BYTES):
-                replies.write(b2a_base64(result[at : at + PIECE_BYTES], newline=False))
-            replies.write(end)
+                write(b2a_base64(result[at : at + PIECE_BYTES], newline=False))
+            write(end)
             del result
         replies.flush()
 
