@@ -45,10 +45,8 @@ public final class Collector {
 
   /**
    * A round costs three requests and a disk sync however few results it finds, so a round that logs
-   * less than {@link #SMALL_ROUND_BYTES} is followed by this pause.
+   * less than this is followed by a pause.
    */
-  private static final Duration BATCHING_PAUSE = Duration.ofMillis(50);
-
   private static final long SMALL_ROUND_BYTES = 2L << 20;
 
   /** How many poll intervals an interrupted run waits for printing to finish before it gives up. */
@@ -140,7 +138,7 @@ public final class Collector {
       if (collectOnce()) {
         pause = MIN_PAUSE;
         if (results.bytes() - bytesBefore < SMALL_ROUND_BYTES) {
-          stopCollecting.pause(BATCHING_PAUSE);
+          stopCollecting.pause(pause);
         }
       } else {
         stopCollecting.pause(pause);
