@@ -154,6 +154,9 @@ public final class CommandLine {
    * keys fail. Returns the updated command.
    */
   private synchronized CommandWords learnKeys(Bytes item) {
+    if (names.isEmpty()) {
+      return words;
+    }
     List<String> unknown = CommandWords.withoutKey(names, words.keys());
     Set<String> found = unknown.isEmpty() ? Set.of() : CommandWords.keysAmong(unknown, item);
     if (!found.isEmpty()) {
