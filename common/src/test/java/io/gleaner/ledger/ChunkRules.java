@@ -107,6 +107,16 @@ abstract class ChunkRules extends BatchingRules {
   }
 
   @Test
+  void aHolderThatRepeatsItsClaimLateKeepsItsChunk() {
+    Ledger ledger = opened(CHUNKED);
+    Grant chunk = granted(ledger, "a", CHUNK);
+    pass(LEASE + 1);
+
+    assertThat(granted(ledger, "a", CHUNK)).isEqualTo(chunk);
+    assertThat(claimed(ledger, "b", claim(9))).isInstanceOf(HeldByAnother.class);
+  }
+
+  @Test
   void aChunkOfWhichAnItemWasGrantedAloneIsGrantedNoMore() {
     Ledger ledger = opened(CHUNKED);
     granted(ledger, "a", 9);

@@ -229,6 +229,10 @@ local function claimChunk(chunk)
   if refusing then
     return refusing
   end
+  if lease and lease.worker == worker and job.step == 0 and not isCancelling(chunk) then
+    -- The lease has expired, but its holder is alive and nobody has taken over.
+    return grant(LEASES, chunk, lease.token, 1, true)
+  end
   if lease or historyOf(chunk).token ~= '0' or job.step > 0 or isCancelling(chunk) then
     endChunk(chunk, lease)
     return {'loose'}
