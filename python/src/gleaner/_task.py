@@ -7,6 +7,7 @@ import linecache
 import os
 import shutil
 import sys
+import warnings
 from collections.abc import Callable
 from pathlib import Path
 from types import FunctionType
@@ -14,7 +15,7 @@ from typing import Any
 
 import cloudpickle
 
-from . import _modules, _pickling
+from . import _drift, _modules, _pickling
 from ._errors import GleanerError
 from ._fingerprint import Fingerprinter, captured
 from ._options import Options
@@ -37,6 +38,8 @@ class Task:
         }
         self._modules, sources = _modules.survey(code.modules | item.modules)
         self.fingerprints.update(sources)
+        for message in _drift.find(sources, has_initializer=initializer is not None):
+            warnings.warn(message, RuntimeWarning, stacklevel=3)
         self._manifest = {
             "python": python_version(),
             "prefix": sys.prefix,
