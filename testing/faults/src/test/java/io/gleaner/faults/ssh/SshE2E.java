@@ -66,6 +66,9 @@ class SshE2E {
         here.sh(line.replace("./gleaner ", "gleaner ").replaceAll("lab(?=[123])", "host"));
       }
 
+      here.run(0, "--ssh host2 -- touch ::: unnamed-file");
+
+      assertThat(here.text("err")).containsOnlyOnce("files that they leave there are deleted");
       assertThat(examples).hasSizeGreaterThan(2);
       assertThat(here.text("photos/a b.jpg")).isEqualTo("a");
       assertNothingIsLeft(hosts, THREE);

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.launch.ssh;
 
+import io.gleaner.options.PythonHandler;
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.launch.OpenJob;
@@ -46,6 +47,7 @@ final class HostLauncher implements AutoCloseable {
   private final Map<String, SshHost> hosts = new ConcurrentHashMap<>();
   private final Map<String, Message> lastMessages = new ConcurrentHashMap<>();
   private final Map<String, String> fatalErrors = new ConcurrentHashMap<>();
+  private boolean explainedScratchFolder;
 
   HostLauncher(
       JobDescription description,
@@ -95,7 +97,19 @@ final class HostLauncher implements AutoCloseable {
       listener.mayVanish(id, "the connection to %s was lost".formatted(host.name()));
     }
     launcher.launch(id, connection.adapt(order), connection.starter(slots.position()));
+    if (!connection.sharesFolder() && handler.output() == null && !explainedScratchFolder) {
+      explainedScratchFolder = true;
+      listener.line(id, scratchFolderNotice(host));
+    }
     return id;
+  }
+
+  private String scratchFolderNotice(SshHost host) {
+    return host.name()
+        + " does not share this folder. Items run in a scratch folder, and files that they leave there are deleted. "
+        + (PythonHandler.isPickled(handler.handler())
+            ? "send= copies files there."
+            : "--send and --send-input copy files there, and --output brings them back.");
   }
 
   /** Returns the host on which a worker runs or has run. */
