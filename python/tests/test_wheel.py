@@ -70,6 +70,7 @@ def test_the_wheel_brings_the_program(wheel: str) -> None:
     write("first.py", examples("README.md")[0])
     assert bare("venv/bin/python first.py").split() == [str(n * n) for n in range(100)]
     assert bare("venv/bin/gleaner run echo ::: hello") == "hello\n"
+    assert "Try 'venv/bin/gleaner run --help'" in bare("venv/bin/gleaner run --mistake", code=2)
     until(lambda: len(list(Path("venv/lib").glob("*/*/gleaner/_release/lib/*.jsa"))) == 2)
 
 

@@ -17,6 +17,10 @@ def main() -> None:
     # Python ignores these signals, and the program would inherit that.
     signal.signal(signal.SIGPIPE, signal.SIG_DFL)
     signal.signal(signal.SIGXFSZ, signal.SIG_DFL)
+    if program.endswith("/_release/bin/gleaner") and __name__ != "__main__":
+        # The launcher's $0 appears in hints, and should be this command instead of a long path.
+        source = 'gleaner_script=$1; shift; . "$gleaner_script"'
+        os.execv("/bin/sh", ["sh", "-c", source, sys.argv[0], program, *sys.argv[1:]])
     os.execv(program, [program, *sys.argv[1:]])
 
 

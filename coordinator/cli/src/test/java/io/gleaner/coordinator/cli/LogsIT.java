@@ -78,7 +78,10 @@ class LogsIT {
 
     Command logs = start("logs -f --item 1 " + job);
     logs.awaitOutput("early\n");
+    Command missing = start("logs -f --item 20 " + job);
+    await().atMost(Duration.ofSeconds(90)).until(() -> missing.err().contains("no item 20 yet"));
     release();
+    assertThat(missing.exit.join()).isEqualTo(2);
 
     assertThat(logs.exit.join()).as(logs.err()).isZero();
     assertThat(logs.out()).isEqualTo("early\nlate a\n");

@@ -149,8 +149,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     try {
       run.attach(child.program.process);
       reply.await(child, errors, alarm);
-      if (reply.startError() != null && !everReplied) {
-        defect = "The Python function cannot be started:\n" + reply.startError();
+      String startError = reply.startError();
+      if (startError != null && !everReplied) {
+        defect = cannotStart(startError);
       } else if (reply.hasLine()) {
         child.wantsAhead = reply.wantsAhead();
         everReplied = true;
@@ -263,6 +264,13 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       allocation.close();
       throw e;
     }
+  }
+
+  /** Begins with the exception, because backends quote only the first line of a worker's error. */
+  private static String cannotStart(String traceback) {
+    return "The Python function cannot be started: "
+        + OneLine.last(traceback, MAX_QUOTE_LENGTH)
+        + (traceback.contains("\n") ? "\n" + traceback : "");
   }
 
   /** Returns the program's peak memory so far. Its CPU time does not belong to a single item. */

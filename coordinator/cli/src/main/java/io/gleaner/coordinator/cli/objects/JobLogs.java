@@ -39,6 +39,7 @@ final class JobLogs {
   private @Nullable LogView view;
 
   private String uid = "";
+  private boolean saidItemIsMissing;
 
   /** Creates a printer that begins with the last {@code tail} lines, or all if that is negative. */
   JobLogs(CliContext context, JobName job, LogQuery query, boolean follow, long tail) {
@@ -112,6 +113,12 @@ final class JobLogs {
     if (item != null && item > summary.total() && !mayGrow) {
       throw GleanerException.configuration(
           "There is no item %s: job %s has %s."
+              .formatted(item, job, Texts.count(summary.total(), "item")));
+    }
+    if (item != null && summary.total() >= 0 && item > summary.total() && !saidItemIsMissing) {
+      saidItemIsMissing = true;
+      stdout.notice(
+          "there is no item %s yet: job %s has %s, numbered from 1. Waiting in case they add more."
               .formatted(item, job, Texts.count(summary.total(), "item")));
     }
   }

@@ -222,8 +222,8 @@ final class ForegroundRun {
     }
     if (Verdict.exitCode(summary) == ExitCode.JOB_FAILED) {
       say(
-          "gleaner retry %s --run tries its failed items again, gleaner delete %s forgets it."
-              .formatted(session.job(), session.job()));
+          "To try its failed items with this command line, run gleaner retry %1$s and then repeat the command. To discard the job, run gleaner delete %1$s."
+              .formatted(session.job()));
     }
     return Verdict.exitCode(summary);
   }
