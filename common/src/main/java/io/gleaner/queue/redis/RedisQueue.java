@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -18,8 +17,7 @@ import java.util.stream.Stream;
  * Confirmed messages survive a Redis crash to the same extent as the ledger.
  */
 public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin {
-  private static final String SCRIPT =
-      withoutComments(PackagedFile.text(RedisQueue.class, "queue.lua"));
+  private static final String SCRIPT = PackagedFile.text(RedisQueue.class, "queue.lua");
   private static final String PRESENT = "present:";
   private static final List<String> KEYS =
       List.of("items", "foreign", "waiting", "hints", "bytes", PRESENT, "unpacked");
@@ -102,15 +100,6 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
 
   static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  /** Shortens a script, which Redis hashes on every call. Line numbers stay the same. */
-  private static String withoutComments(String script) {
-    return script
-        .lines()
-        .map(String::strip)
-        .map(line -> line.startsWith("--") ? "" : line)
-        .collect(Collectors.joining("\n"));
   }
 
   private List<?> ask(String command) {

@@ -1,6 +1,5 @@
 -- A Job's queue in Redis: a stream of messages, with one consumer group for the workers. A delivered message stays
--- pending until it is settled. Waiting workers requeue the messages of dead ones. This text is sent with every call,
--- without its comment lines, so keep the code short.
+-- pending until it is settled. Waiting workers requeue the messages of dead ones.
 --
 -- KEYS  1 stream of items; 2 stream of foreign messages; 3 flag that a worker waits for messages; 4 channel for hints;
 --       5 total bytes of unsettled messages; 6 prefix of each worker's own channel (subscribed while it is connected)
