@@ -237,7 +237,8 @@ public class HandlerOptions {
 
   /**
    * Returns {@code words}, unless {@code --shell} was given without a command. Each item is then
-   * itself a command, so the result is the item's placeholder. For {@code --python} without a command, the result is the default interpreter.
+   * itself a command, so the result is the item's placeholder. For {@code --python} without a
+   * command, the result is the default interpreter.
    */
   protected List<Bytes> orItem(List<Bytes> words) {
     if (words.isEmpty() && python != null) {

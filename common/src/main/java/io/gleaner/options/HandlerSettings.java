@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param drain how long running items may continue after the worker has been asked to stop
  * @param maxResult the maximum size of an item's output in bytes, or {@link SizeLimits#UNLIMITED}
  * @param classpath the jars and folders of a Java handler, or null for a command
- * @param handler the name of the Java handler to use, {@link #STREAM} or a {@link PythonHandler}, or null if none was
- *     given
+ * @param handler the name of the Java handler to use, {@link #STREAM} or a {@link PythonHandler},
+ *     or null if none was given
  * @param output the file that the command writes for each item, or null if there is none
  * @param style how the command's words are interpreted
  * @param keys column names that some items are known to have; an item fails if it lacks one that
@@ -336,7 +336,9 @@ public record HandlerSettings(
         files);
   }
 
-  /** Returns a copy whose class path or Python source has a new path, because its files were copied. */
+  /**
+   * Returns a copy whose class path or Python source has a new path, because its files were copied.
+   */
   public HandlerSettings withPaths(UnaryOperator<String> relocation) {
     return new HandlerSettings(
         concurrency,

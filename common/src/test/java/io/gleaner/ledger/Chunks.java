@@ -42,7 +42,10 @@ final class Chunks {
     }
     boolean lost = lease != null || draft.history(chunk).token() != 0;
     boolean paced = draft.state.spec.stepMicros() > 0;
-    if (lease != null && lease.worker().equals(worker) && !paced && !Cancelling.isAsked(draft, chunk)) {
+    if (lease != null
+        && lease.worker().equals(worker)
+        && !paced
+        && !Cancelling.isAsked(draft, chunk)) {
       return grant(draft, chunk, lease);
     }
     if (paced

@@ -1,6 +1,5 @@
 package io.gleaner.worker.cli;
 
-import io.gleaner.worker.handler.exec.StreamProgram;
 import io.gleaner.config.Endpoints;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
@@ -17,6 +16,7 @@ import io.gleaner.worker.handler.exec.ItemStderr;
 import io.gleaner.worker.handler.exec.OutputFiles;
 import io.gleaner.worker.handler.exec.Provisions;
 import io.gleaner.worker.handler.exec.StreamHandler;
+import io.gleaner.worker.handler.exec.StreamProgram;
 import io.gleaner.worker.handler.files.InputFiles;
 import io.gleaner.worker.handler.java.JavaHandler;
 import io.gleaner.worker.handler.output.Outputs;

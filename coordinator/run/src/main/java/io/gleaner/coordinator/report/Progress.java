@@ -79,8 +79,8 @@ public final class Progress implements Screen {
   }
 
   /**
-   * Returns a JSON display that also announces its end. A client can then tell the notices of a live
-   * run from the summary or the error that follows.
+   * Returns a JSON display that also announces its end. A client can then tell the notices of a
+   * live run from the summary or the error that follows.
    */
   public Progress forClient() {
     Progress display = asJson();

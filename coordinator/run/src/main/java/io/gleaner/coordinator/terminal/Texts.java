@@ -26,7 +26,8 @@ public final class Texts {
   /** Returns why an attempt failed: the error, followed by the last line of its standard error. */
   public static String reason(String error, String errorTail) {
     String last = OneLine.last(errorTail, LONGEST_REASON);
-    return OneLine.of(error, LONGEST_REASON) + (last.isEmpty() || error.endsWith(last) ? "" : ": " + last);
+    return OneLine.of(error, LONGEST_REASON)
+        + (last.isEmpty() || error.endsWith(last) ? "" : ": " + last);
   }
 
   /**

@@ -30,7 +30,9 @@ record Example(String where, String line) {
               "a cluster: PagesE2E, LauncherE2E",
           Pattern.compile("--on slurm"), "a Slurm cluster: SlurmE2E",
           Pattern.compile("^mvn |^\\./mvnw |^\\.ci/|^testing/"), "the build itself",
-          Pattern.compile("^packaging/distribution/|^sh install |^python/build-wheel|^pip install "), "a release: ReleaseE2E",
+          Pattern.compile(
+                  "^packaging/distribution/|^sh install |^python/build-wheel|^pip install "),
+              "a release: ReleaseE2E",
           Pattern.compile(" --ssh(-file)? | -S "), "SSH hosts: SshE2E",
           Pattern.compile("^rabbitmqctl "), "an administrator's");
 

@@ -1,22 +1,22 @@
 package io.gleaner.faults.examples;
 
-import org.junit.jupiter.api.Tag;
-import java.nio.file.DirectoryStream;
-import java.util.Map;
-import io.gleaner.faults.python.Pytest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.faults.python.Pytest;
 import io.gleaner.servers.Containers;
 import io.gleaner.servers.Promised;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 /** Runs pytest in python/, with the interpreter in GLEANER_TEST_PYTHON or else python3. */
 public final class Pytest {
 
-  private static final String PYTHON = System.getenv().getOrDefault("GLEANER_TEST_PYTHON", "python3");
+  private static final String PYTHON =
+      System.getenv().getOrDefault("GLEANER_TEST_PYTHON", "python3");
   private static final int TIMEOUT_MINUTES = 18;
 
   private Pytest() {}
@@ -34,7 +35,8 @@ public final class Pytest {
             .redirectOutput(log.toFile());
     Map<String, String> env = builder.environment();
     env.keySet().removeIf(name -> name.matches("GLEANER_(BROKER|LEDGER).*"));
-    env.put("GLEANER_PROGRAM", Path.of(System.getProperty("gleaner.program")).toRealPath().toString());
+    env.put(
+        "GLEANER_PROGRAM", Path.of(System.getProperty("gleaner.program")).toRealPath().toString());
     env.putAll(variables);
     Process pytest = builder.start();
     try {
@@ -52,7 +54,11 @@ public final class Pytest {
   private static boolean hasTools() throws InterruptedException {
     String check = "import sys, pytest, cloudpickle; sys.exit(sys.version_info < (3, 9))";
     try {
-      return new ProcessBuilder(PYTHON, "-c", check).redirectError(Redirect.DISCARD).start().waitFor() == 0;
+      return new ProcessBuilder(PYTHON, "-c", check)
+              .redirectError(Redirect.DISCARD)
+              .start()
+              .waitFor()
+          == 0;
     } catch (IOException noPython) {
       return false;
     }

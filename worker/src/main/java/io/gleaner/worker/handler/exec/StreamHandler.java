@@ -1,6 +1,5 @@
 package io.gleaner.worker.handler.exec;
 
-import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.AttemptOutcome;
@@ -10,6 +9,7 @@ import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
 import io.gleaner.worker.handler.files.InputFiles;
+import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.handler.posix.Pipes;
 import io.gleaner.worker.handler.posix.ProcessGuard;
@@ -65,11 +65,21 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       Provisions provisions,
       ProcessGuard guard,
       ItemStderr.Sink stderr) {
-    this(new StreamProgram(file, words, StreamProgram.Kind.OWN), settings, provisions, guard, stderr);
+    this(
+        new StreamProgram(file, words, StreamProgram.Kind.OWN),
+        settings,
+        provisions,
+        guard,
+        stderr);
   }
 
   /** Creates the handler for any kind of program, without starting a process. */
-  public StreamHandler(StreamProgram command, ExecSettings settings, Provisions provisions, ProcessGuard guard, ItemStderr.Sink stderr) {
+  public StreamHandler(
+      StreamProgram command,
+      ExecSettings settings,
+      Provisions provisions,
+      ProcessGuard guard,
+      ItemStderr.Sink stderr) {
     super("stream", thread -> {});
     this.command = command;
     this.settings = settings;
@@ -186,8 +196,10 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
           .using(peakOf(child));
     }
     // An import can crash Python with a signal that nobody else has sent.
-    boolean crashed = command.isRunner() && status.signal() != Child.KILL && status.signal() != Child.TERM;
-    boolean endedByItself = (status.signal() == 0 || crashed) && !child.timedOut && !run.stopRequested();
+    boolean crashed =
+        command.isRunner() && status.signal() != Child.KILL && status.signal() != Child.TERM;
+    boolean endedByItself =
+        (status.signal() == 0 || crashed) && !child.timedOut && !run.stopRequested();
     // The program counts as broken only if it has never replied. Otherwise this is an ordinary
     // failed attempt.
     if (child.readNothing && endedByItself && !everReplied) {
@@ -199,7 +211,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       defect =
           "%s ended before it had read an item: %s. Fix the program and run it again."
               .formatted(
-                  command.isRunner() ? "Python" : "The stream handler (" + OneLine.of(line, MAX_QUOTE_LENGTH) + ")",
+                  command.isRunner()
+                      ? "Python"
+                      : "The stream handler (" + OneLine.of(line, MAX_QUOTE_LENGTH) + ")",
                   status.text()
                       + (lastStderrLine.isEmpty()
                           ? ""
@@ -208,7 +222,10 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     String error =
         child.timedOut
             ? settings.timedOut()
-            : (command.isRunner() ? "its Python process died: " : "its program ended without an answer: ") + status.text();
+            : (command.isRunner()
+                    ? "its Python process died: "
+                    : "its program ended without an answer: ")
+                + status.text();
     // Exiting without a reply is a failure, even with exit code 0.
     return watch.failed(Kind.FAILED, Math.max(1, status.exitCode()), error, errors.tail());
   }
@@ -257,7 +274,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
           shortage.retry(
               run,
               text -> stderr.line(assignment.workItem(), text),
-              () -> PipedProgram.start(spawner, guard, pipes, command.file(), command.words(), variables, true));
+              () ->
+                  PipedProgram.start(
+                      spawner, guard, pipes, command.file(), command.words(), variables, true));
       allocation.watch(program.process);
       return new StreamChild(program, allocation, settings, command.isRunner());
     } catch (SpawnException | RuntimeException e) {

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 public record StreamProgram(Bytes file, List<Bytes> words, Kind kind) {
 
   /**
-   * The variable that carries runner.py. Unlike a temporary file, it cannot be cleaned away during a
-   * long run, and it reaches an interpreter inside a container.
+   * The variable that carries runner.py. Unlike a temporary file, it cannot be cleaned away during
+   * a long run, and it reaches an interpreter inside a container.
    */
   private static final String RUNNER = "GLEANER_PYTHON_RUNNER";
 
@@ -62,8 +62,8 @@ public record StreamProgram(Bytes file, List<Bytes> words, Kind kind) {
   }
 
   /**
-   * Returns whether {@code --send-input} applies to an item. The Python package gives only its large
-   * items a file, and such an item is that file's absolute path.
+   * Returns whether {@code --send-input} applies to an item. The Python package gives only its
+   * large items a file, and such an item is that file's absolute path.
    */
   boolean hasInputFiles(Bytes item) {
     return kind != Kind.PICKLED || (item.size() > 0 && item.array()[0] == '/');

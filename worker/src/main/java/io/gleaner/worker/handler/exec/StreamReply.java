@@ -1,11 +1,11 @@
 package io.gleaner.worker.handler.exec;
 
-import io.gleaner.worker.handler.exec.StreamLines.RunnerFailure;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.exec.StreamLines.Answer;
+import io.gleaner.worker.handler.exec.StreamLines.RunnerFailure;
 import io.gleaner.worker.handler.output.OutputBuffer;
 import io.gleaner.worker.handler.output.Outputs;
 import java.io.IOException;
@@ -100,12 +100,14 @@ final class StreamReply {
       Kind failed = answer.failure() == RunnerFailure.FINAL ? Kind.FAILED_FOR_GOOD : Kind.FAILED;
       Kind kind = answer.exitCode() == 0 ? Kind.DONE : failed;
       AttemptOutcome ran =
-          watch.outcome(kind, answer.exitCode(), answer.result(), answer.error(), errorTail).finding(answer.more());
+          watch
+              .outcome(kind, answer.exitCode(), answer.result(), answer.error(), errorTail)
+              .finding(answer.more());
       if (result != null) {
         return outputs.deliver(ran, result, assignment, watch);
       }
       return outputs.isTrivial(ran.output())
- ? ran
+          ? ran
           : outputs.deliver(ran, assignment, watch, attempt::stopRequested);
     }
   }

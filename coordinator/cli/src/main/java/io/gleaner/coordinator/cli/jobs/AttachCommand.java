@@ -63,7 +63,8 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
     options.watchClient();
     String left = "no longer following job %s; its run was not stopped.".formatted(job);
     Interruption interruption = Interruption.listen(context, LONGEST_STOP, () -> left).quietly();
-    Progress progress = options.hasClient() ? context.progress().forClient() : progressOptions.of(context);
+    Progress progress =
+        options.hasClient() ? context.progress().forClient() : progressOptions.of(context);
     interruption.during(progress, () -> {});
     try {
       return interruption

@@ -311,7 +311,8 @@ public final class ResultOptions {
     }
     boolean decorated = customTag != null || commandsToStandardOutput;
     kept.printTo(
-        new OutputPrinter(job.context().out(), tag && !decorated && !hasClient(), job.screen(), place),
+        new OutputPrinter(
+            job.context().out(), tag && !decorated && !hasClient(), job.screen(), place),
         keepOrder,
         again);
     if (hasClient()) {

@@ -63,7 +63,8 @@ final class ForegroundRun {
     this.session = run.session();
     this.files = run.files();
     this.interruption = interruption;
-    this.progress = options.results.hasClient() ? context.progress().forClient() : options.progress.of(context);
+    this.progress =
+        options.results.hasClient() ? context.progress().forClient() : options.progress.of(context);
   }
 
   ExitCode run(Function<WorkItem, Bytes> lines, long itemMemory, WorkerBackend backend) {

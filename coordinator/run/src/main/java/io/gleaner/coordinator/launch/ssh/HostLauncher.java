@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.launch.ssh;
 
-import io.gleaner.options.PythonHandler;
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.launch.OpenJob;
@@ -11,6 +10,7 @@ import io.gleaner.coordinator.launch.process.ProcessLauncher;
 import io.gleaner.coordinator.launch.process.StartedWorker;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.PythonHandler;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

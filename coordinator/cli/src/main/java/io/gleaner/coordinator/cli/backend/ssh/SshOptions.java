@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli.backend.ssh;
 
-import io.gleaner.coordinator.manifest.TextEncoding;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -17,6 +16,7 @@ import io.gleaner.coordinator.launch.ssh.SshBackend;
 import io.gleaner.coordinator.launch.ssh.SshHost;
 import io.gleaner.coordinator.launch.ssh.SshSettings;
 import io.gleaner.coordinator.launch.ssh.WorkerSoftware;
+import io.gleaner.coordinator.manifest.TextEncoding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -125,7 +125,8 @@ public final class SshOptions implements BackendOptions {
     try {
       byte[] bytes = Files.readAllBytes(file);
       // Host names are ASCII, so an unknown encoding can only affect comments.
-      return TextEncoding.decode(bytes).orElseGet(() -> new String(bytes, StandardCharsets.ISO_8859_1));
+      return TextEncoding.decode(bytes)
+          .orElseGet(() -> new String(bytes, StandardCharsets.ISO_8859_1));
     } catch (IOException e) {
       throw FileErrors.opening(file, e);
     }
