@@ -82,7 +82,10 @@ final class SshRuns {
 
   private void installOnce() throws InterruptedException {
     if (!hostsAreKnown) {
-      run("for host; do " + GLEANER + "--ssh \"$host\" -- true ::: 1 || exit; done");
+      // The first run on a host installs Gleaner, and the second archives its classes.
+      for (int round = 0; round < 2; round++) {
+        run("for host; do " + GLEANER + "--ssh \"$host\" -- true ::: 1 || exit; done");
+      }
       hostsAreKnown = true;
     }
   }
