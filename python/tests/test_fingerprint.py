@@ -26,6 +26,7 @@ SOURCE = """
     COUNTS = collections.Counter({"a": 14})
     UNUSED = 99
 
+    @functools.cache
     def recursive(n, step=15):
         return n and recursive(n - step)
 

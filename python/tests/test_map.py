@@ -98,6 +98,19 @@ def test_each_process_is_initialized_and_replaced_after_its_items() -> None:
     assert script(source) == "[('m', 1), ('m', 2), ('m', 2)]\n"
 
 
+def test_a_cached_function_of_a_script_keeps_its_cache_between_items() -> None:
+    source = """
+        import functools, gleaner
+
+        @functools.cache
+        def fib(n):
+            return n if n < 2 else fib(n - 1) + fib(n - 2)
+
+        print(*gleaner.map(lambda n: (fib(n), fib.cache_info().misses), [10, 10], parallelism=1))
+    """
+    assert script(source) == "(55, 11) (55, 11)\n"
+
+
 def test_slots_share_the_cores(monkeypatch: pytest.MonkeyPatch) -> None:
     names = ["OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS"]
     for name in names:

@@ -13,14 +13,13 @@ import dis
 import hashlib
 import io
 import pickle
-import sys
 from collections.abc import Iterator
 from types import CodeType, FunctionType, MappingProxyType, ModuleType
 from typing import Any
 
 import cloudpickle
 
-from ._pickling import PROTOCOL, SCALARS, is_script_class
+from ._pickling import PROTOCOL, SCALARS, copy_code, is_copied_cache, is_importable, is_script_class
 
 # Attributes of classes that hold positions, documentation or caches.
 _INCIDENTAL = frozenset(
@@ -45,14 +44,6 @@ def _hash(*parts: bytes) -> bytes:
     for part in parts:
         digest.update(part)
     return digest.digest()
-
-
-def _is_importable(value: Any) -> bool:
-    """Returns whether cloudpickle refers to a function or a class by name instead of copying it."""
-    found = sys.modules.get(value.__module__)
-    for name in value.__qualname__.split("."):
-        found = getattr(found, name, None)
-    return found is value and value.__module__ != "__main__"
 
 
 def _instructions(code: CodeType) -> Iterator[dis.Instruction]:
@@ -119,11 +110,11 @@ class Fingerprinter:
             return self._digest(value).hex()
         except RecursionError:
             self._known.clear()
-            return _hash(cloudpickle.dumps(value, PROTOCOL)).hex()
+            return _hash(copy_code(value)).hex()
 
     def of_function(self, function: object) -> dict[str, str]:
         """Returns a fingerprint for each part of a function, so that a change can be named."""
-        if not isinstance(function, FunctionType) or _is_importable(function):
+        if not isinstance(function, FunctionType) or is_importable(function):
             return {"the function": self.of(function)}
         own = self.of(self._definition(function))
         values = captured(function)
@@ -181,9 +172,11 @@ class Fingerprinter:
         if isinstance(value, CodeType):
             counts = value.co_argcount, value.co_posonlyargcount, value.co_kwonlyargcount
             return _behaviour(value), value.co_names, value.co_varnames, value.co_freevars, counts
+        if is_copied_cache(value):
+            return value.__wrapped__
         if not isinstance(value, (type, FunctionType)):
             return self._reduced(value)
-        if _is_importable(value) or value.__module__ == "builtins":
+        if is_importable(value) or value.__module__ == "builtins":
             self._uses(value.__module__)
             return value.__module__, value.__qualname__
         if isinstance(value, FunctionType):

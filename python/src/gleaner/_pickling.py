@@ -7,6 +7,7 @@ Here such a class is looked up by its name first, and its copy is only the fallb
 
 from __future__ import annotations
 
+import functools
 import io
 import pickle
 import sys
@@ -16,6 +17,8 @@ import cloudpickle
 
 PROTOCOL = 5
 SCALARS = frozenset({type(None), bool, int, float, complex, str, bytes})
+
+_CACHED_FUNCTION = type(functools.cache(abs))
 
 _copies: dict[type, bytes] = {}
 _loaded: dict[bytes, type] = {}
@@ -34,6 +37,26 @@ def script_class(name: str, copy: bytes) -> type:
     return _loaded[copy]
 
 
+def cached_function(function: Any, parameters: dict[str, Any]) -> Any:
+    """Gives a function an empty cache. Stored Jobs refer to this function too."""
+    return functools.lru_cache(**parameters)(function)
+
+
+def is_importable(value: Any) -> bool:
+    """Returns whether cloudpickle refers to a function or a class by name instead of copying it."""
+    found = sys.modules.get(value.__module__)
+    for name in value.__qualname__.split("."):
+        found = getattr(found, name, None)
+    return found is value and value.__module__ != "__main__"
+
+
+def is_copied_cache(value: Any) -> bool:
+    """Returns whether a value has ``functools.lru_cache``, and workers cannot import it."""
+    return type(value) is _CACHED_FUNCTION and not (
+        hasattr(value, "__qualname__") and is_importable(value)
+    )
+
+
 def is_script_class(value: object) -> bool:
     """Returns whether a value is a class from the top level of a script or a notebook."""
     return (
@@ -46,13 +69,27 @@ def forget_classes() -> None:
     _copies.clear()
 
 
-class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
+class _CodePickler(cloudpickle.CloudPickler):  # type: ignore[misc]
+    def reducer_override(self, value: Any) -> Any:
+        if is_copied_cache(value):
+            return cached_function, (value.__wrapped__, value.cache_parameters())
+        return super().reducer_override(value)
+
+
+def copy_code(value: Any) -> bytes:
+    """Pickles a value with copies of all the script's functions and classes that it uses."""
+    buffer = io.BytesIO()
+    _CodePickler(buffer, PROTOCOL).dump(value)
+    return buffer.getvalue()
+
+
+class _Pickler(_CodePickler):
     def reducer_override(self, value: Any) -> Any:
         if not is_script_class(value):
             return super().reducer_override(value)
         copy = _copies.get(value)
         if copy is None:
-            copy = _copies[value] = cloudpickle.dumps(value, PROTOCOL)
+            copy = _copies[value] = copy_code(value)
         return script_class, (value.__qualname__, copy)
 
 

@@ -51,7 +51,7 @@ class Task:
         # In one pickle, the function and the initializer keep sharing their globals.
         parts = function, initializer, initargs, options.get("retry_on") or (), code.classes
         try:
-            self._pickle = cloudpickle.dumps(parts, _pickling.PROTOCOL)
+            self._pickle = _pickling.copy_code(parts)
         except Exception as error:
             raise GleanerError(
                 f"{_unpicklable_part(function)} cannot be sent to the workers: {error}. Create"
@@ -80,7 +80,7 @@ def _copy(source: Path, target: Path) -> None:
 def _unpicklable_part(function: object) -> str:
     for name, value in captured(function).items() if isinstance(function, FunctionType) else ():
         try:
-            cloudpickle.dumps(value)
+            _pickling.copy_code(value)
         except Exception:
             return f"`{name}`, which the function uses,"
     return "The function or its initializer"
