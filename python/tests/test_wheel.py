@@ -95,6 +95,8 @@ def hosts(kind: str) -> Iterator[Callable[[str], str]]:
         yield lambda line: output("bash", "-ec", prelude + line)
     finally:
         output(f"{SCRIPTS}/{kind}", "down")
+        if kind == "slurm" and "GLEANER_TEST_SLURM" in os.environ:
+            output(f"{SCRIPTS}/slurm", "up")  # Other tests expect the cluster of .ci/slurm.
 
 
 def write_sweep(option: str) -> None:

@@ -3,6 +3,7 @@ package io.gleaner.faults.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.faults.python.Pytest;
+import io.gleaner.faults.ssh.ExclusiveHosts;
 import io.gleaner.servers.Containers;
 import io.gleaner.servers.Promised;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A release, made, installed, used and removed by the lines of docs/install.md. */
@@ -82,6 +84,7 @@ class ReleaseE2E {
 
   @Test
   @Tag("soak")
+  @ExtendWith(ExclusiveHosts.class)
   void theWheelRunsOnSshHostsAndSlurmWhileAHostCrashes() throws Exception {
     Pytest.assertPasses("hosts", archive());
   }

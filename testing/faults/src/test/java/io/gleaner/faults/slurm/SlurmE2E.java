@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.faults.proxy.TcpProxy;
+import io.gleaner.faults.ssh.ExclusiveHosts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -20,9 +21,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The assembled program on a real Slurm, whose default partition has a limit of two minutes. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@ExtendWith(ExclusiveHosts.class)
 class SlurmE2E {
   /** Notes its Slurm job and node in the file "started", and then waits for the file "go". */
   private static final String WAITING =

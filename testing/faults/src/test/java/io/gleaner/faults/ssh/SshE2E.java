@@ -20,10 +20,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The assembled program with real ssh and sshd. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@ExtendWith(ExclusiveHosts.class)
 class SshE2E {
   private static final List<String> THREE = List.of("host1", "host2", "host3");
   private static final List<String> AWKWARD =
