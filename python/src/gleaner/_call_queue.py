@@ -102,7 +102,10 @@ class CallQueue:
             self.wait()
 
     def _room(self) -> int:
-        """Returns how many calls to send now. Two per slot and two seconds of work may be out."""
+        """Returns how many more calls may be sent now.
+
+        The limit on unfinished calls is two per slot, plus as many as ended in the last 2 seconds.
+        """
         while self._finish_times and self._finish_times[0] < time.monotonic() - 2:
             self._finish_times.popleft()
         slots = max(self._slots, self._run.counts.running)

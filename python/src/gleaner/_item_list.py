@@ -48,7 +48,9 @@ class ItemList:
                     break  # A crash has cut this line short.
                 arguments = next(calls, None)
                 if arguments is None:
-                    raise self._changed(f"it has more than these {self.count}.")
+                    raise self._changed(
+                        f"the new list ends after {self.count}, which is too early."
+                    )
                 if not self._is_same(line[:-1], keys.read(_KEY_BYTES), arguments):
                     raise self._changed(
                         f"item {self.count + 1} is now {_items.describe(arguments)}. Items must"

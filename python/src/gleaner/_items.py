@@ -56,7 +56,7 @@ def decode(line: bytes) -> Arguments:
 
 
 def has_same_bytes(line: bytes, arguments: Arguments) -> bool:
-    """Returns whether the arguments have the pickle that is in a line. Equal ones may not."""
+    """Returns whether the arguments pickle to a line's bytes. Equal values can differ in that."""
     if line.isdigit():
         return type(arguments[0]) is int and arguments == (int(line),)
     data = _pickling.dumps(arguments)

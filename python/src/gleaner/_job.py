@@ -84,7 +84,7 @@ class Job:
         return [f"--job={self.name}", *resuming, *command_line(options, folder)]
 
     def started(self) -> None:
-        """Makes the task the Job's own, now that no earlier run can be using another one."""
+        """Records the new task and deletes the old ones, which no run can be using any more."""
         if not self.is_new:
             with contextlib.suppress(FileNotFoundError):  # An unnamed Job is deleted at its end.
                 self._record_task()

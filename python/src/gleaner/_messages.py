@@ -1,4 +1,4 @@
-"""Sorts the program's standard error into progress, items' output, notices and its last words."""
+"""Sorts the program's standard error into progress, items' output, notices and final messages."""
 
 from __future__ import annotations
 

@@ -23,9 +23,10 @@ def locate() -> str:
     """Returns GLEANER_PROGRAM, or else the program of the wheel, the checkout or the PATH."""
     chosen = os.environ.get("GLEANER_PROGRAM")
     if chosen:
-        if not shutil.which(chosen):
+        program = shutil.which(chosen)
+        if not program:
             raise GleanerError(f"GLEANER_PROGRAM is {chosen}, which is not a program.")
-        return str(shutil.which(chosen))
+        return program
     release = _PACKAGE / "_release"
     if (release / "bin/gleaner").exists():
         _archive_classes_once(release)

@@ -88,7 +88,8 @@ class Session:
         try:
             for index, result, failure in self._run.frames():
                 # `gleaner retry` gives a failed item a second result, and a failed Job has gaps.
-                if index != self._received if ordered else index in failed:
+                expected = (index == self._received) if ordered else (index not in failed)
+                if not expected:
                     continue
                 self.index = index
                 self._received += 1
