@@ -107,6 +107,11 @@ public record StoredObject(
     return key.name();
   }
 
+  /** Returns the namespace that the object was applied with. */
+  public Namespace namespace() {
+    return Namespace.of(manifest);
+  }
+
   /** Returns the manifest's {@code spec}, which describes the desired state. */
   public JsonNode spec() {
     return manifest.path("spec");

@@ -68,6 +68,9 @@ public final class Description {
 
   private void head(StoredObject object) {
     field("Name", object.name());
+    if (object.namespace().isNamed()) {
+      field("Namespace", object.namespace().name());
+    }
     if (object.key().kind() != Kind.CRON_JOB && !object.key().kind().holdsData()) {
       field("Selector", "batch.kubernetes.io/controller-uid=" + object.uid());
     }

@@ -42,9 +42,7 @@ final class LocalPodValidation {
   }
 
   static void ofMetadata(ManifestField metadata) {
-    metadata.parts().stream()
-        .filter(field -> !(field.name().equals("namespace") && field.text().equals("default")))
-        .forEach(field -> field("ObjectMeta", field));
+    metadata.parts().forEach(field -> field("ObjectMeta", field));
   }
 
   private static String meaning(String object, String field) {

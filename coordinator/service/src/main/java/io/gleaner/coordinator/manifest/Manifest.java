@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.manifest;
 
+import io.gleaner.coordinator.control.Namespace;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.control.Kind;
@@ -12,6 +13,10 @@ import io.gleaner.coordinator.control.ObjectKey;
  *     documents serialize to equal text. Callers must not modify it.
  */
 public record Manifest(ObjectKey key, ObjectNode document) {
+  public Namespace namespace() {
+    return Namespace.of(document);
+  }
+
   /** Returns a copy of the spec, which the caller may modify. */
   public ObjectNode spec() {
     return document.path("spec").deepCopy();

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.manifest;
 
+import io.gleaner.coordinator.control.Namespace;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -71,7 +72,7 @@ public final class ManifestReader {
       ManifestField kind = object.get("kind");
       if (hasOwnObjects && CLUSTER_ONLY_KINDS.contains(kind.text())) {
         kind.warning(
-            "the %s is skipped, because Gleaner has no namespaces or permissions."
+            "the %s is skipped, because it has no effect outside a cluster."
                 .formatted(kind.text()));
         continue;
       }
@@ -81,7 +82,8 @@ public final class ManifestReader {
       }
       manifests.add(manifest);
       ManifestField first = seen.putIfAbsent(manifest.key(), object);
-      if (first != null) {
+      // Objects in different namespaces are refused later, together with those of other files.
+      if (first != null && !Namespace.of(first.json()).differsFrom(manifest.namespace())) {
         String twice = object.get("kind").text() + " " + manifest.key().name();
         String where = " is in the file twice: here and from line " + first.at().line() + " on.";
         findings.problem(object.at(), "metadata.name", twice + where);
@@ -154,20 +156,17 @@ public final class ManifestReader {
     ObjectNode document = JsonNodeFactory.instance.objectNode();
     document.put("apiVersion", kind.apiVersions().get(0)).put("kind", kind.text());
     ObjectNode metadata = document.putObject("metadata");
-    // Like kubectl, always store annotations. Other metadata than labels and the name is dropped.
+    // Like kubectl, always store annotations. Other metadata than labels and names is dropped.
     metadata.putObject("annotations");
     metadata.setAll(sent.deepCopy().retain("annotations", "labels"));
     metadata.put("name", name);
-    JsonNode spec = object.json().path("spec");
-    // Gleaner has no namespaces, so store the namespace only if an environment variable reads it.
-    if (sent.has("namespace")
-        && spec.findValuesAsText("fieldPath").contains("metadata.namespace")) {
+    if (Namespace.of(object.json()).isNamed()) {
       metadata.set("namespace", sent.get("namespace"));
     }
     if (kind.holdsData()) {
       ConfigManifests.copyContents(kind, object, document);
     } else {
-      document.set("spec", spec);
+      document.set("spec", object.json().path("spec"));
     }
     return new Manifest(new ObjectKey(kind, name), document.deepCopy());
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LocalPodValidationTest {
   /** A field that a newer schema brings is not ignored before somebody has looked at it. */
   @ParameterizedTest
-  @CsvSource({"ObjectMeta, 11", "PodSpec, 34", "Container, 10"})
+  @CsvSource({"ObjectMeta, 10", "PodSpec, 34", "Container, 10"})
   void every_field_of_a_template_has_a_meaning(String object, int ignored) throws IOException {
     JsonNode schema = new ObjectMapper().readTree(Files.resource("kubernetes-1.36.json"));
     Map<String, String> named = LocalPodValidation.MEANINGS.getOrDefault(object, Map.of());
@@ -42,7 +42,7 @@ class LocalPodValidationTest {
             "f.yaml: these fields mean nothing on one machine and are ignored:"
                 + " spec.template.spec.serviceAccountName (line 8),"
                 + " spec.template.spec.containers[0].resources (line 13),"
-                + " spec.template.spec.nodeSelector (line 24), metadata.namespace (line 20).");
+                + " spec.template.spec.nodeSelector (line 24).");
   }
 
   @ParameterizedTest(name = "{1}")

@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.cli.objects;
 
+import io.gleaner.coordinator.control.client.NamespaceRules;
+import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.client.ControlPlane;
@@ -115,11 +117,11 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
     require(
         !selectsByType() || ObjectSelection.namesTypes(words),
         "-l and --all take a type and no names, as in: gleaner delete jobs -l app=report.");
-    List<ObjectKey> named =
-        selectsByType()
-            ? List.of()
-            : files.names.isEmpty() ? ObjectNames.applied(words) : files.keys(context);
+    boolean byName = files.names.isEmpty() && !selectsByType();
+    List<ObjectKey> named = new ArrayList<>(byName ? ObjectNames.applied(words) : List.of());
+    List<Manifest> manifests = files.read(context, false);
     try (ControlPlane open = controlPlane()) {
+      named.addAll(NamespaceRules.keys(manifests, open.objects(), ignoreNotFound));
       List<ObjectKey> keys = selectsByType() ? selected(open) : named;
       if (!ignoreNotFound) {
         named.forEach(open::object);

@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.cli.objects;
 
+import io.gleaner.coordinator.control.client.NamespaceRules;
+import io.gleaner.coordinator.manifest.Manifest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -72,10 +74,14 @@ public final class GetCommand extends CommonOptions implements Runnable {
 
   @Override
   public void run() {
-    ObjectSelection selection = selection();
+    require(
+        files.names.isEmpty() || (words.isEmpty() && !selector.isGiven()),
+        "-f FILE takes no type, name or selector.");
+    List<Manifest> manifests = files.read(context, false);
+    ObjectSelection selection = selection(manifests);
     cluster
         .connector(context)
-        .ifPresentOrElse(it -> listPods(selection, it), () -> list(selection));
+        .ifPresentOrElse(it -> listPods(selection, it), () -> list(selection, manifests));
   }
 
   private void listPods(ObjectSelection selection, Supplier<Cluster> connector) {
@@ -92,16 +98,20 @@ public final class GetCommand extends CommonOptions implements Runnable {
     }
   }
 
-  private void list(ObjectSelection selection) {
+  private void list(ObjectSelection given, List<Manifest> manifests) {
     Optional<DocumentFormat> document = DocumentFormat.parse(format);
     require(
         document.isPresent() || List.of("", "wide", "name").contains(format),
         "'%s' is not wide, json, yaml, name or jsonpath=TEMPLATE.".formatted(format));
     require(
-        !watch || (selection.wanted().size() == 1 && List.of("", "wide").contains(format)),
+        !watch || (given.wanted().size() == 1 && List.of("", "wide").contains(format)),
         "-w shows one type, as a table.");
     try (ControlPlane open = controlPlane()) {
       long version = open.objects().awaitChange(0, Duration.ZERO);
+      ObjectSelection selection =
+          manifests.isEmpty()
+              ? given
+              : given.narrowedTo(NamespaceRules.keys(manifests, open.objects(), ignoreNotFound));
       List<ListedObjects> there =
           selection.read(open, ignoreNotFound).stream().map(this::sorted).toList();
       if (document.isPresent()) {
@@ -115,19 +125,18 @@ public final class GetCommand extends CommonOptions implements Runnable {
       Map<Kind, Table> tables = new LinkedHashMap<>();
       there.forEach(listed -> tables.put(listed.type(), listed.table(Instant.now())));
       print(tables);
-      if (watch) {
+      if (watch && !there.isEmpty()) {
         follow(open, selection, there.get(0), version);
       }
     }
   }
 
-  private ObjectSelection selection() {
+  private ObjectSelection selection(List<Manifest> manifests) {
     if (files.names.isEmpty()) {
       require(!words.isEmpty(), "Give a TYPE, such as jobs, pods or all, or -f FILE.");
       return ObjectSelection.parse(words, selector.parse());
     }
-    require(words.isEmpty() && !selector.isGiven(), "-f FILE takes no type, name or selector.");
-    return ObjectSelection.of(files.keys(context));
+    return ObjectSelection.of(manifests.stream().map(Manifest::key).toList());
   }
 
   private ListedObjects sorted(ListedObjects listed) {

@@ -43,11 +43,6 @@ public final class ManifestFiles {
     return read(ManifestReader.generatingNames(), context, false);
   }
 
-  /** Returns the keys of the objects in the files. */
-  List<ObjectKey> keys(CliContext context) {
-    return read(context, false).stream().map(Manifest::key).toList();
-  }
-
   private List<Manifest> read(ManifestReader reader, CliContext context, boolean inCluster) {
     List<Manifest> manifests = new ArrayList<>();
     List<String> problems = new ArrayList<>();

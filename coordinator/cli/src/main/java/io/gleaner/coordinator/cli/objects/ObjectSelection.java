@@ -50,6 +50,11 @@ public record ObjectSelection(
     return new ObjectSelection(wanted, keys.size() == 1, LabelSelector.EVERYTHING);
   }
 
+  /** Returns a selection of only these objects, which is printed in the same form as this one. */
+  ObjectSelection narrowedTo(List<ObjectKey> keys) {
+    return new ObjectSelection(of(keys).wanted(), single, selector);
+  }
+
   /** Reads the selected objects. A name that does not exist is an error unless that is ignored. */
   public List<ListedObjects> read(ControlPlane plane, boolean ignoreNotFound) {
     List<ListedObjects> all = new ArrayList<>();

@@ -1,5 +1,8 @@
 package io.gleaner.coordinator.cli.objects;
 
+import java.util.Map;
+import java.util.HashMap;
+import io.gleaner.coordinator.control.Namespace;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -94,7 +97,9 @@ final class Submission {
         return;
       }
       manifests.forEach(manifest -> awaitDeletion(plane, manifest.key(), context));
-      printer.accept(change.apply(new Applier(plane.objects(), items)));
+      List<Outcome> outcomes = change.apply(new Applier(plane.objects(), items));
+      printer.accept(outcomes);
+      outcomes.forEach(outcome -> outcome.warning().ifPresent(text -> warn(context, text)));
       warnOfMissingObjects(manifests, plane, context);
     }
   }
@@ -129,18 +134,30 @@ final class Submission {
 
   private static void warnOfMissingObjects(
       List<Manifest> manifests, ControlPlane plane, CliContext context) {
-    List<ObjectKey> given = manifests.stream().map(Manifest::key).toList();
+    Map<ObjectKey, Namespace> given = new HashMap<>();
+    manifests.forEach(manifest -> given.put(manifest.key(), manifest.namespace()));
     for (Manifest manifest : manifests) {
       for (ObjectKey needed : ContainerEnvironment.requiredObjects(manifest.container())) {
-        if (!given.contains(needed) && plane.objects().get(needed).isEmpty()) {
-          context
-              .err()
-              .println(
-                  "Warning: %s needs %s, which does not exist. Its workers will wait for it."
-                      .formatted(manifest.key(), needed));
+        Optional<Namespace> found =
+            plane
+                .objects()
+                .get(needed)
+                .map(StoredObject::namespace)
+                .or(() -> Optional.ofNullable(given.get(needed)));
+        if (found.isEmpty() || found.get().differsFrom(manifest.namespace())) {
+          String problem =
+              found.map(it -> "exists only in namespace " + it).orElse("does not exist");
+          warn(
+              context,
+              "%s needs %s, which %s. Its workers will wait for it."
+                  .formatted(manifest.key(), needed, problem));
         }
       }
     }
+  }
+
+  private static void warn(CliContext context, String sentence) {
+    context.err().println("Warning: " + sentence);
   }
 
   /** Refuses a wrong {@code -o} before anything is changed. */

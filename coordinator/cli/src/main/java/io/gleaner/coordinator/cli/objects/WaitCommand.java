@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.cli.objects;
 
+import io.gleaner.coordinator.control.client.NamespaceRules;
+import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -98,11 +100,12 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
     require(
         !selectsByType() || ObjectSelection.namesTypes(words),
         "-l and --all take a type and no names, as in: gleaner wait jobs -l app=report.");
-    List<ObjectKey> named =
-        selectsByType()
-            ? List.of()
-            : files.names.isEmpty() ? ObjectNames.keys(words) : keysOfFiles(waiting);
+    boolean byName = files.names.isEmpty() && !selectsByType();
+    List<ObjectKey> named = new ArrayList<>(byName ? ObjectNames.keys(words) : List.of());
+    List<Manifest> manifests = manifests(waiting);
     try (ControlPlane open = controlPlane()) {
+      boolean untilDeleted = waiting.equals(new WaitCondition.Existence(false));
+      named.addAll(NamespaceRules.keys(manifests, open.objects(), untilDeleted));
       ObjectWaiter waiter = new ObjectWaiter(open, waiting, limit);
       waiter.awaitAll(
           selectsByType() ? selected(waiter) : named,
@@ -115,9 +118,9 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
   }
 
   /** A file's ConfigMaps and Secrets have no conditions to wait for. */
-  private List<ObjectKey> keysOfFiles(WaitCondition waiting) {
-    return files.keys(context).stream()
-        .filter(key -> !(waiting instanceof WaitCondition.Condition && key.kind().holdsData()))
+  private List<Manifest> manifests(WaitCondition waiting) {
+    return files.read(context, false).stream()
+        .filter(it -> !(waiting instanceof WaitCondition.Condition && it.key().kind().holdsData()))
         .toList();
   }
 

@@ -48,8 +48,13 @@ public record Applier(ObjectStore store, KeptItems items) {
    * What happened to an object, or would happen to it in a dry run.
    *
    * @param action created, configured or unchanged
+   * @param warning says what the user may not have intended
    */
-  public record Outcome(StoredObject object, String action) {}
+  public record Outcome(StoredObject object, String action, Optional<String> warning) {
+    Outcome(StoredObject object, String action) {
+      this(object, action, Optional.empty());
+    }
+  }
 
   /** Creates or updates objects. If any change is refused, nothing is stored. */
   public List<Outcome> apply(List<Manifest> manifests, boolean dryRun, Instant now) {
@@ -63,6 +68,7 @@ public record Applier(ObjectStore store, KeptItems items) {
 
   /** Makes a dry run without a store: checks the item files, and reports each object as new. */
   public static List<Outcome> checkOffline(List<Manifest> manifests, KeptItems items, Instant now) {
+    NamespaceRules.requireNoClash(manifests);
     List<Outcome> outcomes = new ArrayList<>();
     for (Manifest manifest : manifests) {
       String uid = keepItems(manifest, items);
@@ -87,12 +93,13 @@ public record Applier(ObjectStore store, KeptItems items) {
 
   private List<Outcome> submit(
       List<Manifest> manifests, boolean mayUpdate, boolean dryRun, Instant now) {
+    NamespaceRules.requireNoClash(manifests);
     // The uids of new objects whose creation has not been attempted yet. On failure, their copied
     // items are deleted.
     Map<ObjectKey, String> uids = new HashMap<>();
     try {
       for (Manifest manifest : manifests) {
-        Optional<StoredObject> existing = store.get(manifest.key());
+        Optional<StoredObject> existing = stored(manifest);
         if (existing.isEmpty()) {
           // Copy the items before any object is stored, so that a bad item rejects the whole
           // manifest file.
@@ -126,7 +133,7 @@ public record Applier(ObjectStore store, KeptItems items) {
   private Outcome submitOne(
       Manifest manifest, @Nullable String uid, boolean mayUpdate, boolean dryRun, Instant now) {
     while (true) {
-      Optional<StoredObject> existing = store.get(manifest.key());
+      Optional<StoredObject> existing = stored(manifest);
       if (existing.isEmpty()) {
         if (uid == null) {
           throw GleanerException.permanent(manifest.key() + " was just deleted: apply it again.");
@@ -150,9 +157,16 @@ public record Applier(ObjectStore store, KeptItems items) {
       StoredObject changed = before.withManifest(wanted);
       Optional<StoredObject> stored = dryRun ? Optional.of(changed) : store.replace(changed);
       if (stored.isPresent()) {
-        return new Outcome(stored.get(), "configured");
+        return new Outcome(stored.get(), "configured", NamespaceRules.warningForUpdate(before, manifest));
       }
     }
+  }
+
+  /** Returns the stored object of a manifest. Throws if another namespace has taken its name. */
+  private Optional<StoredObject> stored(Manifest manifest) {
+    Optional<StoredObject> existing = store.get(manifest.key());
+    existing.ifPresent(object -> NamespaceRules.requireNoClash(object, manifest));
+    return existing;
   }
 
   private static StoredObject newObject(Manifest manifest, String uid, Instant now) {
@@ -197,16 +211,20 @@ public record Applier(ObjectStore store, KeptItems items) {
     if (cronJob.spec().at("/jobTemplate/metadata") instanceof ObjectNode template) {
       metadata.setAll(template.deepCopy());
     }
-    metadata.put("name", name);
-    if (cronJob.manifest().path("metadata").has("namespace")) {
-      metadata.set("namespace", cronJob.manifest().at("/metadata/namespace"));
-    }
+    metadata.put("name", name).remove("namespace");
+    copyNamespace(cronJob, job);
     ObjectNode jobAnnotations = metadata.withObjectProperty("annotations");
     annotations.forEach(jobAnnotations::put);
     job.set("spec", cronJob.jobSpec().deepCopy());
     JobSpecJson.fillCounts(job.withObjectProperty("spec"));
     return StoredObject.created(
         new ObjectKey(Kind.JOB, name), UUID.randomUUID().toString(), now, job, cronJob.asOwner());
+  }
+
+  private static void copyNamespace(StoredObject from, ObjectNode manifest) {
+    if (from.namespace().isNamed()) {
+      manifest.withObjectProperty("metadata").put("namespace", from.namespace().name());
+    }
   }
 
   private static ObjectNode merged(StoredObject existing, Manifest manifest) {
@@ -217,6 +235,8 @@ public record Applier(ObjectStore store, KeptItems items) {
     } catch (JsonProcessingException e) {
       merge(result, result.objectNode(), manifest.document());
     }
+    // An object keeps its namespace even if the manifest no longer names it.
+    copyNamespace(existing, result);
     // Release c732534 gave a WorkQueueJob no default workingDir, and its template cannot change.
     if (existing.key().kind() == Kind.WORK_QUEUE_JOB
         && !existing.container().has("workingDir")

@@ -30,7 +30,7 @@ public final class ContainerEnvironment {
   private final StoredObject job;
   private final WorkerRecord worker;
   private final ObjectStore store;
-  private final Map<ObjectKey, Optional<Map<String, byte[]>>> sources = new HashMap<>();
+  private final Map<ObjectKey, Optional<StoredObject>> sources = new HashMap<>();
   private final Map<String, String> variables = new LinkedHashMap<>();
 
   private ContainerEnvironment(StoredObject job, WorkerRecord worker, ObjectStore store) {
@@ -100,13 +100,17 @@ public final class ContainerEnvironment {
 
   private Map<String, byte[]> entries(Reference reference) {
     ObjectKey key = reference.object();
-    Optional<Map<String, byte[]>> found =
-        sources.computeIfAbsent(key, it -> store.get(it).map(ConfigData::data));
+    Optional<StoredObject> named = sources.computeIfAbsent(key, store::get);
+    Optional<StoredObject> found = named.filter(it -> !it.namespace().differsFrom(job.namespace()));
     if (found.isEmpty() && !reference.optional()) {
+      String elsewhere =
+          named
+              .map(it -> " in namespace %s, only in %s".formatted(job.namespace(), it.namespace()))
+              .orElse("");
       throw new ContainerConfigException(
-          "%s \"%s\" not found".formatted(key.kind().singular(), key.name()));
+          "%s \"%s\" not found%s".formatted(key.kind().singular(), key.name(), elsewhere));
     }
-    return found.orElse(Map.of());
+    return found.map(ConfigData::data).orElse(Map.of());
   }
 
   private void put(String name, byte[] value, String origin) {

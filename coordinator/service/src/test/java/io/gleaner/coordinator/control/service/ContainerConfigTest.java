@@ -50,6 +50,24 @@ class ContainerConfigTest {
   }
 
   @Test
+  void aWorkerNeverGetsTheValuesOfAnotherNamespace() {
+    town.create(
+        new ObjectKey(Kind.CONFIG_MAP, "target"),
+        "{\"metadata\": {\"namespace\": \"production\"}, \"data\": {\"DATABASE\": \"live\"}}");
+    town.apply(
+        JOB,
+        """
+        {"metadata": {"namespace": "staging"}, "spec": {"template": {"spec": {
+          "restartPolicy": "Never", "containers": [{"name": "c", "command": ["wipe"],
+            "envFrom": [{"configMapRef": {"name": "target"}}]}]}}}}
+        """);
+
+    assertThat(town.runner.started).isEmpty();
+    assertThat(town.workers().get(0).configError())
+        .isEqualTo("configmap \"target\" not found in namespace staging, only in production");
+  }
+
+  @Test
   void aWorkerThatAFailingJobStopsKeepsItsLog() {
     ObjectKey job = town.job("late", "\"activeDeadlineSeconds\": 5");
     town.pass(Duration.ofSeconds(5));

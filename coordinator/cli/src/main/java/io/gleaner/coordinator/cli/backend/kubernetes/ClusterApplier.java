@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.cli.backend.kubernetes;
 
+import java.util.Objects;
+import io.gleaner.coordinator.control.Namespace;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -61,11 +63,21 @@ public final class ClusterApplier {
     Endpoints inside = pods.servers(common);
     List<Wanted> all = manifests.stream().map(manifest -> wanted(manifest, inside)).toList();
     try (Cluster there = connector.get()) {
+      manifests.forEach(manifest -> warnOfOtherNamespace(manifest, there));
       all.forEach(wanted -> there.check(wanted.job()));
       for (Wanted wanted : all) {
         String done = dryRun ? "not applied (dry run)" : apply(wanted, there);
         common.context.println("workqueuejob.gleaner.io/" + wanted.job().name() + " " + done);
       }
+    }
+  }
+
+  private void warnOfOtherNamespace(Manifest manifest, Cluster there) {
+    Namespace used = new Namespace(Objects.requireNonNullElse(there.address().namespace(), ""));
+    if (used.differsFrom(manifest.namespace())) {
+      String warning =
+          "Warning: %s names the namespace %s, but is applied to %s. Choose the namespace with -n.";
+      common.context.err().println(warning.formatted(manifest.key(), manifest.namespace(), used));
     }
   }
 
