@@ -1,20 +1,14 @@
 package io.gleaner.worker.resources;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.resources.ResourceLockFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,8 +23,6 @@ final class RangeLocks {
   static final long REGION_SIZE = 1L << 31;
 
   private static final Logger LOG = LoggerFactory.getLogger(RangeLocks.class);
-  private static final Set<PosixFilePermission> PRIVATE =
-      PosixFilePermissions.fromString("rw-------");
 
   private static @Nullable RangeLocks shared;
 
@@ -49,25 +41,18 @@ final class RangeLocks {
    */
   static synchronized RangeLocks shared() {
     if (shared == null) {
-      String name = "gleaner-resources-" + System.getProperty("user.name") + ".lock";
-      shared = new RangeLocks(open(Path.of(System.getProperty("java.io.tmpdir"), name)));
+      shared = new RangeLocks(open());
     }
     return shared;
   }
 
-  private static @Nullable FileChannel open(Path path) {
+  private static @Nullable FileChannel open() {
     try {
-      if (Files.exists(path) && !Files.getPosixFilePermissions(path).equals(PRIVATE)) {
-        throw new IOException("other users have access to it");
-      }
-      return FileChannel.open(
-          path,
-          Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
-          PosixFilePermissions.asFileAttribute(PRIVATE));
+      return ResourceLockFile.open();
     } catch (IOException e) {
       LOG.warn(
           "{} cannot be used ({}), so other workers on this machine may hand out the same CPUs, memory and GPUs.",
-          path,
+          ResourceLockFile.path(),
           e.getMessage());
       return null;
     }

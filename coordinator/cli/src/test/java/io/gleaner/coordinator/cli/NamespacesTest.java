@@ -55,7 +55,7 @@ class NamespacesTest {
 
     assertThat(answer.code()).isEqualTo(1);
     assertThat(answer.err()).contains("namespace production", "exists in namespace staging");
-    assertThat(store.list()).extracting(StoredObject::key).containsExactly(TARGET);
+    assertThat(store.list(Kind.CRON_JOB)).isEmpty();
     assertThat(database()).isEqualTo("staging-db");
   }
 
@@ -66,7 +66,7 @@ class NamespacesTest {
 
     assertThat(answer.code()).isEqualTo(1);
     assertThat(answer.err()).contains("both namespace staging and namespace production");
-    assertThat(store.list()).isEmpty();
+    assertThat(store.get(TARGET)).isEmpty();
   }
 
   @ParameterizedTest

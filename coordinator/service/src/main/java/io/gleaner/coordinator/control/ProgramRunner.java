@@ -18,8 +18,10 @@ public interface ProgramRunner {
    * Starts a worker's program at most once for each value of {@link WorkerRecord#restarts}, so the
    * call can safely be repeated. Throws a transient {@code GleanerException} if the process cannot
    * be created.
+   *
+   * @return a warning if the program had to start without some of its mounts
    */
-  void start(WorkerRecord worker, Program program);
+  Optional<String> start(WorkerRecord worker, Program program);
 
   /**
    * Returns the state of the worker's current run, or empty if that run has not started. A run is
@@ -35,6 +37,9 @@ public interface ProgramRunner {
 
   /** Kills the program and all the processes that it has started (SIGKILL). */
   void kill(WorkerRecord worker);
+
+  /** Deletes the emptyDirs of a worker that has ended and will not be restarted. */
+  void unmount(WorkerRecord worker);
 
   /** Deletes the files of a worker that has ended, including its log. */
   void forget(WorkerRecord worker);
@@ -56,6 +61,7 @@ public interface ProgramRunner {
       List<String> command,
       Map<String, String> env,
       @Nullable String workingDir,
+      List<Mount> mounts,
       long graceSeconds,
       boolean tied) {
     /** Kubernetes' default terminationGracePeriodSeconds. */
@@ -91,7 +97,9 @@ public interface ProgramRunner {
           "The container " + name + " has no command, and there is no image to ask for one.");
       JsonNode grace = job.spec().at("/template/spec/terminationGracePeriodSeconds");
       String folder = container.path("workingDir").textValue();
-      return new Program(name, command, env, folder, grace.asLong(DEFAULT_GRACE_SECONDS), false);
+      List<Mount> mounts = Mount.allOf(job.spec().at("/template/spec"));
+      return new Program(
+          name, command, env, folder, mounts, grace.asLong(DEFAULT_GRACE_SECONDS), false);
     }
 
     /** Leaves out the command and the variables, which may hold the values of Secrets. */

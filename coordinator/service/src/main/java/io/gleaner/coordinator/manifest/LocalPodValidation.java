@@ -1,11 +1,10 @@
 package io.gleaner.coordinator.manifest;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.gleaner.coordinator.control.Mount;
 import io.gleaner.coordinator.job.manifest.ErrorList;
-import java.io.File;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Checks whether a pod template can run as a local process. It warns of ignored fields and rejects
@@ -19,9 +18,6 @@ final class LocalPodValidation {
   static final Map<String, Map<String, String>> MEANINGS =
       ManifestSchema.table("meaning-here.json", new TypeReference<>() {});
 
-  /** Temporary directories that exist on every machine, so an emptyDir there needs no mount. */
-  private static final Set<String> TEMP_DIRECTORIES = Set.of("/tmp", "/var/tmp", "/dev/shm");
-
   /**
    * Validates a pod template. If {@code needsCommand} is true, its container must have a command or
    * args.
@@ -30,6 +26,9 @@ final class LocalPodValidation {
     ofMetadata(template.get("metadata"));
     ManifestField pod = template.get("spec");
     pod.parts().forEach(field -> field("PodSpec", field));
+    pod.get("volumes").parts().stream()
+        .flatMap(volume -> volume.get("emptyDir").parts().stream())
+        .forEach(ManifestField::ignored);
     List<ManifestField> containers = pod.get("containers").parts();
     if (containers.isEmpty()) {
       pod.get("containers").problem("Required value");
@@ -91,29 +90,12 @@ final class LocalPodValidation {
     }
   }
 
-  /**
-   * Accepts a volume mount only if its path works without mounting anything. With any other mount,
-   * the command would not find its files.
-   */
   private static void mount(ManifestField pod, ManifestField mount) {
-    File path = new File(mount.get("mountPath").text());
-    boolean hasSubPath = mount.get("subPath").isSet() || mount.get("subPathExpr").isSet();
-    boolean exists =
-        !hasSubPath
-            && pod.get("volumes").parts().stream()
-                .filter(volume -> volume.get("name").text().equals(mount.get("name").text()))
-                .anyMatch(volume -> existsWithoutMount(volume, path));
-    if (exists) {
-      mount.ignored();
-    } else {
+    Mount.Type type = Mount.of(pod.json(), mount.json()).map(Mount::type).orElse(null);
+    if (type == null) {
       mount.problem(meaning("Container", "volumeMounts"));
+    } else if (type == Mount.Type.EMPTY_DIR && !mount.get("readOnly").isEmptyOrFalse()) {
+      mount.get("readOnly").ignored();
     }
-  }
-
-  private static boolean existsWithoutMount(ManifestField volume, File path) {
-    // An emptyDir is usually written as {}, so test for its presence and not for its contents.
-    boolean scratch = volume.get("emptyDir").isSet() && TEMP_DIRECTORIES.contains(path.getPath());
-    ManifestField host = volume.get("hostPath");
-    return scratch || (host.isSet() && new File(host.get("path").text()).equals(path));
   }
 }

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.manifest;
 
-import io.gleaner.coordinator.control.Namespace;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.Namespace;
 import io.gleaner.coordinator.control.ObjectKey;
 
 /**
@@ -24,8 +24,13 @@ public record Manifest(ObjectKey key, ObjectNode document) {
 
   /** Returns the container of the pod template, or a missing node for a ConfigMap or Secret. */
   public JsonNode container() {
+    return pod().at("/containers/0");
+  }
+
+  /** Returns the spec of the pod template, or a missing node for a ConfigMap or Secret. */
+  public JsonNode pod() {
     String job = key.kind() == Kind.CRON_JOB ? "/spec/jobTemplate" : "";
-    return document.at(job + "/spec/template/spec/containers/0");
+    return document.at(job + "/spec/template/spec");
   }
 
   /** Returns a copy of this manifest with the given spec. */

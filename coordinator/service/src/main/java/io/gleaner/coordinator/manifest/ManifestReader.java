@@ -1,10 +1,9 @@
 package io.gleaner.coordinator.manifest;
 
-import io.gleaner.coordinator.control.Namespace;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.Namespace;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.cron.CronJobValidation;
 import io.gleaner.coordinator.job.manifest.JobValidation;

@@ -27,6 +27,7 @@ class ProgramTest {
                 List.of("a", "1", "$(Y) $(X)"),
                 Map.of("X", "1"),
                 "/w",
+                List.of(),
                 Program.DEFAULT_GRACE_SECONDS,
                 false));
   }

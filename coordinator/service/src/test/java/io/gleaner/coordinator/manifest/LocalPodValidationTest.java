@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LocalPodValidationTest {
   /** A field that a newer schema brings is not ignored before somebody has looked at it. */
   @ParameterizedTest
-  @CsvSource({"ObjectMeta, 10", "PodSpec, 34", "Container, 10"})
+  @CsvSource({"ObjectMeta, 10", "PodSpec, 33", "Container, 10"})
   void every_field_of_a_template_has_a_meaning(String object, int ignored) throws IOException {
     JsonNode schema = new ObjectMapper().readTree(Files.resource("kubernetes-1.36.json"));
     Map<String, String> named = LocalPodValidation.MEANINGS.getOrDefault(object, Map.of());
@@ -71,13 +71,13 @@ class LocalPodValidationTest {
   }
 
   @Test
-  void a_mount_that_is_there_anyway_is_ignored() {
+  void a_host_path_and_an_empty_dir_are_accepted_without_a_size_limit() {
     ManifestFile file =
         Files.read(
             Files.with(
                     "      restart",
                     "      volumes: [{name: h, hostPath: {path: /data/}}, {name: t, emptyDir:"
-                        + " {}}]\n"
+                        + " {sizeLimit: 1Gi}}]\n"
                         + "      restart")
                 .replace(
                     "        command",
@@ -85,6 +85,9 @@ class LocalPodValidationTest {
                         + " /tmp}]\n"
                         + "        command"));
     assertThat(file.problems()).isEmpty();
-    assertThat(file.warnings()).singleElement().asString().contains("volumeMounts[1] (line 12)");
+    assertThat(file.warnings())
+        .singleElement()
+        .asString()
+        .endsWith("ignored: spec.template.spec.volumes[1].emptyDir.sizeLimit (line 8).");
   }
 }

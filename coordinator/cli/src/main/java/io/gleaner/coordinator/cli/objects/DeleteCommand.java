@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.cli.objects;
 
-import io.gleaner.coordinator.control.client.NamespaceRules;
-import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.client.ControlPlane;
@@ -10,10 +8,12 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject.Deletion;
+import io.gleaner.coordinator.control.client.NamespaceRules;
 import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.control.client.WaitCondition;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.launch.cluster.ClusterServer;
+import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.failure.ExitCode;

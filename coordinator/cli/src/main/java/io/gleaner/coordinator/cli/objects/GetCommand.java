@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.cli.objects;
 
-import io.gleaner.coordinator.control.client.NamespaceRules;
-import io.gleaner.coordinator.manifest.Manifest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -9,9 +7,11 @@ import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.client.JsonPathTemplate;
+import io.gleaner.coordinator.control.client.NamespaceRules;
 import io.gleaner.coordinator.display.Table;
 import io.gleaner.coordinator.display.Tables;
 import io.gleaner.coordinator.launch.cluster.Cluster;
+import io.gleaner.coordinator.manifest.Manifest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

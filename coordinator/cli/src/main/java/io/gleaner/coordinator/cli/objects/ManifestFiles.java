@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.control.Kind;
-import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.coordinator.manifest.ManifestReader;

@@ -1,13 +1,12 @@
 package io.gleaner.coordinator.cli.objects;
 
-import java.util.Map;
-import java.util.HashMap;
-import io.gleaner.coordinator.control.Namespace;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.Mount;
+import io.gleaner.coordinator.control.Namespace;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.client.Applier;
@@ -15,13 +14,16 @@ import io.gleaner.coordinator.control.client.Applier.Outcome;
 import io.gleaner.coordinator.control.client.KeptItems;
 import io.gleaner.coordinator.control.client.WaitCondition.Existence;
 import io.gleaner.coordinator.control.container.ContainerEnvironment;
+import io.gleaner.coordinator.control.process.MountNamespace;
 import io.gleaner.coordinator.display.ObjectJson;
 import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -101,6 +103,7 @@ final class Submission {
       printer.accept(outcomes);
       outcomes.forEach(outcome -> outcome.warning().ifPresent(text -> warn(context, text)));
       warnOfMissingObjects(manifests, plane, context);
+      warnOfMissingMounts(manifests, context);
     }
   }
 
@@ -152,6 +155,17 @@ final class Submission {
               "%s needs %s, which %s. Its workers will wait for it."
                   .formatted(manifest.key(), needed, problem));
         }
+      }
+    }
+  }
+
+  /** The coordinator warns too, because it may run on another machine. */
+  private static void warnOfMissingMounts(List<Manifest> manifests, CliContext context) {
+    for (Manifest manifest : manifests) {
+      List<Mount> mounts = Mount.allOf(manifest.pod());
+      if (mounts.stream().anyMatch(Mount::needsIsolation)
+          && MountNamespace.find(context.env()).isEmpty()) {
+        warn(context, manifest.key() + ": " + MountNamespace.warningWithout(mounts));
       }
     }
   }

@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.cli.objects;
 
-import io.gleaner.coordinator.control.client.NamespaceRules;
-import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -13,10 +11,12 @@ import io.gleaner.coordinator.collect.CollectorHint;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.ObjectKey;
+import io.gleaner.coordinator.control.client.NamespaceRules;
 import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.control.client.WaitCondition;
 import io.gleaner.coordinator.fill.LostItemsCheck;
 import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.runner.JobRunner;
 import io.gleaner.coordinator.session.JobSession;

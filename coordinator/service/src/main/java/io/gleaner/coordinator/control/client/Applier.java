@@ -157,7 +157,8 @@ public record Applier(ObjectStore store, KeptItems items) {
       StoredObject changed = before.withManifest(wanted);
       Optional<StoredObject> stored = dryRun ? Optional.of(changed) : store.replace(changed);
       if (stored.isPresent()) {
-        return new Outcome(stored.get(), "configured", NamespaceRules.warningForUpdate(before, manifest));
+        return new Outcome(
+            stored.get(), "configured", NamespaceRules.warningForUpdate(before, manifest));
       }
     }
   }

@@ -58,6 +58,7 @@ public final class ProcessRunner implements ProgramRunner {
   private final Path folder;
   private final Map<String, String> env;
   private final Clock clock;
+  private final PodIsolation isolation;
   private final Map<String, Process> tied = new ConcurrentHashMap<>();
 
   /**
@@ -65,24 +66,28 @@ public final class ProcessRunner implements ProgramRunner {
    * machine must use the same folder.
    */
   public ProcessRunner(Path folder, Map<String, String> env, Clock clock) {
+    this(folder, env, clock, new PodIsolation(() -> MountNamespace.find(env)));
+  }
+
+  ProcessRunner(Path folder, Map<String, String> env, Clock clock, PodIsolation isolation) {
+    this.isolation = isolation;
     this.folder = folder;
     this.env = Map.copyOf(env);
     this.clock = clock;
   }
 
   @Override
-  public void start(WorkerRecord worker, Program program) {
+  public Optional<String> start(WorkerRecord worker, Program program) {
     if (read(worker, "claim").isPresent()) {
-      return;
+      return Optional.empty();
     }
     List<String> command = new ArrayList<>(WorkerProgram.ownSession(env));
     command.addAll(
         CallerEnvironment.withCallerLimits(env, List.of("/bin/sh", "-c", SCRIPT, "gleaner-watch")));
     command.addAll(List.of(folder(worker).toString(), String.valueOf(worker.restarts())));
-    command.addAll(program.command());
     String workingDir = program.workingDir();
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        new ProcessBuilder()
             .directory(workingDir == null ? null : new File(workingDir))
             .redirectInput(program.tied() ? Redirect.PIPE : Redirect.from(new File("/dev/null")))
             .redirectOutput(Redirect.appendTo(new File(logFile(worker.uid()))))
@@ -91,11 +96,15 @@ public final class ProcessRunner implements ProgramRunner {
     environment(builder.environment(), worker, program);
     try {
       Files.createDirectories(folder(worker));
-      Process process = builder.start();
+      PodIsolation.Launch launch =
+          isolation.prepare(program, new EmptyDirs(worker.uid()), builder.environment());
+      command.addAll(launch.command());
+      Process process = builder.command(command).start();
       if (program.tied()) {
         // Hold on to the process, so that its standard input stays open until this JVM exits.
         tied.put(worker.uid(), process);
       }
+      return launch.warning();
     } catch (IOException e) {
       throw GleanerException.unreachable(
           "The worker %s could not be started: %s".formatted(worker.name(), e.getMessage()), e);
@@ -179,7 +188,17 @@ public final class ProcessRunner implements ProgramRunner {
   }
 
   @Override
+  public void unmount(WorkerRecord worker) {
+    try {
+      new EmptyDirs(worker.uid()).remove();
+    } catch (IOException e) {
+      // No process can be started now. Forgetting the worker tries again.
+    }
+  }
+
+  @Override
   public void forget(WorkerRecord worker) {
+    unmount(worker);
     new StateFolder(new JobName("workers"), folder(worker)).remove();
   }
 

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.control.service;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.control.Mount;
 import io.gleaner.coordinator.control.ProgramRunner.Program;
 import io.gleaner.coordinator.control.client.KeptItems;
 import io.gleaner.coordinator.launch.WorkerOrder;
@@ -10,16 +11,22 @@ import io.gleaner.coordinator.launch.process.ProcessLauncher;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.LedgerCalls;
 import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.RawArguments;
 import io.gleaner.queue.amqp.QueueType;
+import io.gleaner.resources.ResourceLockFile;
+import java.io.File;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,8 +109,39 @@ public record WorkQueueContext(
         order.writingTo(files(job).attempts()).command(program, workerId, embeddedSince != null),
         env,
         container.workingDir(),
+        mounts(job, container),
         graceSeconds(job),
         embeddedSince != null);
+  }
+
+  /**
+   * Returns the container's mounts, and the paths that the worker itself needs in spite of them.
+   */
+  private List<Mount> mounts(WorkQueueJob job, Program container) {
+    List<Mount> mounts = new ArrayList<>(container.mounts());
+    if (mounts.stream().noneMatch(Mount::needsIsolation)) {
+      return mounts;
+    }
+    mounts.add(new Mount(files(job).folder().create().path().toString(), Mount.Type.WRITABLE));
+    String classpath = job.spec().handler().classpath();
+    for (String entry :
+        classpath == null ? new String[0] : classpath.split(File.pathSeparator, -1)) {
+      Path path = Path.of(entry.replaceFirst("\\*$", ""));
+      if (Files.exists(path)) {
+        mounts.add(new Mount(path.toString(), Mount.Type.VISIBLE));
+      }
+    }
+    try {
+      // With a lock file in each worker's own /tmp, they would all hand out the same GPU.
+      ResourceLockFile.open().close();
+      mounts.add(new Mount(ResourceLockFile.path().toString(), Mount.Type.WRITABLE));
+    } catch (IOException e) {
+      throw GleanerException.configuration(
+          "The workers of %s cannot use %s (%s). Delete that file."
+              .formatted(job.name(), ResourceLockFile.path(), e.getMessage()),
+          e);
+    }
+    return mounts;
   }
 
   /** Opens connections to the ledgers and queues of WorkQueueJobs. */

@@ -71,7 +71,7 @@ final class WorkerSupervisor {
       seen = seen.in(PodPhase.PENDING, seen.restarts() + 1, seen.run());
     }
     if (!seen.equals(worker)) {
-      leader.put(seen);
+      store(seen);
     }
     if (seen.phase().isEnd()) {
       String start = seen.uid() + "/";
@@ -173,7 +173,10 @@ final class WorkerSupervisor {
     }
     nextStart.put(start, now.plus(START_RETRY));
     try {
-      leader.runner().start(worker, programs.build(worker, leader.objects()));
+      leader
+          .runner()
+          .start(worker, programs.build(worker, leader.objects()))
+          .ifPresent(warning -> reportMissingMounts(programs.job(), warning, now));
     } catch (ContainerConfigException e) {
       nextStart.put(start, now.plus(CONFIG_RETRY));
       return reportConfigError(worker, programs.job(), String.valueOf(e.getMessage()), now);
@@ -182,6 +185,15 @@ final class WorkerSupervisor {
       leader.say(String.valueOf(e.getMessage()));
     }
     return worker;
+  }
+
+  /** Warns once for each Job, in its events and in the log. */
+  private void reportMissingMounts(StoredObject job, String warning, Instant now) {
+    if (leader.workers().events(job.uid()).stream().noneMatch(it -> it.message().equals(warning))) {
+      leader.tell(
+          job, List.of(Event.of(Event.Type.WARNING, "kubelet", "NotIsolated", warning, now)));
+      leader.say("warning: %s: %s".formatted(job.key(), warning));
+    }
   }
 
   /**
@@ -214,6 +226,15 @@ final class WorkerSupervisor {
       return worker;
     }
     WorkerRecord seen = seen(worker, false, now);
-    return seen == null || seen.equals(worker) ? worker : leader.put(seen);
+    return seen == null || seen.equals(worker) ? worker : store(seen);
+  }
+
+  /** Stores what a poll has found. As in Kubernetes, a worker's emptyDirs end with it. */
+  private WorkerRecord store(WorkerRecord seen) {
+    leader.put(seen);
+    if (seen.phase().isEnd()) {
+      leader.runner().unmount(seen);
+    }
+    return seen;
   }
 }

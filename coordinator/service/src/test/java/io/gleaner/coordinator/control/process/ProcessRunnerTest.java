@@ -46,7 +46,7 @@ class ProcessRunnerTest {
     WorkerRecord worker = worker();
     Map<String, String> env = Map.of("folder", "a", "run", "b", "token", "c", "claimed", "d");
     List<String> command = List.of("printenv", "folder", "run", "token", "claimed");
-    runner().start(worker, new Program("c", command, env, null, 30, false));
+    runner().start(worker, new Program("c", command, env, null, List.of(), 30, false));
 
     assertThat(end(worker).exitCode()).isZero();
     assertThat(Files.readString(Path.of(worker.logFile()))).isEqualTo("a\nb\nc\nd\n");
@@ -64,7 +64,9 @@ class ProcessRunnerTest {
   void aProgramThatIsNotThereSaysSoInItsLog() throws IOException {
     WorkerRecord worker = worker();
     runner()
-        .start(worker, new Program("c", List.of("/no/such program"), Map.of(), null, 30, false));
+        .start(
+            worker,
+            new Program("c", List.of("/no/such program"), Map.of(), null, List.of(), 30, false));
 
     assertThat(end(worker).exitCode()).isEqualTo(127);
     assertThat(Files.readString(Path.of(worker.logFile()))).contains("/no/such program");
@@ -191,7 +193,8 @@ class ProcessRunnerTest {
   }
 
   private static Program shell(String script) {
-    return new Program("c", List.of("/bin/sh", "-c", script), Map.of("A", "b c"), null, 30, false);
+    return new Program(
+        "c", List.of("/bin/sh", "-c", script), Map.of("A", "b c"), null, List.of(), 30, false);
   }
 
   private WorkerRecord worker() {

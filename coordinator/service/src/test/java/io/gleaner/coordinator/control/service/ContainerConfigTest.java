@@ -68,6 +68,29 @@ class ContainerConfigTest {
   }
 
   @Test
+  void emptyDirsSurviveARestartAndEndWithTheirWorker() {
+    town.job("flaky", "OnFailure");
+    WorkerRecord worker = town.running().get(0);
+
+    town.end(worker, 1);
+    town.pass(Duration.ofMinutes(1));
+    assertThat(town.runner.unmounted).isEmpty();
+
+    town.end(town.running().get(0), 0);
+    assertThat(town.runner.unmounted).containsExactly(worker.uid());
+  }
+
+  @Test
+  void missingMountsAreReportedOnceForAJob() {
+    town.runner.warning = "pods share /tmp.";
+
+    ObjectKey job = town.job("shards", "\"parallelism\": 3");
+
+    assertThat(town.told(job)).containsOnlyOnce("Warning NotIsolated x1 kubelet: pods share /tmp.");
+    assertThat(town.said).containsOnlyOnce("warning: job.batch/shards: pods share /tmp.");
+  }
+
+  @Test
   void aWorkerThatAFailingJobStopsKeepsItsLog() {
     ObjectKey job = town.job("late", "\"activeDeadlineSeconds\": 5");
     town.pass(Duration.ofSeconds(5));

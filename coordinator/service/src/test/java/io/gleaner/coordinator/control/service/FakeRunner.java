@@ -21,19 +21,22 @@ final class FakeRunner implements ProgramRunner {
   final List<Program> started = new CopyOnWriteArrayList<>();
   final List<String> stopped = new CopyOnWriteArrayList<>();
   final List<String> killed = new CopyOnWriteArrayList<>();
+  final List<String> unmounted = new CopyOnWriteArrayList<>();
   final List<String> forgotten = new CopyOnWriteArrayList<>();
   private final Supplier<Instant> now;
   private int pids;
   volatile boolean hearsStop = true;
+  volatile @Nullable String warning;
 
   FakeRunner(Supplier<Instant> now) {
     this.now = now;
   }
 
   @Override
-  public void start(WorkerRecord worker, Program program) {
+  public Optional<String> start(WorkerRecord worker, Program program) {
     started.add(program);
     runs.computeIfAbsent(run(worker), run -> new ProgramRun(++pids, "t", now.get(), null, null));
+    return Optional.ofNullable(warning);
   }
 
   @Override
@@ -52,6 +55,11 @@ final class FakeRunner implements ProgramRunner {
   public void kill(WorkerRecord worker) {
     killed.add(worker.uid());
     end(worker, null);
+  }
+
+  @Override
+  public void unmount(WorkerRecord worker) {
+    unmounted.add(worker.uid());
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.cli.backend.kubernetes;
 
-import java.util.Objects;
-import io.gleaner.coordinator.control.Namespace;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,6 +10,7 @@ import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.Verdict;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.Kind;
+import io.gleaner.coordinator.control.Namespace;
 import io.gleaner.coordinator.input.FileItemSource;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.JobSpec;
@@ -26,6 +25,7 @@ import io.gleaner.queue.amqp.QueueType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
