@@ -22,6 +22,10 @@ rules:
 - apiGroups: [""]
   resources: [pods, events]
   verbs: [list]
+# With this optional rule, Gleaner fits the pods' requests and limits to the namespace.
+- apiGroups: [""]
+  resources: [limitranges, resourcequotas]
+  verbs: [list]
 # These four are for the Redis that a run starts in the namespace. It needs none if its servers are configured and its image is based
 # on Gleaner's.
 - apiGroups: [apps]

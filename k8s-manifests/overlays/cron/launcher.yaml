@@ -1,4 +1,4 @@
-# What `gleaner run --on kubernetes` may do, in this namespace and no other: the first three rules of ../../launcher-rbac.yaml.
+# What `gleaner run --on kubernetes` may do, in this namespace and no other: the first four rules of ../../launcher-rbac.yaml.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -14,4 +14,8 @@ rules:
   verbs: [create, patch]
 - apiGroups: [""]
   resources: [pods, events]
+  verbs: [list]
+# With this optional rule, Gleaner fits the pods' requests and limits to the namespace.
+- apiGroups: [""]
+  resources: [limitranges, resourcequotas]
   verbs: [list]

@@ -155,7 +155,7 @@ public final class KubernetesWorkers extends Workers {
 
   /**
    * Sets the image of the Redis that the Job starts in the namespace. The default is {@code
-   * redis:8}.
+   * docker.io/library/redis:8}.
    *
    * @param name an official Redis image, or a copy of one
    * @return these options

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,23 @@ class ManifestsTest {
     assumeTrue(kustomize.isPresent(), "neither kubectl nor kustomize is on the PATH");
     assertThat(Manifests.parse(kustomize.orElseThrow().render("overlays/" + overlay)).objects())
         .containsExactlyInAnyOrderElementsOf(kept(overlay).objects());
+  }
+
+  @ParameterizedTest
+  @MethodSource("overlays")
+  void theOpenShiftComponentLeavesNoFixedUserAndNoShortServerImage(
+      String overlay, @TempDir Path own) throws IOException {
+    Optional<Kustomize> kustomize = Kustomize.installed();
+    assumeTrue(kustomize.isPresent(), "neither kubectl nor kustomize is on the PATH");
+    Path sources = own.toRealPath().relativize(Kustomize.SOURCES.toRealPath());
+    Files.writeString(
+        own.resolve("kustomization.yaml"),
+        "resources: [%s/overlays/%s]\ncomponents: [%1$s/components/openshift]\n"
+            .formatted(sources, overlay));
+
+    assertThat(kustomize.orElseThrow().render(own.toString()))
+        .contains("runAsNonRoot: true")
+        .doesNotContain("runAsUser:", "runAsGroup:", "fsGroup:", "image: redis", "image: rabbitmq");
   }
 
   @Test

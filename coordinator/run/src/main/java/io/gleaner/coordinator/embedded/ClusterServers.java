@@ -48,6 +48,10 @@ public final class ClusterServers implements PrivateServers {
   /** Shorter problems are not reported, because every pod waits a moment for its volume. */
   private static final Duration QUIET_PERIOD = Duration.ofSeconds(10);
 
+  /** A run that is killed cannot say this, and the same command would start another Job. */
+  private static final String UNNAMED_JOB_NOTICE =
+      "if this run is killed, its server and pods stay in namespace %2$s. Then add --job %1$s to the same command to reattach, or run gleaner delete --force %1$s to remove them.";
+
   private final StateFolder folder;
   private final StateLock lock;
   private final ClusterServerNote note;
@@ -60,6 +64,7 @@ public final class ClusterServers implements PrivateServers {
   private final Set<String> reported = new HashSet<>();
   private @Nullable Forward forward;
   private boolean started;
+  private boolean ready;
   private boolean alone;
   private volatile ClusterServer.State state = new ClusterServer.State(true, false, List.of());
 
@@ -136,10 +141,14 @@ public final class ClusterServers implements PrivateServers {
           if (ClusterServerNote.isIn(folder) && !servers.server.look().exists()) {
             notices.accept(servers.goneSentence() + " The job starts from the beginning.");
           }
+          boolean isNew = !ClusterServerNote.isIn(folder);
           // The note comes first, so that gleaner delete finds whatever is created.
           servers.note.write(folder);
           servers.started = true;
           backend.deploy(servers.server, folder.job(), notices);
+          if (isNew && folder.job().isGenerated()) {
+            notices.accept(UNNAMED_JOB_NOTICE.formatted(folder.job(), address.namespace()));
+          }
           servers.awaitReady(stop);
         });
   }
@@ -238,8 +247,13 @@ public final class ClusterServers implements PrivateServers {
     while (true) {
       watch();
       requireUp();
+      // An earlier run may have left the report of a problem that has been fixed since.
+      if (lastingProblem.exceeded(!state.problems().isEmpty(), clock.instant())) {
+        WorkerProblem.throwIfFatal(state.problems());
+      }
       RedisAnswer answer = state.running() ? RedisAnswer.of(uri()) : RedisAnswer.NONE;
       if (answer == RedisAnswer.READY) {
+        ready = true;
         return;
       }
       if (slow.exceeded(true, clock.instant()) && reported.add("slow")) {
@@ -274,7 +288,8 @@ public final class ClusterServers implements PrivateServers {
     state = server.look();
     if (lastingProblem.exceeded(!state.problems().isEmpty(), clock.instant())) {
       state.problems().stream()
-          .filter(problem -> reported.add(problem.key()))
+          // While the server starts, a fatal problem becomes the error of the command.
+          .filter(problem -> (ready || !problem.fatal()) && reported.add(problem.key()))
           .map(WorkerProblem::sentence)
           .forEach(notices);
     }

@@ -132,7 +132,24 @@ class ClusterServersTest {
     assertThat(notices).singleElement().asString().endsWith("The job starts from the beginning.");
   }
 
+  @Test
+  void aNewUnnamedJobSaysHowToReattachOrDelete() {
+    StateFolder unnamed = new StateFolder(JobName.generate(), home.resolve("unnamed"));
+
+    deploy(ADDRESS, unnamed).close();
+    deploy(ADDRESS, unnamed).close();
+
+    assertThat(notices)
+        .singleElement()
+        .asString()
+        .contains("namespace batch", "--job " + unnamed.job(), "delete --force " + unnamed.job());
+  }
+
   private ClusterServers deploy(ClusterAddress address) {
+    return deploy(address, folder());
+  }
+
+  private ClusterServers deploy(ClusterAddress address, StateFolder folder) {
     HandlerSettings handler =
         new HandlerSettings(
             1, false, false, null, Duration.ZERO, Duration.ZERO, 1, null, null, null);
@@ -152,8 +169,7 @@ class ClusterServersTest {
                 true,
                 PodProgram.ofInstallation(Map.of(), false)));
     backend.prepare(JOB, new StopSignal());
-    return ClusterServers.deploy(
-        folder(), backend, FakeCluster::new, new StopSignal(), notices::add);
+    return ClusterServers.deploy(folder, backend, FakeCluster::new, new StopSignal(), notices::add);
   }
 
   private ClusterServers reopen() {

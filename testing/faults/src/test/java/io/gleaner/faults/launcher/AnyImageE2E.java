@@ -1,5 +1,7 @@
 package io.gleaner.faults.launcher;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -85,6 +87,30 @@ class AnyImageE2E {
 
     assertThat(run.await()).as("%s", run.said()).isZero();
     assertThat(run.printed()).containsExactlyInAnyOrderElementsOf(numbered(150));
+    awaitNothingLeft();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ResourceQuota | hard: {limits.cpu: 4, limits.memory: 4Gi}                   | -p 2                    | 2 | Give --item-memory
+          ResourceQuota | hard: {limits.cpu: 4, limits.memory: 4Gi}                   | -p 2 --item-memory 200M | 0 | a cpu limit of 1.
+          LimitRange    | limits: [{type: Container, default: {memory: 256Mi}}]       | -p 2 --item-memory 512M | 0 | a memory limit of 768Mi.
+          LimitRange    | limits: [{type: Container, max: {cpu: 500m, memory: 1Gi}}]  | -p 1                    | 0 | the server gets a memory limit of 1024Mi.
+          ResourceQuota | hard: {requests.nvidia.com/gpu: 1}                          | -p 1 --item-gpus 2      | 2 | does not admit the workers' pods
+          """)
+  void aNamespaceWithLimitsGivesAResultOrAdvice(
+      String kind, String spec, String options, int exitCode, String said) throws Exception {
+    namespace.apply(
+        "apiVersion: v1\nkind: %s\nmetadata: {name: limits}\nspec: {%s}".formatted(kind, spec));
+
+    Launch run = run(2, options + " -- echo item");
+
+    assertThat(run.await()).as("%s", run.said()).isEqualTo(exitCode);
+    assertThat(run.said()).anyMatch(line -> line.contains(said));
+    assertThat(run.printed()).containsExactlyInAnyOrderElementsOf(numbered(exitCode == 0 ? 2 : 0));
     awaitNothingLeft();
   }
 

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.launch.kubernetes;
 import io.gleaner.coordinator.launch.WorkerEnd;
 import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.launch.cluster.Cluster.WorkerProblem;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.coordinator.launch.cluster.ClusterServer;
 import io.gleaner.coordinator.launch.cluster.ProgressDeadline;
@@ -46,7 +47,11 @@ final class AnyImagePool implements WorkerPool {
     }
     withWorkers(pool -> pool.tick(job, ready, now));
     if (uploader != null) {
-      standstill.requireProgress(!over && uploader.isFailing() && status().atWork() == 0, now);
+      boolean stalled = !over && uploader.isFailing() && status().atWork() == 0;
+      if (stalled) {
+        WorkerProblem.throwIfFatal(uploader.problems());
+      }
+      standstill.requireProgress(stalled, now);
     }
   }
 
@@ -96,11 +101,15 @@ final class AnyImagePool implements WorkerPool {
     boolean shared = pods.settings().privateServer();
     RedisServer server = shared ? privateServer() : RedisServer.ofProgram(cluster, pods.name());
     ProgramDelivery delivery = new ProgramDelivery(pods, facts, server.name());
+    ClusterJob job = pods.forImage(facts, delivery);
+    if (!shared) {
+      cluster.admission().requireRoomForServer(pods, job);
+    }
     programServer = shared ? null : server;
     Runnable requireServer = shared ? () -> {} : () -> server.deployFor(pods);
     uploader = new ProgramUploader(server, delivery.files(), requireServer, this::say);
     uploader.start();
-    return pods.forImage(facts, delivery);
+    return job;
   }
 
   /** Returns the Job's private server for connecting to it, which does not take its id. */

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.gleaner.config.PackagedFile;
+import io.gleaner.coordinator.launch.cluster.Cluster.WorkerProblem;
 import io.gleaner.coordinator.launch.cluster.ClusterNames;
 import io.gleaner.coordinator.launch.cluster.ProgressDeadline;
 import io.gleaner.failure.GleanerException;
@@ -108,10 +109,11 @@ final class ImageProbe implements AutoCloseable {
         || pod.filter(PodState::ended).isPresent()) {
       startAgain(pod.map(it -> (it.word() + " " + message(it)).strip()).orElse("it was deleted"));
     } else {
+      WorkerProblem.throwIfFatal(snapshot.problems());
       snapshot.problems().stream()
           .filter(problem -> reported.add(problem.key()))
           .forEach(problem -> notices.accept(problem.sentence()));
-      standstill.requireProgress(PodProblems.stalled(snapshot.pods()), now);
+      standstill.requireProgress(snapshot.stalled(), now);
     }
     return Optional.empty();
   }
@@ -157,7 +159,10 @@ final class ImageProbe implements AutoCloseable {
 
   private Job job(String name) {
     ImageFacts known = ImageFacts.OWN_WORKER;
-    Job job = JobResources.of(pods.forImage(refusedUser == null ? known : known.needingUser()));
+    Job job =
+        cluster
+            .admission()
+            .workers(pods.forImage(refusedUser == null ? known : known.needingUser()));
     job.getMetadata().setName(name);
     job.getSpec().setParallelism(1);
     job.getSpec().setBackoffLimit(0);

@@ -10,6 +10,7 @@ import io.gleaner.coordinator.launch.cluster.Cluster.WorkerProblem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param job the Job, or null if it does not exist
  * @param refusals the messages of the Job's FailedCreate events, which say why pods were not
- *     created
+ *     created; the latest comes last
  * @param failedMounts the messages of the FailedMount events of one pod that is slow to start
  */
 record JobSnapshot(
@@ -43,7 +44,9 @@ record JobSnapshot(
             .toList();
     boolean tooFew =
         job != null
-            && podStates.size() < Objects.requireNonNullElse(job.getSpec().getParallelism(), 1);
+            && !Objects.equals(job.getSpec().getSuspend(), true)
+            && podStates.stream().filter(pod -> !pod.ended()).count()
+                < Objects.requireNonNullElse(job.getSpec().getParallelism(), 1);
     return new JobSnapshot(
         job,
         podStates,
@@ -55,7 +58,7 @@ record JobSnapshot(
             .toList());
   }
 
-  /** Returns the messages of an object's events with this reason. */
+  /** Returns the messages of an object's events with this reason, the latest last. */
   static List<String> events(KubernetesClient client, HasMetadata object, String reason) {
     return client
         .resources(Event.class)
@@ -64,13 +67,14 @@ record JobSnapshot(
         .list()
         .getItems()
         .stream()
+        .sorted(Comparator.comparing(event -> Objects.toString(event.getLastTimestamp(), "")))
         .map(event -> String.valueOf(event.getMessage()))
         .toList();
   }
 
   /** Returns what keeps the Job's pods from running. */
   List<WorkerProblem> problems() {
-    List<WorkerProblem> problems = new ArrayList<>(PodProblems.of(pods, refusals));
+    List<WorkerProblem> problems = new ArrayList<>(PodProblems.of(pods, currentRefusals()));
     failedMounts.forEach(message -> PodProblems.mount(message).ifPresent(problems::add));
     if (job != null && Labels.isQueued(job) && Objects.equals(job.getSpec().getSuspend(), true)) {
       String queue = job.getMetadata().getLabels().get(Labels.QUEUE);
@@ -79,6 +83,18 @@ record JobSnapshot(
               "queue", "waiting for Kueue to admit the pods from the queue %s.".formatted(queue)));
     }
     return problems;
+  }
+
+  /** Returns true if no pod works, and none will until somebody fixes a problem. */
+  boolean stalled() {
+    return PodProblems.stalled(pods, currentRefusals());
+  }
+
+  /** Events outlive their cause, and mean nothing once the controller wants no more pods. */
+  private List<String> currentRefusals() {
+    boolean ending =
+        finished() || failure().isPresent() || pods.stream().anyMatch(PodState::succeeded);
+    return ending ? List.of() : refusals;
   }
 
   Optional<String> failure() {

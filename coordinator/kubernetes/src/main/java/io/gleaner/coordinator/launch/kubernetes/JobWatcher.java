@@ -87,7 +87,8 @@ final class JobWatcher implements AutoCloseable {
     }
     reportLostPods(now);
     now.problems().stream()
-        .filter(problem -> told.add(problem.key()))
+        // The pool ends the run with a fatal problem.
+        .filter(problem -> !problem.fatal() && told.add(problem.key()))
         .forEach(problem -> listener.line("", problem.sentence()));
     snapshot = now;
     seen = true;

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,11 +50,16 @@ record KubernetesCluster(
     if (existing == null) {
       // A misspelt field of a run's pod template would otherwise be dropped without a word.
       Validation validation = job.pod().applied() ? Validation.WARN : Validation.STRICT;
-      var dryRun = client.resource(JobResources.of(job)).dryRun().fieldValidation(validation);
+      var dryRun = client.resource(admission().workers(job)).dryRun().fieldValidation(validation);
       api.insist(dryRun::create);
     } else {
       requireManagedByGleaner(existing);
     }
+  }
+
+  /** Reads the rules by which the namespace admits pods now. */
+  Admission admission() {
+    return api.insist(() -> Admission.read(client));
   }
 
   @Override
@@ -63,13 +69,19 @@ record KubernetesCluster(
 
   @Override
   public boolean submit(ClusterJob job) {
-    Job wanted = JobResources.of(job);
+    return submit(job, notice -> {});
+  }
+
+  /** Like {@link #submit(ClusterJob)}, and says how new pods were adapted to the namespace. */
+  boolean submit(ClusterJob job, Consumer<String> notices) {
     Job existing = api.insist(() -> named(job).get());
-    boolean same = existing != null && same(requireManagedByGleaner(existing), wanted);
+    boolean same =
+        existing != null && same(requireManagedByGleaner(existing), JobResources.of(job));
+    Job wanted = same && existing != null ? existing : admission().workers(job, notices);
     if (existing != null && !same) {
       deleteEarlier(job);
     }
-    Job owner = same && existing != null ? existing : api.insist(() -> create(job, wanted));
+    Job owner = same ? wanted : api.insist(() -> create(job, wanted));
     // Create the Secret after the Job, because it needs the Job's uid as its owner. The pods wait
     // for it.
     var secret = client.resource(JobResources.secret(job, owner)).fieldManager(Labels.GLEANER);
@@ -176,7 +188,7 @@ record KubernetesCluster(
         snapshot.finished() && snapshot.failure().isEmpty(),
         snapshot.failure(),
         snapshot.problems(),
-        PodProblems.stalled(snapshot.pods()));
+        snapshot.stalled());
   }
 
   private static boolean isSuspended(Job job) {

@@ -22,6 +22,9 @@ record KubernetesRuns(KubernetesCluster cluster) implements ClusterRuns {
       needed.addAll(Permissions.FOR_VOLUME);
     }
     cluster.check(workers, needed);
+    if (settings.privateServer()) {
+      cluster.admission().requireRoomForServer(pods, workers);
+    }
   }
 
   @Override

@@ -142,7 +142,10 @@ final class KubernetesWorkerPool implements WorkerPool {
           "The Kubernetes Job %s is gone: it was deleted from the cluster. What is done is kept; repeat the command to continue."
               .formatted(job.name()));
     }
-    boolean stalled = !over && !deleted && PodProblems.stalled(watcher.snapshot().pods());
+    if (active && !over) {
+      Cluster.WorkerProblem.throwIfFatal(watcher.snapshot().problems());
+    }
+    boolean stalled = !over && !deleted && !suspended && watcher.snapshot().stalled();
     standstill.requireProgress(stalled, time);
   }
 
@@ -170,7 +173,7 @@ final class KubernetesWorkerPool implements WorkerPool {
     if (!begun) {
       // This is set first, because the Job may be created even if no answer arrives.
       begun = true;
-      if (!cluster.submit(job)) {
+      if (!cluster.submit(job, notice -> listener.line("", notice))) {
         replacements.adopt();
       }
       watcher.start();

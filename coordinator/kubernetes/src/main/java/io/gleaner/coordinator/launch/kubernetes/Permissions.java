@@ -25,6 +25,11 @@ final class Permissions {
           new Permission("", "pods", "list"),
           new Permission("", "events", "list"));
 
+  /** The optional permissions with which {@link Admission} fits pods to the namespace. */
+  static final List<Permission> FOR_LIMITS =
+      List.of(
+          new Permission("", "limitranges", "list"), new Permission("", "resourcequotas", "list"));
+
   /** The further permissions for a Redis in the namespace that this machine can reach. */
   static final List<Permission> FOR_SERVER =
       List.of(

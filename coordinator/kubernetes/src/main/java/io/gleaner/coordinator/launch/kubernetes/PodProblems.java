@@ -8,10 +8,10 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.gleaner.coordinator.launch.cluster.Cluster.WorkerProblem;
 import io.gleaner.failure.ExitCode;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -30,15 +30,18 @@ final class PodProblems {
           "SignatureValidationFailed");
   private static final Set<String> CONTAINER_ERRORS =
       Set.of("CreateContainerConfigError", "CreateContainerError", "RunContainerError");
+  private static final Pattern SHORT_NAME = Pattern.compile("short[- ]name");
+  private static final String FITTING =
+      "Gleaner fits its own containers to the namespace if you may list limitranges and resourcequotas, as k8s-manifests/launcher-rbac.yaml allows.";
   private static final String CRASH_REPORT = "A fatal error has been detected by the Java Runtime";
 
   /**
-   * Returns the current problems of the pods, and one for each message in {@code refusals} that
-   * says why a pod was not created.
+   * Returns the current problems of the pods, and one for the latest of the {@code refusals}, which
+   * say why a pod was not created.
    */
   static List<WorkerProblem> of(List<PodState> pods, List<String> refusals) {
-    return Stream.concat(
-            pods.stream().map(PodProblems::of), refusals.stream().map(PodProblems::refusal))
+    Optional<WorkerProblem> refusal = latest(refusals).map(it -> refusal(it, live(pods).isEmpty()));
+    return Stream.concat(pods.stream().map(PodProblems::of), Stream.of(refusal))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -48,8 +51,22 @@ final class PodProblems {
    * that the user must fix.
    */
   static boolean stalled(List<PodState> pods) {
-    List<PodState> left = pods.stream().filter(pod -> !pod.ended() && !pod.deleted()).toList();
+    List<PodState> left = live(pods);
     return !left.isEmpty() && left.stream().allMatch(PodProblems::isStuck);
+  }
+
+  /** Also returns true if there is no pod, and waiting for a quota would not bring one. */
+  static boolean stalled(List<PodState> pods, List<String> refusals) {
+    return stalled(pods)
+        || (live(pods).isEmpty() && latest(refusals).filter(it -> !it.waitsForQuota()).isPresent());
+  }
+
+  private static List<PodState> live(List<PodState> pods) {
+    return pods.stream().filter(pod -> !pod.ended() && !pod.deleted()).toList();
+  }
+
+  private static Optional<PodRefusal> latest(List<String> refusals) {
+    return refusals.stream().reduce((earlier, later) -> later).map(PodRefusal::new);
   }
 
   private static boolean isStuck(PodState pod) {
@@ -72,10 +89,8 @@ final class PodProblems {
 
   /** Returns what keeps the pod of a run's Redis from running. */
   static List<WorkerProblem> ofServer(List<PodState> pods, List<String> refusals) {
-    Stream<Optional<WorkerProblem>> notCreated =
-        refusals.stream()
-            .map(why -> problem("refusal", "the server's pod is not created: " + sentence(why)));
-    return Stream.concat(pods.stream().map(PodProblems::ofServer), notCreated)
+    Optional<WorkerProblem> notCreated = latest(refusals).map(PodProblems::refusalOfServer);
+    return Stream.concat(pods.stream().map(PodProblems::ofServer), Stream.of(notCreated))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -127,6 +142,11 @@ final class PodProblems {
     String reason = String.valueOf(waiting.getReason());
     String why =
         waiting.getMessage() == null ? reason : reason + ": " + oneLine(waiting.getMessage());
+    if (IMAGE_ERRORS.contains(reason) && SHORT_NAME.matcher(why).find()) {
+      String sentence =
+          "the nodes refuse the short image name %s of pod %s (%s). Give the name with its registry, as in docker.io/library/python:3.13.";
+      return problem("image " + pod.image(), sentence.formatted(pod.image(), pod.name(), why));
+    }
     if (IMAGE_ERRORS.contains(reason)) {
       String sentence =
           "the image %s of pod %s cannot be pulled (%s). Check its name and tag, that the nodes reach"
@@ -174,14 +194,40 @@ final class PodProblems {
     return problem(key, "worker " + pod.name() + " ended with exit code " + code + ": " + detail);
   }
 
-  private static Optional<WorkerProblem> refusal(String message) {
-    String what = sentence(message);
-    String quota =
-        "the cluster creates no more pods, because of a quota: %s Ask for less (-p, --cpu, --memory),"
-            + " free some of it, or have it raised; the cluster tries again.";
-    return what.toLowerCase(Locale.ROOT).contains("exceeded quota")
-        ? problem("quota", quota.formatted(what))
-        : problem("refusal", "the cluster does not create pods: " + what);
+  private static WorkerProblem refusal(PodRefusal refusal, boolean noPodLeft) {
+    String what = sentence(refusal.message());
+    if (refusal.waitsForQuota()) {
+      String quota =
+          "the cluster creates no more pods, because of a quota: %s Ask for less (-p, --cpu, --memory),"
+              + " free some of it, or have it raised; the cluster tries again.";
+      return new WorkerProblem("quota", quota.formatted(what));
+    }
+    if (!refusal.isPermanent()) {
+      return new WorkerProblem("refusal", "the cluster does not create pods: " + what);
+    }
+    String advice =
+        refusal.concernsResources()
+            ? "Set their resources with --cpu, --memory or a pod template. " + FITTING
+            : "Change the pod template, or use another namespace.";
+    return new WorkerProblem(
+        "admission",
+        "The namespace does not admit the workers' pods: %s %s".formatted(what, advice),
+        noPodLeft);
+  }
+
+  private static WorkerProblem refusalOfServer(PodRefusal refusal) {
+    String what = sentence(refusal.message());
+    if (!refusal.isPermanent()) {
+      return new WorkerProblem("refusal", "the server's pod is not created: " + what);
+    }
+    String advice =
+        refusal.concernsResources()
+            ? "--server-memory sets its memory limit. " + FITTING
+            : "Use another namespace, or configured servers and an image based on Gleaner's.";
+    return new WorkerProblem(
+        "admission",
+        "The namespace does not admit the server's pod: %s %s".formatted(what, advice),
+        /* fatal= */ true);
   }
 
   private static Optional<WorkerProblem> problem(String key, String sentence) {

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
@@ -28,6 +27,9 @@ import java.util.stream.Stream;
  * the {@link ProgramStore} into a volume. The workers' image needs only a shell.
  */
 final class ProgramDelivery {
+  /** The name of the init container. */
+  static final String CONTAINER = "gleaner-program";
+
   private static final String FETCH = PackagedFile.text(ProgramDelivery.class, "fetch-program.sh");
   private static final String START = PackagedFile.text(ProgramDelivery.class, "start-worker.sh");
   private static final String FOLDER = "/gleaner";
@@ -116,7 +118,7 @@ final class ProgramDelivery {
   }
 
   /** Adds the init container and its volumes to a pod whose first container is the worker. */
-  void addTo(PodSpec pod, ResourceRequirements resources) {
+  void addTo(PodSpec pod) {
     VolumeMount mount = new VolumeMountBuilder().withName("gleaner").withMountPath(FOLDER).build();
     pod.getContainers().get(0).getVolumeMounts().add(mount);
     pod.getVolumes()
@@ -132,7 +134,7 @@ final class ProgramDelivery {
                 .build());
     Container fetch =
         new ContainerBuilder()
-            .withName("gleaner-program")
+            .withName(CONTAINER)
             .withImage(pods.settings().server().image())
             .withImagePullPolicy("IfNotPresent")
             .withCommand("/bin/sh", "-c", JobResources.literal(FETCH), "fetch-program")
@@ -142,7 +144,6 @@ final class ProgramDelivery {
                 SECRETS + "/" + ServerResources.PASSWORD_KEY,
                 files.hash(),
                 PROGRAM)
-            .withResources(resources)
             .withTerminationMessagePolicy("FallbackToLogsOnError")
             .withNewSecurityContext()
             .withRunAsUser(

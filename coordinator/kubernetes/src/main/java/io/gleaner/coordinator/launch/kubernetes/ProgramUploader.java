@@ -39,6 +39,7 @@ final class ProgramUploader implements AutoCloseable {
   private ProgressDeadline quiet = new ProgressDeadline(QUIET_PERIOD);
   private @Nullable Thread thread;
   private volatile boolean failing;
+  private volatile List<WorkerProblem> problems = List.of();
   private volatile @Nullable RuntimeException fatalError;
 
   /**
@@ -67,6 +68,11 @@ final class ProgramUploader implements AutoCloseable {
     return failing;
   }
 
+  /** Returns what has kept the server from running for some time. */
+  List<WorkerProblem> problems() {
+    return problems;
+  }
+
   private void run() {
     try (ClusterServer.Forward forward = server.forward()) {
       do {
@@ -90,6 +96,7 @@ final class ProgramUploader implements AutoCloseable {
           store.put(program);
         }
         failing = false;
+        problems = List.of();
         quiet = new ProgressDeadline(QUIET_PERIOD);
       } while (closed.pause(CHECK_INTERVAL));
     }
@@ -100,7 +107,7 @@ final class ProgramUploader implements AutoCloseable {
       closed.goOnOrThrow(Duration.ZERO);
       requireServer.run();
       if (quiet.exceeded(true, clock.instant())) {
-        List<WorkerProblem> problems = server.look().problems();
+        problems = server.look().problems();
         String sentence = "pods cannot fetch Gleaner's program until %s answers: %s";
         (problems.isEmpty()
                 ? List.of(new WorkerProblem("upload", sentence.formatted(server.name(), reason)))

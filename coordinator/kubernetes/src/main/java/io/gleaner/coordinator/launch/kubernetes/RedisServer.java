@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -51,7 +52,7 @@ record RedisServer(KubernetesCluster cluster, JobName job, String name, Login lo
 
   @Override
   public void deploy(ClusterJob workers, RunSettings settings, Consumer<String> notices) {
-    ServerResources resources = new ServerResources(name, login, new RunPods(workers, settings));
+    ServerResources resources = resources(new RunPods(workers, settings), notices);
     StatefulSet server = insist(() -> named().get());
     if (server == null) {
       StatefulSet stopped = resources.statefulSet(0, offeredClaim(resources, notices), List.of());
@@ -71,6 +72,12 @@ record RedisServer(KubernetesCluster cluster, JobName job, String name, Login lo
     apply(resources.secret(owner));
     apply(resources.service(owner));
     apply(resources.statefulSet(1, claim, List.of()));
+  }
+
+  private ServerResources resources(RunPods workers, Consumer<String> notices) {
+    PodSpec pod = ServerResources.basePod(workers.settings().server());
+    cluster.admission().fitServer(pod, notices);
+    return new ServerResources(name, login, workers, pod);
   }
 
   /**
@@ -103,12 +110,12 @@ record RedisServer(KubernetesCluster cluster, JobName job, String name, Login lo
     if (owner == null || owner.isMarkedForDeletion()) {
       return;
     }
-    ServerResources resources = new ServerResources(name, login, workers);
     StatefulSet server = insist(() -> named().get());
     if (server == null
         || !isOurs(server)
         || !server.hasOwnerReferenceFor(owner)
         || server.getSpec().getReplicas() == 0) {
+      ServerResources resources = resources(workers, notice -> {});
       List<OwnerReference> job = List.of(ServerResources.reference(owner));
       // The pod starts last, or it might read the password of an earlier run.
       StatefulSet stopped = apply(resources.statefulSet(0, Optional.empty(), job));

@@ -52,7 +52,7 @@ record ReplacementJobs(KubernetesCluster cluster, ClusterJob job) implements Pod
             + "-r"
             + UUID.randomUUID().toString().substring(0, 6);
     Job replacement =
-        new JobBuilder(JobResources.of(job))
+        new JobBuilder(cluster.admission().workers(job))
             .editMetadata()
             .withName(name)
             .addToLabels(REPLACES, job.uid())

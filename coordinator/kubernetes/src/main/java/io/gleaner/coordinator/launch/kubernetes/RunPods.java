@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -36,6 +35,7 @@ import java.util.stream.IntStream;
  */
 record RunPods(ClusterJob job, RunSettings settings) {
   private static final String NVIDIA_GPU = "nvidia.com/gpu";
+  private static final String NVIDIA_MIG = "nvidia.com/mig-";
 
   JobName name() {
     return job.name();
@@ -69,7 +69,7 @@ record RunPods(ClusterJob job, RunSettings settings) {
   ClusterJob forImage(ImageFacts facts, ProgramDelivery program) {
     // The image's own user may have a home folder that its programs write to.
     PodTemplateSpec template = prepared(facts, /* readOnlyRoot= */ false);
-    program.addTo(template.getSpec(), initResources(worker(template)));
+    program.addTo(template.getSpec());
     template.getSpec().getInitContainers().forEach(RunPods::restrict);
     return with(template, program.entryPoint(), program.options(options()));
   }
@@ -142,9 +142,15 @@ record RunPods(ClusterJob job, RunSettings settings) {
     if (gpus() > 0) {
       String gpu =
           resources.getLimits().keySet().stream()
-              .filter(resource -> resource.endsWith("/gpu"))
+              .filter(resource -> resource.endsWith("/gpu") || resource.startsWith("nvidia.com/"))
               .findFirst()
               .orElse(NVIDIA_GPU);
+      // CUDA does not number the MIG devices of one GPU, so items could not be told which is
+      // theirs.
+      GleanerException.refuseIf(
+          gpu.startsWith(NVIDIA_MIG) && gpus() > 1,
+          "The items of one pod need %s devices of %s, but a pod can use only one MIG device. Lower -c or --item-gpus, and raise -p instead."
+              .formatted(gpus(), gpu));
       Quantity count = new Quantity(String.valueOf(gpus()));
       requests.put(gpu, count);
       resources.getLimits().put(gpu, count);
@@ -171,18 +177,6 @@ record RunPods(ClusterJob job, RunSettings settings) {
               .collect(Collectors.joining(",", "--gpu-devices=", "")));
     }
     return options;
-  }
-
-  /**
-   * Returns the worker's CPU and memory for the container that runs before it. That costs nothing,
-   * and satisfies a quota that demands them of every container.
-   */
-  private ResourceRequirements initResources(Container worker) {
-    ResourceRequirements resources = JobResources.resources(job.pod(), worker);
-    resources.getRequests().keySet().retainAll(Set.of("cpu", "memory"));
-    resources.getLimits().keySet().retainAll(Set.of("cpu", "memory"));
-    resources.setClaims(List.of());
-    return resources;
   }
 
   private ClusterJob with(PodTemplateSpec template, List<String> entryPoint, List<String> options) {

@@ -32,8 +32,10 @@ import java.util.stream.Stream;
 /**
  * Builds the objects of a run's Redis. A StatefulSet never runs two pods on the same data. It owns
  * the other objects, so that deleting it deletes everything.
+ *
+ * @param fittedPod the {@link #basePod}, adapted to the namespace
  */
-record ServerResources(String name, Login login, RunPods workers) {
+record ServerResources(String name, Login login, RunPods workers, PodSpec fittedPod) {
   static final int PORT = 6379;
 
   /** The key in the server's Secret that holds its password. */
@@ -108,19 +110,24 @@ record ServerResources(String name, Login login, RunPods workers) {
         .build();
   }
 
-  private PodSpec pod(Optional<String> claim) {
+  /** Returns the server's pod without its volumes, before it is fitted to a namespace. */
+  static PodSpec basePod(ServerSettings settings) {
     PodSpec pod = Serialization.unmarshal(POD, PodSpec.class);
     Container redis = pod.getContainers().get(0);
-    redis.setImage(settings().image());
-    Quantity limit = new Quantity(settings().memory());
+    redis.setImage(settings.image());
+    Quantity limit = new Quantity(settings.memory());
     redis.getResources().getLimits().put("memory", limit);
     redis
         .getResources()
         .getRequests()
         .put("memory", Collections.min(List.of(limit, MEMORY_REQUEST)));
+    return pod;
+  }
+
+  private PodSpec pod(Optional<String> claim) {
     PodSpec ofWorkers = workers.template().getSpec();
     PodSpecBuilder spec =
-        new PodSpecBuilder(pod)
+        new PodSpecBuilder(fittedPod)
             .withTolerations(ofWorkers.getTolerations())
             .withImagePullSecrets(ofWorkers.getImagePullSecrets())
             .addNewVolume()

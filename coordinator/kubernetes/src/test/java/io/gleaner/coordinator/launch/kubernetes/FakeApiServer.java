@@ -45,6 +45,8 @@ final class FakeApiServer implements AutoCloseable {
   private List<String> pods = List.of();
   private List<String> events = List.of();
   private List<String> others = List.of();
+  private List<String> quotas = List.of();
+  private boolean openShift;
   private int made;
   private String busy = "";
   private int busyTimes;
@@ -145,6 +147,15 @@ final class FakeApiServer implements AutoCloseable {
     events = List.copyOf(ofEvents);
   }
 
+  /** Gives the namespace a ResourceQuota with these hard limits, as JSON. */
+  synchronized void setQuota(String hard) {
+    quotas = List.of("{\"spec\": {\"hard\": %s}}".formatted(hard));
+  }
+
+  synchronized void beOpenShift() {
+    openShift = true;
+  }
+
   /** A Job that is listed before the one that can be changed. */
   synchronized void showBefore(Job other) {
     others = List.of(Serialization.asJson(other));
@@ -186,6 +197,10 @@ final class FakeApiServer implements AutoCloseable {
       case "POST reviews" -> new Answer(201, "{\"status\":{\"allowed\":true}}");
       case "GET pods" -> list("PodList", pods);
       case "GET events" -> list("EventList", events);
+      case "GET limitranges" -> list("LimitRangeList", List.of());
+      case "GET resourcequotas" -> list("ResourceQuotaList", quotas);
+      case "GET /apis/security.openshift.io/v1" ->
+          openShift ? new Answer(200, "{}") : status(404, "NotFound", "there is no such API");
       case "POST jobs" -> create(body, dry);
       case "GET jobs" ->
           list(

@@ -57,12 +57,29 @@ class KubernetesWorkerPoolTest {
       assertThat(heard.lines)
           .containsExactly(
               "the cluster creates no more pods, because of a quota: Error creating: pods"
-                  + " \"thumbs-a\" is forbidden: exceeded quota: small, requested: pods=1, used:"
+                  + " \"thumbs-b\" is forbidden: exceeded quota: small, requested: pods=1, used:"
                   + " pods=2, limited: pods=2. Ask for less (-p, --cpu, --memory), free some of it,"
                   + " or have it raised; the cluster tries again.");
       assertThat(pool.status().failure()).isEmpty();
       assertThat(pool.status().finished()).isFalse();
     }
+  }
+
+  @Test
+  void podsThatCanNeverBeAdmittedEndTheRunWithAdvice() {
+    String never = refusedPod("thumbs-a").replace("requested: pods=1", "requested: pods=3");
+    server.show(List.of(), List.of(never));
+    try (WorkerPool pool = newPool(JOB)) {
+      assertThatThrownBy(
+              () -> {
+                pool.tick(ACTIVE, true, Instant.EPOCH);
+                awaitLooks(2);
+                pool.tick(ACTIVE, true, Instant.EPOCH);
+              })
+          .hasMessageStartingWith("The namespace does not admit the workers' pods")
+          .hasMessageContaining("--cpu, --memory");
+    }
+    assertThat(heard.lines).isEmpty();
   }
 
   @Test

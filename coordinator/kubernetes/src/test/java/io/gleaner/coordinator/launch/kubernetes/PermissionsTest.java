@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 
 class PermissionsTest {
   private static final List<String> NEEDED =
-      Permissions.NEEDED.stream().map(Permissions.Permission::toString).toList();
+      Stream.concat(Permissions.NEEDED.stream(), Permissions.FOR_LIMITS.stream())
+          .map(Permissions.Permission::toString)
+          .toList();
 
   @Test
   void theCronJobsRoleGrantsWhatIsNeededAndNoMore() throws IOException {
@@ -24,7 +26,11 @@ class PermissionsTest {
   @Test
   void theLaunchersRoleAlsoCoversTheDocumentedKubectlCommands() throws IOException {
     List<String> used =
-        Stream.of(Permissions.NEEDED, Permissions.FOR_SERVER, Permissions.FOR_VOLUME)
+        Stream.of(
+                Permissions.NEEDED,
+                Permissions.FOR_LIMITS,
+                Permissions.FOR_SERVER,
+                Permissions.FOR_VOLUME)
             .flatMap(List::stream)
             .map(Permissions.Permission::toString)
             .toList();

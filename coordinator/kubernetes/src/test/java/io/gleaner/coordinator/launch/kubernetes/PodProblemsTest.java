@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.gleaner.coordinator.launch.cluster.Cluster.WorkerProblem;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PodProblemsTest {
   @Test
@@ -89,6 +91,39 @@ class PodProblemsTest {
                 "Error creating: pods \"b\" is forbidden: exceeded quota: small, used: pods=2"));
     assertThat(problems).extracting(WorkerProblem::key).containsOnly("quota");
     assertThat(problems.get(0).sentence()).contains("exceeded quota: small, used: pods=2.", "-p");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          true  | true  | is forbidden: failed quota: q: must specify limits.cpu for: worker
+          true  | true  | is forbidden: maximum cpu usage per Container is 500m, but limit is 1
+          true  | true  | is invalid: spec.containers[0].resources.requests: must be less than or equal to memory limit of 512Mi
+          true  | true  | is forbidden: exceeded quota: q, requested: pods=1,requests.nvidia.com/gpu=2, used: pods=1,requests.nvidia.com/gpu=0, limited: pods=1,requests.nvidia.com/gpu=1
+          true  | true  | is forbidden: violates PodSecurity "restricted:latest": runAsUser=0
+          true  | true  | is forbidden: unable to validate against any security context constraint
+          false | false | is forbidden: exceeded quota: q, requested: limits.memory=1536Mi, used: limits.memory=1Gi, limited: limits.memory=2Gi
+          false | true  | Internal error occurred: failed calling webhook
+          """)
+  void aRefusalEndsTheRunOnlyIfWaitingCannotHelpAndNoPodIsLeft(
+      boolean fatal, boolean stalled, String refusal) {
+    List<String> refusals = List.of("an earlier refusal", "pods \"a\" " + refusal);
+    List<PodState> starting = List.of(waiting("b", "ContainerCreating", ""));
+
+    assertThat(PodProblems.of(List.of(), refusals).get(0).fatal()).isEqualTo(fatal);
+    assertThat(PodProblems.ofServer(List.of(), refusals).get(0).fatal()).isEqualTo(fatal);
+    assertThat(PodProblems.stalled(List.of(), refusals)).isEqualTo(stalled);
+    assertThat(PodProblems.of(starting, refusals)).noneMatch(WorkerProblem::fatal);
+    assertThat(PodProblems.stalled(starting, refusals)).isFalse();
+  }
+
+  @Test
+  void aRefusedShortImageNameAsksForTheRegistry() {
+    PodState pod = waiting("a", "ImageInspectError", "short name mode is enforcing");
+
+    assertThat(PodProblems.of(pod).orElseThrow().sentence()).contains("with its registry");
   }
 
   @Test

@@ -51,7 +51,7 @@ class RunPodsTest {
     assertThat(pod.getSecurityContext().getSeccompProfile().getType()).isEqualTo("RuntimeDefault");
     assertThat(pod.getInitContainers())
         .extracting(Container::getImage)
-        .containsExactly("b", "redis:8");
+        .containsExactly("b", "docker.io/library/redis:8");
     assertThat(Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream()))
         .allSatisfy(
             container -> {
@@ -140,6 +140,19 @@ class RunPodsTest {
 
     assertThat(worker.getResources().getLimits())
         .containsOnly(Map.entry("amd.com/gpu", new Quantity("3")));
+  }
+
+  @Test
+  void theTemplateMayAskForOneMigDevice() {
+    String template = "spec: {containers: [{resources: {limits: {nvidia.com/mig-1g.10gb: 1}}}]}";
+
+    for (double gpus : new double[] {0, 0.25}) {
+      Container worker = workerFor(template, new ItemResources(0, 0, gpus, List.of()));
+      assertThat(worker.getResources().getLimits())
+          .containsOnly(Map.entry("nvidia.com/mig-1g.10gb", new Quantity("1")));
+    }
+    assertThatThrownBy(() -> workerFor(template, new ItemResources(0, 0, 1, List.of())))
+        .hasMessageContaining("only one MIG device");
   }
 
   @Test

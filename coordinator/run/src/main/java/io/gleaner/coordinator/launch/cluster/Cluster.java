@@ -127,6 +127,17 @@ public interface Cluster extends AutoCloseable {
   /**
    * A problem that keeps workers from running, with advice for the user. It is reported once per
    * {@code key}.
+   *
+   * @param fatal true if nothing runs, and waiting cannot change that
    */
-  record WorkerProblem(String key, String sentence) {}
+  record WorkerProblem(String key, String sentence, boolean fatal) {
+    public WorkerProblem(String key, String sentence) {
+      this(key, sentence, false);
+    }
+
+    /** Throws a configuration error with the sentence of the first fatal problem, if any. */
+    public static void throwIfFatal(List<WorkerProblem> problems) {
+      problems.forEach(problem -> GleanerException.refuseIf(problem.fatal(), problem.sentence()));
+    }
+  }
 }

@@ -49,7 +49,9 @@ public record RunSettings(
    */
   public record ServerSettings(
       String image, String memory, String storage, @Nullable String storageClass) {
-    public static final ServerSettings DEFAULT = new ServerSettings("redis:8", "2Gi", "4Gi", null);
+    /** The image's name includes its registry, because CRI-O may refuse a short one. */
+    public static final ServerSettings DEFAULT =
+        new ServerSettings("docker.io/library/redis:8", "2Gi", "4Gi", null);
 
     /** Throws a configuration error if a size is not a quantity. */
     public ServerSettings {

@@ -76,6 +76,7 @@ public final class AppliedCluster implements AutoCloseable {
       return Optional.empty();
     }
     told.remove("unreachable");
+    WorkerProblem.throwIfFatal(state.problems());
     state.problems().forEach(problem -> tell(problem.key(), problem.sentence()));
     CommonOptions.require(
         !absence.exceeded(!state.there() || state.complete(), now),

@@ -1,0 +1,17 @@
+# Add this component to an overlay for OpenShift, which chooses each pod's user and refuses short image names.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+images:
+- {name: rabbitmq, newName: docker.io/library/rabbitmq}
+- {name: redis, newName: docker.io/library/redis}
+patches:
+- target: {kind: Job|StatefulSet}
+  patch: |-
+    - {op: remove, path: /spec/template/spec/securityContext/runAsUser}
+    - {op: remove, path: /spec/template/spec/securityContext/runAsGroup}
+    - {op: remove, path: /spec/template/spec/securityContext/fsGroup}
+- target: {kind: CronJob}
+  patch: |-
+    - {op: remove, path: /spec/jobTemplate/spec/template/spec/securityContext/runAsUser}
+    - {op: remove, path: /spec/jobTemplate/spec/template/spec/securityContext/runAsGroup}
+    - {op: remove, path: /spec/jobTemplate/spec/template/spec/securityContext/fsGroup}
