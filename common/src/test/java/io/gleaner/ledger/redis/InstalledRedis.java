@@ -91,6 +91,11 @@ public final class InstalledRedis implements AutoCloseable {
     }
   }
 
+  /** Returns true if the server has the command WAITAOF, which came with version 7.2. */
+  public boolean hasWaitAof() {
+    return !tell("WAITAOF 0 0 1").startsWith("-");
+  }
+
   /** Kills it as a power cut would (the operating system's caches survive). */
   public void kill() {
     process.destroyForcibly();

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
@@ -233,7 +235,25 @@ class RedisLedgerFaultTest extends OwnRedis {
   }
 
   @Test
-  void aServerThatSyncsOnceASecondHasABarrierOfTwoIntervals() {
+  void aServerThatSyncsOnceASecondAndHasWaitAofPassesABarrierWithItsNextSync() {
+    assumeTrue(server.hasWaitAof(), "this Redis is older than 7.2");
+    redis.configSet("appendfsync", "everysec");
+    try (RedisLedger other = RedisLedgers.connect(server.uri(), JOB, "faults")) {
+      ask(other, OPEN);
+      redis.configResetstat();
+      join(other.barrier());
+      assertThat(redis.info("commandstats")).contains("cmdstat_waitaof:calls=1,");
+      // The wait has a connection of its own, so that it holds up no other call.
+      assertThat(redis.clientList().lines().filter(client -> client.contains("cmd=waitaof")))
+          .singleElement()
+          .asString()
+          .contains(" sub=0 ");
+    }
+  }
+
+  @Test
+  void aServerThatSyncsOnceASecondAndLacksWaitAofHasABarrierOfTwoIntervals() {
+    assumeFalse(server.hasWaitAof(), "this Redis is 7.2 or newer");
     redis.configSet("appendfsync", "everysec");
     try (RedisLedger other = RedisLedgers.connect(server.uri(), JOB, "faults")) {
       ask(other, OPEN);
@@ -254,9 +274,12 @@ class RedisLedgerFaultTest extends OwnRedis {
       HeardHints hints = new HeardHints();
       other.subscribe(hints);
       ask(other, OPEN);
-      CompletionStage<?> barrier = other.barrier();
       hints.forget();
-      redis.clientKill(KillArgs.Builder.typePubsub());
+      // A barrier begins with a write, so it cannot pass before its connection is killed.
+      assertThat(server.tell("CLIENT PAUSE 60000 WRITE")).isEqualTo("+OK");
+      CompletionStage<?> barrier = other.barrier();
+      redis.clientKill(KillArgs.Builder.user("default").skipme());
+      assertThat(server.tell("CLIENT UNPAUSE")).isEqualTo("+OK");
       assertThat(failure(barrier).kind()).isEqualTo(ErrorKind.TRANSIENT);
       hints.await("connected");
       assertThat(failure(other.barrier())).hasMessageContaining("not confirmed as durable");

@@ -4,6 +4,8 @@ import static io.gleaner.ledger.Samples.claim;
 import static io.gleaner.ledger.Samples.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
@@ -126,7 +128,16 @@ class RedisLedgerLimitsTest extends OwnRedis {
   }
 
   @Test
-  void aUserThatMayNotReadTheConfigurationIsToldWhatToDo() {
+  void aUserNeedNotReadTheConfigurationOfAServerWithWaitAof() {
+    assumeTrue(server.hasWaitAof(), "this Redis is older than 7.2");
+    try (RedisLedger other = RedisLedgers.connect(userWithoutConfig(), JOB, "faults")) {
+      redis.configResetstat();
+      join(other.barrier());
+      assertThat(redis.info("commandstats")).contains("cmdstat_waitaof:calls=1,");
+    }
+  }
+
+  private URI userWithoutConfig() {
     redis.aclSetuser(
         "w",
         AclSetuserArgs.Builder.on()
@@ -135,7 +146,13 @@ class RedisLedgerLimitsTest extends OwnRedis {
             .allChannels()
             .allCommands()
             .removeCommand(CommandType.CONFIG));
-    URI uri = URI.create("redis://w:pw@127.0.0.1:" + server.port());
+    return URI.create("redis://w:pw@127.0.0.1:" + server.port());
+  }
+
+  @Test
+  void aUserThatMayNotReadTheConfigurationOfAnOlderServerIsToldWhatToDo() {
+    assumeFalse(server.hasWaitAof(), "this Redis is 7.2 or newer");
+    URI uri = userWithoutConfig();
     GleanerException refused =
         catchThrowableOfType(
             GleanerException.class, () -> RedisLedgers.connect(uri, JOB, "faults"));

@@ -23,7 +23,7 @@ class RestrictedRedisTest {
     String command = page.substring(start, page.indexOf("```", start)).replaceAll("\\s+", " ");
     try (InstalledRedis redis = InstalledRedis.start()) {
       assertThat(redis.tell(command)).isEqualTo("+OK");
-      if (redis.tell("WAITAOF 0 0 1").startsWith("-")) {
+      if (!redis.hasWaitAof()) {
         assertThat(redis.tell("ACL SETUSER gleaner +config|get")).isEqualTo("+OK");
       }
       URI uri = URI.create("redis://gleaner:password@127.0.0.1:" + redis.port() + "/3");
