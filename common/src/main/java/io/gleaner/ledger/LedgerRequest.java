@@ -17,6 +17,23 @@ public sealed interface LedgerRequest {
   }
 
   /**
+   * A worker's request that depends on its leases, which a Redis restart drops. While they can
+   * still be regained, the ledger answers {@link LedgerReply.Restarted} unless the request has the
+   * current epoch. So a worker learns of a restart in the same way whoever has recovered the
+   * ledger.
+   */
+  sealed interface OfHolder extends LedgerRequest {
+    /** The epoch of a request that is not checked. */
+    long ANY_EPOCH = 0;
+
+    /** Returns the epoch in which the worker holds its leases, or {@link #ANY_EPOCH}. */
+    long epoch();
+
+    /** Returns this request with another epoch. */
+    OfHolder inEpoch(long epoch);
+  }
+
+  /**
    * Creates the Job with the given {@code uid}, or opens the existing Job, which keeps its own uid.
    */
   record Open(String uid, LedgerSpec spec) implements LedgerRequest {}
@@ -49,8 +66,18 @@ public sealed interface LedgerRequest {
   record Register(WorkerInfo worker) implements LedgerRequest {}
 
   /** Commits outcomes, then claims items, in one call. */
-  record Exchange(String worker, List<Commit> commits, List<Claim> claims)
-      implements LedgerRequest {}
+  record Exchange(String worker, List<Commit> commits, List<Claim> claims, long epoch)
+      implements OfHolder {
+    /** Creates an exchange whose epoch is not set yet. */
+    public Exchange(String worker, List<Commit> commits, List<Claim> claims) {
+      this(worker, commits, claims, ANY_EPOCH);
+    }
+
+    @Override
+    public Exchange inEpoch(long other) {
+      return new Exchange(worker, commits, claims, other);
+    }
+  }
 
   /**
    * Commits the finished items of a {@link io.gleaner.item.Chunk} and ends its lease. The chunk is
@@ -59,8 +86,19 @@ public sealed interface LedgerRequest {
    * @param kept the indexes of the items that the worker will commit individually, such as failed
    *     or still running ones. Each gets its own lease with the chunk's token.
    */
-  record CommitChunk(String worker, Grant chunk, int size, List<Commit> done, List<Long> kept)
-      implements LedgerRequest {}
+  record CommitChunk(
+      String worker, Grant chunk, int size, List<Commit> done, List<Long> kept, long epoch)
+      implements OfHolder {
+    /** Creates a commit whose epoch is not set yet. */
+    public CommitChunk(String worker, Grant chunk, int size, List<Commit> done, List<Long> kept) {
+      this(worker, chunk, size, done, kept, ANY_EPOCH);
+    }
+
+    @Override
+    public CommitChunk inEpoch(long other) {
+      return new CommitChunk(worker, chunk, size, done, kept, other);
+    }
+  }
 
   /**
    * A worker's heartbeat, which renews all its leases and registers it again if necessary.
@@ -69,7 +107,7 @@ public sealed interface LedgerRequest {
    *     grant of this worker that is not listed
    * @param epoch the latest epoch that the worker knows. After a Redis restart only a heartbeat
    *     with the new epoch regains leases, because an older one may come from a frozen worker whose
-   *     items have since been granted to others.
+   *     items have since been granted to others. It is answered with {@link LedgerReply.Restarted}.
    */
   record Renew(WorkerInfo worker, List<Held> held, boolean complete, long epoch)
       implements LedgerRequest {}
@@ -83,11 +121,21 @@ public sealed interface LedgerRequest {
    *     refunded instead, and once an item has no refund left, it counts as an attempt with this
    *     error.
    */
-  record Release(String worker, List<Grant> grants, boolean started, String excuse)
-      implements LedgerRequest {
+  record Release(String worker, List<Grant> grants, boolean started, String excuse, long epoch)
+      implements OfHolder {
+    /** Creates a release whose epoch is not set yet. */
+    public Release(String worker, List<Grant> grants, boolean started, String excuse) {
+      this(worker, grants, started, excuse, ANY_EPOCH);
+    }
+
     /** Creates a release without an excuse of its own. */
     public Release(String worker, List<Grant> grants, boolean started) {
       this(worker, grants, started, "");
+    }
+
+    @Override
+    public Release inEpoch(long other) {
+      return new Release(worker, grants, started, excuse, other);
     }
   }
 

@@ -25,6 +25,9 @@ public record WorkerInfo(
   /** The state of a worker that holds nothing: no delivery and no grant. */
   public static final String IDLE = "idle";
 
+  /** The state of a worker that runs one item alone, or waits to, because it may kill workers. */
+  public static final String ISOLATING = "isolating";
+
   /** The state of a worker that takes no more items, and exits before its Job has ended. */
   public static final String STOPPING = "stopping";
 }

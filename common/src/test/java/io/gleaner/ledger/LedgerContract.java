@@ -45,6 +45,37 @@ public abstract class LedgerContract extends ControlRules {
   }
 
   @Test
+  void aWorkerIsToldOfARestartFromWhichAnotherClientHasRecovered() {
+    Ledger ledger = opened(SPEC);
+    Grant grant = granted(ledger, "a", 7);
+    List<LedgerRequest.Held> held = List.of(new LedgerRequest.Held(grant, 1, false, true));
+    LedgerRequest.Exchange exchange =
+        new LedgerRequest.Exchange("a", List.of(commit(grant)), List.of(), 1);
+    pretendRestart();
+    ask(ledger, new LedgerRequest.Recover(false));
+
+    assertThat(ask(ledger, new LedgerRequest.Renew(worker("a"), held, true, 1)))
+        .isEqualTo(new Restarted());
+    assertThat(ask(ledger, exchange)).isEqualTo(new Restarted());
+    assertThat(ask(ledger, new LedgerRequest.Release("a", List.of(grant), true).inEpoch(1)))
+        .isEqualTo(new Restarted());
+
+    assertThat(renew(ledger, "a", held, true).held()).containsExactly(true);
+    assertThat(((LedgerReply.Exchanged) ask(ledger, exchange.inEpoch(2))).commits())
+        .containsExactly(new CommitOutcome.Committed());
+  }
+
+  @Test
+  void aGrantThatARestartDropsCostsNoAttempt() {
+    Ledger ledger = opened(Specs.of("p", LEASE, new RetryPolicy(1, 0, 0), -1, -1, -1, -1, false));
+    granted(ledger, "a", 7);
+    pretendRestart();
+    ask(ledger, new LedgerRequest.Recover(false));
+    pass(LEASE + 1);
+    assertThat(((Granted) claimed(ledger, "a", claim(7))).attempt()).isEqualTo(1);
+  }
+
+  @Test
   void aClockThatIsSetAheadAndBackMakesNoLeaseAndNoDelayLonger() {
     Ledger ledger = opened(SPEC);
     setClock(3_600_000);

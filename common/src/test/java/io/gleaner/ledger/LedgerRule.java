@@ -14,6 +14,8 @@ public enum LedgerRule {
   RECOVERY_DROPS_LEASES,
   /** A lease that recovery dropped is taken up again only under its own token or a newer one. */
   SUPERSEDED_TAKE_UP_NOTHING,
+  /** A worker is told of a restart even if another client has already recovered the ledger. */
+  EVERY_HOLDER_HEARS_OF_A_RESTART,
   /** For one lease time after a restart nothing is granted. */
   SETTLING_GRANTS_NOTHING,
   /** For one lease time after a restart nothing is quiescent. */

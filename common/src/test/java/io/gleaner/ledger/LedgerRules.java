@@ -74,6 +74,9 @@ public final class LedgerRules {
     draft.keepTime();
     JobEnd.checkDeadline(draft);
     draft.checkDrain();
+    if (Recovery.isBehind(draft, request)) {
+      return new Restarted();
+    }
     long leader = leaderToken(request);
     if (leader != 0 && leader != draft.state.leader.token()) {
       return notLeader(draft);

@@ -236,7 +236,7 @@ public final class LedgerTraffic {
               random.nextBoolean(),
               random.nextBoolean()));
     }
-    return new LedgerRequest.Exchange(name(client), commits, claims);
+    return new LedgerRequest.Exchange(name(client), commits, claims, random.nextInt(4));
   }
 
   private LedgerRequest commitChunk(int client, LedgerRequest.Held held) {
@@ -264,7 +264,8 @@ public final class LedgerTraffic {
         kept.add(index);
       }
     }
-    return new LedgerRequest.CommitChunk(name(client), held.grant(), CHUNK, done, kept);
+    return new LedgerRequest.CommitChunk(
+        name(client), held.grant(), CHUNK, done, kept, random.nextInt(4));
   }
 
   private Commit commit(LedgerRequest.Held held) {

@@ -76,7 +76,7 @@ abstract class OneOfTwoRules extends SpeculatingRules {
   }
 
   @Test
-  void afterARestartTheNewerOfTheTwoGoesOnAndTheyCountAsOne() {
+  void afterARestartTheNewerOfTheTwoGoesOnAndTheOtherDoesNotCount() {
     Ledger ledger = speculatingJob(TWICE, 1);
     LedgerRequest.Held first = held(granted(ledger, "a", 0), 1);
     LedgerRequest.Held backup = held(backedUp(ledger), 2);
@@ -87,6 +87,6 @@ abstract class OneOfTwoRules extends SpeculatingRules {
     assertThat(renew(ledger, "b", List.of(backup), true).held()).containsExactly(true);
     ask(ledger, new LedgerRequest.Release("b", List.of(backup.grant()), true));
     pass(LEASE + 1);
-    assertThat(((Granted) claimed(ledger, "c", claim(0))).attempt()).isEqualTo(2);
+    assertThat(((Granted) claimed(ledger, "c", claim(0))).attempt()).isEqualTo(1);
   }
 }

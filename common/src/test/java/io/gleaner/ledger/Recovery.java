@@ -1,6 +1,7 @@
 package io.gleaner.ledger;
 
 import static io.gleaner.ledger.LedgerRule.BATCHES_COUNT_NO_ATTEMPT;
+import static io.gleaner.ledger.LedgerRule.EVERY_HOLDER_HEARS_OF_A_RESTART;
 import static io.gleaner.ledger.LedgerRule.RECOVERY_DROPS_LEASES;
 
 import io.gleaner.item.Chunk;
@@ -13,6 +14,20 @@ import org.pcollections.TreePMap;
 /** What happens after Redis was restarted, and when a Job is deleted. */
 final class Recovery {
   private Recovery() {}
+
+  /** Returns true if the request is from a worker that must first regain its leases. */
+  static boolean isBehind(LedgerDraft draft, LedgerRequest request) {
+    long epoch =
+        request instanceof LedgerRequest.OfHolder ofHolder
+            ? ofHolder.epoch()
+            : request instanceof LedgerRequest.Renew renew
+                ? renew.epoch()
+                : LedgerRequest.OfHolder.ANY_EPOCH;
+    return epoch != LedgerRequest.OfHolder.ANY_EPOCH
+        && epoch != draft.state.epoch
+        && draft.settling()
+        && draft.has(EVERY_HOLDER_HEARS_OF_A_RESTART);
+  }
 
   static void recover(LedgerDraft draft, boolean alone) {
     if (draft.state.runId.equals(draft.server.runId())) {
@@ -45,14 +60,12 @@ final class Recovery {
       ItemHistory before = draft.history(entry.getKey());
       Lease lease = entry.getValue();
       ItemHistory after = dropped(draft, before, lease, draft.backup(entry.getKey()));
-      if (alone && !lease.batch()) {
+      boolean blameless = !alone || Refunds.causeOf(draft, lease.worker()).refund();
+      if (!lease.batch() && blameless && Refunds.take(draft, entry.getKey())) {
+        after = after.withAttempts(lease.attempt() - 1);
+      } else if (!lease.batch() && alone) {
         // The whole run has died, and an item may have killed it.
-        boolean refunded =
-            Refunds.causeOf(draft, lease.worker()).refund() && Refunds.take(draft, entry.getKey());
-        after =
-            refunded
-                ? after.withAttempts(lease.attempt() - 1)
-                : Suspects.blame(draft, after, lease);
+        after = Suspects.blame(draft, after, lease);
       }
       draft.state.histories = draft.state.histories.plus(entry.getKey(), after);
     }

@@ -44,10 +44,14 @@ abstract class SuspectRules extends RefundRules {
     pass(LEASE + 1);
 
     register(ledger, "b", 2);
-    assertThat(claimed(ledger, "b", claim(7))).isEqualTo(new Isolate());
-    assertThat(((Granted) claimed(ledger, "b", ISOLATED)).attempt()).isEqualTo(1);
+    assertThat(((Granted) claimed(ledger, "b", claim(7))).attempt()).isEqualTo(1);
     pass(LEASE + 1);
-    assertThat(claimed(ledger, "c", claim(7))).isEqualTo(new BodyWanted());
+
+    register(ledger, "c", 2);
+    assertThat(claimed(ledger, "c", claim(7))).isEqualTo(new Isolate());
+    assertThat(((Granted) claimed(ledger, "c", ISOLATED)).attempt()).isEqualTo(1);
+    pass(LEASE + 1);
+    assertThat(claimed(ledger, "d", claim(7))).isEqualTo(new BodyWanted());
   }
 
   @Test
@@ -61,22 +65,28 @@ abstract class SuspectRules extends RefundRules {
   }
 
   @Test
-  void theDeathOfAWholeRunBlamesNoNeighbour() {
+  void onlyTheSecondDeathOfAWholeRunIsolatesAnItemAndTheThirdEndsIt() {
     Ledger ledger = withAttempts(1);
-    register(ledger, "a", 2);
-    granted(ledger, "a", 7);
+    for (String worker : List.of("a", "b")) {
+      register(ledger, worker, 2);
+      granted(ledger, worker, 7);
+      pretendRestart();
+      ask(ledger, new LedgerRequest.Recover(true));
+    }
+
+    register(ledger, "c", 2);
+    assertThat(claimed(ledger, "c", claim(7))).isEqualTo(new Isolate());
+    assertThat(claimed(ledger, "c", ISOLATED)).isInstanceOf(Granted.class);
     pretendRestart();
     ask(ledger, new LedgerRequest.Recover(true));
-
-    register(ledger, "b", 2);
-    assertThat(claimed(ledger, "b", claim(7))).isEqualTo(new Isolate());
+    assertThat(claimed(ledger, "d", claim(7))).isEqualTo(new BodyWanted());
   }
 
   @Test
   void releasesThatCountBlameNoNeighbour() {
     Ledger ledger = withAttempts(1);
     register(ledger, "a", 2);
-    for (int i = 0; i <= Workers.FREE_RELEASES; i++) {
+    for (int i = 0; i < Workers.FREE_RELEASES + 2; i++) {
       ask(ledger, new LedgerRequest.Release("a", List.of(granted(ledger, "a", 7)), true));
     }
 

@@ -16,7 +16,7 @@ final class Suspects {
       return counted;
     }
     int maxAttempts = draft.state.spec.retry().maxAttempts();
-    boolean isolate = counted.suspicion() == Suspicion.SUSPECT || lease.attempt() >= maxAttempts;
+    boolean isolate = counted.suspicion() == Suspicion.SUSPECT;
     return new ItemHistory(
         Math.min(lease.attempt(), maxAttempts - 1),
         counted.notBefore(),

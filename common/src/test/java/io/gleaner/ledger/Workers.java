@@ -99,7 +99,11 @@ final class Workers {
               index, new Lease(worker, grant.token(), held.attempt(), held.batch(), until));
       int size = draft.state.spec.chunk();
       if (size > 0 && !Chunk.is(index) && draft.has(TAKING_UP_AN_ITEM_LOOSENS_ITS_CHUNK)) {
-        Chunks.loosen(draft, Chunk.of(index, size));
+        // A worker that has regained the chunk as well is about to commit it.
+        Lease ofChunk = draft.state.leases.get(Chunk.of(index, size));
+        if (ofChunk == null || ofChunk.token() != grant.token()) {
+          Chunks.loosen(draft, Chunk.of(index, size));
+        }
       }
       draft.state.lastToken = Math.max(draft.state.lastToken, grant.token());
       return true;

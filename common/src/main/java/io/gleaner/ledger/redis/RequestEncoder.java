@@ -81,7 +81,8 @@ final class RequestEncoder {
   }
 
   private static ScriptCall exchange(String uid, LedgerRequest.Exchange exchange) {
-    ScriptCall call = new ScriptCall(LuaScript.EXCHANGE, uid).text(id(exchange.worker()));
+    ScriptCall call =
+        ofHolder(LuaScript.EXCHANGE, uid, exchange.epoch()).text(id(exchange.worker()));
     call.number(exchange.commits().size());
     for (Commit commit : exchange.commits()) {
       AttemptOutcome outcome = commit.outcome();
@@ -112,7 +113,8 @@ final class RequestEncoder {
       bits[bit / Byte.SIZE] |= (byte) (0x80 >>> bit % Byte.SIZE);
     }
     return grant(
-            new ScriptCall(LuaScript.COMMIT_CHUNK, uid).text(id(commit.worker())), commit.chunk())
+            ofHolder(LuaScript.COMMIT_CHUNK, uid, commit.epoch()).text(id(commit.worker())),
+            commit.chunk())
         .blob(bits)
         .number(commit.done().size())
         .blob(ResultBlob.of(commit.worker(), commit.done()))
@@ -121,8 +123,9 @@ final class RequestEncoder {
 
   private static ScriptCall renew(String uid, LedgerRequest.Renew renew) {
     ScriptCall call =
-        worker(new ScriptCall(LuaScript.RENEW, uid), renew.worker()).flag(renew.complete());
-    call.number(renew.epoch()).number(renew.held().size());
+        worker(ofHolder(LuaScript.RENEW, uid, renew.epoch()), renew.worker())
+            .flag(renew.complete());
+    call.number(renew.held().size());
     for (LedgerRequest.Held held : renew.held()) {
       grant(call, held.grant()).number(held.attempt()).flag(held.batch()).flag(held.live());
     }
@@ -131,10 +134,17 @@ final class RequestEncoder {
 
   private static ScriptCall release(String uid, LedgerRequest.Release release) {
     ScriptCall call =
-        new ScriptCall(LuaScript.RELEASE, uid).text(id(release.worker())).flag(release.started());
+        ofHolder(LuaScript.RELEASE, uid, release.epoch())
+            .text(id(release.worker()))
+            .flag(release.started());
     call.text(release.excuse()).number(release.grants().size());
     release.grants().forEach(grant -> grant(call, grant));
     return call;
+  }
+
+  /** Begins the call of a script that includes {@code holder.lua}. */
+  private static ScriptCall ofHolder(LuaScript script, String uid, long epoch) {
+    return new ScriptCall(script, uid).number(epoch);
   }
 
   private static ScriptCall grant(ScriptCall call, Grant grant) {

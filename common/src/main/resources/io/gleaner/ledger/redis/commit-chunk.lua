@@ -1,7 +1,7 @@
 -- Commits the finished items of a chunk and ends the chunk's lease (LedgerRequest.CommitChunk; model: Chunks.commit).
 --
 -- KEYS  see prelude.lua
--- ARGV  uid; worker; the chunk's index; its token; a bitmap of its items that are done; their number; their results
+-- ARGV  uid; epoch (see holder.lua); worker; the chunk's index; its token; a bitmap of its items that are done; their number; their results
 --       (see ResultBlob); the number of items that continue under their own lease; their indexes
 -- Returns: the same reply as exchange.lua, with one commit outcome and no claim outcomes
 local worker, chunk, token = text(), text(), text()

@@ -1,7 +1,7 @@
 -- Commits outcomes and then claims items (LedgerRequest.Exchange; model: Exchanging).
 --
 -- KEYS  see prelude.lua
--- ARGV  uid; worker;
+-- ARGV  uid; epoch (see holder.lua); worker;
 --       the number of commits, and for each: index, token, kind of outcome, result (see ResultBlob), attempt, jitter,
 --       pause in milliseconds, end of standard error, number of found items, their bodies;
 --       the number of claims, and for each: index, jitter, 1 if in a batch, 1 if no other item will run at the same

@@ -216,13 +216,12 @@ end
 
 -- Returns an item's attempt count and suspicion after an attempt was lost with its worker (model: Suspects.blame). If
 -- other items may have been running on that worker, one of them may be the cause, so this attempt is never the item's
--- last.
+-- last. One loss makes the item suspect, and another isolates it.
 local function blame(before, lease)
   if before.suspicion == ISOLATED or not hasSeveralSlots(lease.worker) then
     return lease.attempt, before.suspicion
   end
-  local isolate = before.suspicion == SUSPECT or lease.attempt >= job.maxAttempts
-  return math.min(lease.attempt, job.maxAttempts - 1), isolate and ISOLATED or SUSPECT
+  return math.min(lease.attempt, job.maxAttempts - 1), before.suspicion + 1
 end
 
 -- Returns the index of a chunk's first item.

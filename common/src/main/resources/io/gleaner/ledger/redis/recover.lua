@@ -28,7 +28,8 @@ if job.runId ~= runId then
       local before, backup = historyOf(index), backupOf(index)
       local token = backup and backup.token or newest(lease.token, before.token)
       local given = {attempts = lease.attempt, releases = 0, error = lostUnless(before), token = token}
-      if alone and select(2, causeOf(lease.worker)) and refund(index) then
+      -- A restart of Redis alone is no fault of the item, whose holder may not even have learned of its grant.
+      if (not alone or select(2, causeOf(lease.worker))) and refund(index) then
         given.attempts = lease.attempt - 1
       elseif alone then
         -- The whole run has died, and an item may have killed it.

@@ -1,7 +1,7 @@
 -- Takes back grants that have no outcome (LedgerRequest.Release; model: Workers.release).
 --
 -- KEYS  see prelude.lua
--- ARGV  uid; worker; 1 if the handlers were started; the excuse, or an empty text; the number of grants, and for each: index, token
+-- ARGV  uid; epoch (see holder.lua); worker; 1 if the handlers were started; the excuse, or an empty text; the number of grants, and for each: index, token
 -- Returns: the time, 'released', the view
 local FREE_RELEASES = 2 -- after this many consecutive releases of an item, each further one counts as an attempt
 

@@ -1,14 +1,13 @@
 -- Records a worker's heartbeat and renews its leases (LedgerRequest.Renew; model: Workers.renew).
 --
 -- KEYS  see prelude.lua
--- ARGV  uid; worker; its description (see LedgerBlobs); 1 if it holds no grants besides the listed ones; the latest
---       epoch that it knows; the number of grants, and for each: index, token, attempt, 1 if in a batch, 1 if the lease
---       is still valid by the worker's clock
+-- ARGV  uid; epoch (see holder.lua); worker; its description (see LedgerBlobs); 1 if it holds no grants besides the
+--       listed ones; the number of grants, and for each: index, token, attempt, 1 if in a batch, 1 if the lease is
+--       still valid by the worker's clock
 -- Returns: the time, 'renewed', an array with 1 for each grant that is still held and 0 for each that is not, the
 --          indexes of the held items and chunks that are to be cancelled, the view
 local worker, description = text(), text()
 local complete = text() == '1'
-local epoch = number()
 
 -- Renews or restores one lease. Returns 1 if the worker holds it now, and otherwise 0.
 local function extend(index, token, attempt, batch, live)
@@ -30,8 +29,12 @@ local function extend(index, token, attempt, batch, live)
     and not terminal(index) then
     putLease(LEASES, index, token, attempt, now + job.leaseMillis, batch, worker)
     if job.chunk > 0 and not isChunk(index) then
-      -- The restart may have lost the write that made this item's chunk loose.
-      loosen(chunkOf(index))
+      -- The restart may have lost the write that made this item's chunk loose. If the worker has regained the chunk
+      -- as well, it is about to commit the chunk.
+      local ofChunk = leaseOf(chunkOf(index))
+      if not (ofChunk and ofChunk.token == token) then
+        loosen(chunkOf(index))
+      end
     end
     put('lastToken', math.max(job.lastToken, tonumber(token)))
     return 1

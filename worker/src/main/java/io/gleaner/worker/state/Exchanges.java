@@ -182,7 +182,7 @@ final class Exchanges {
   private static void claimed(
       WorkerDraft draft, InFlightItem item, ClaimOutcome outcome, long sentAt) {
     if (outcome instanceof ClaimOutcome.Granted granted) {
-      granted(draft, item, granted, sentAt + draft.leaseMillis());
+      granted(draft, item, granted, sentAt);
     } else if (outcome instanceof ClaimOutcome.HeldByAnother held) {
       // Keep the delivery, because the worker that holds the lease may have lost its own.
       draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + held.waitMillis()));
@@ -223,7 +223,10 @@ final class Exchanges {
   }
 
   private static void granted(
-      WorkerDraft draft, InFlightItem item, ClaimOutcome.Granted granted, long until) {
+      WorkerDraft draft, InFlightItem item, ClaimOutcome.Granted granted, long sentAt) {
+    long until = sentAt + draft.leaseMillis();
+    // Heartbeats may have been put off while the worker held nothing.
+    draft.state.renewDue = Math.min(draft.state.renewDue, sentAt + draft.leaseMillis() / 3);
     Grant grant = new Grant(item.index(), granted.token());
     if (item.outcome != null && grant.equals(item.grant)) {
       // The old grant is still valid, so commit the existing outcome without running the item
@@ -244,7 +247,9 @@ final class Exchanges {
     // one started was already used: its handler has ended or was withdrawn, and the outcome is no
     // longer known.
     boolean fresh = grant.token() > draft.state.lastStartedToken;
-    if (draft.working() && draft.slots() > 0 && fresh && draft.now < startBy) {
+    boolean brief = running.batch || Chunk.is(item.index());
+    boolean inTime = draft.now < startBy && (brief || !Leases.tooSlowToRenew(draft, sentAt));
+    if (draft.working() && draft.slots() > 0 && fresh && inTime) {
       draft.state.lastStartedToken = grant.token();
       draft.items.put(running);
       draft.effect(

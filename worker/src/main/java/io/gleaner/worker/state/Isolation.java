@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
 final class Isolation {
   private Isolation() {}
 
-  /** Marks an item as isolated and makes it wait until the worker runs nothing else. */
+  /**
+   * Marks an item as isolated and makes it wait until the worker runs nothing else. A heartbeat
+   * reports that at once, so that the run can tell the user.
+   */
   static void begin(WorkerDraft draft, InFlightItem item) {
+    draft.state.renewDue = draft.now;
     draft.putOrDrop(item.waiting(item.bodyWanted, true).copyWith(each -> each.isolated = true));
   }
 

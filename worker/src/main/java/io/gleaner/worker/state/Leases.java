@@ -33,10 +33,9 @@ final class Leases {
   static void enforce(WorkerDraft draft) {
     for (InFlightItem item : draft.items.inStep(Step.RUNNING)) {
       long killAt = item.leaseUntil - marginMillis(draft.leaseMillis());
-      if (draft.due(killAt)) {
-        stop(draft, item, Stop.LEASE, true);
-      } else if (draft.due(killAt - graceMillis(draft))) {
-        stop(draft, item, Stop.LEASE, false);
+      if (draft.due(killAt) || draft.due(killAt - graceMillis(draft))) {
+        draft.state.lostLease = true;
+        stop(draft, item, Stop.LEASE, draft.now >= killAt);
       }
     }
   }
@@ -60,6 +59,29 @@ final class Leases {
     draft.effect(new WorkerEffect.StopHandler(Objects.requireNonNull(item.grant), hard));
   }
 
+  /**
+   * Returns true if a claim that was sent at {@code sentAt} shows that the ledger is still too slow
+   * to renew a lease. A worker that has lost a lease before then starts no single item, because it
+   * would probably be stopped as well.
+   */
+  static boolean tooSlowToRenew(WorkerDraft draft, long sentAt) {
+    return draft.state.lostLease && draft.now - sentAt > draft.leaseMillis() / 8;
+  }
+
+  /**
+   * Delays the next heartbeat for as long as claims are paused, if the worker has no lease to
+   * renew. That leaves an overloaded ledger to the workers that have.
+   */
+  static void spareOverloadedLedger(WorkerDraft draft) {
+    boolean needsHeartbeats =
+        !draft.working()
+            || draft.state.regaining
+            || draft.items.values().stream().anyMatch(InFlightItem::held);
+    if (!needsHeartbeats) {
+      draft.state.renewDue = Math.max(draft.state.renewDue, draft.state.claimsPausedUntil);
+    }
+  }
+
   /** Sends a heartbeat when one is due. */
   static void renew(WorkerDraft draft) {
     if (draft.registered()
@@ -75,7 +97,7 @@ final class Leases {
     return draft.ended() ? Math.min(third, draft.settings.pollMillis()) : third;
   }
 
-  static LedgerRequest heartbeat(WorkerDraft draft) {
+  private static LedgerRequest heartbeat(WorkerDraft draft) {
     List<LedgerRequest.Held> held = new ArrayList<>();
     for (InFlightItem item : draft.items.values()) {
       if (item.held()) {

@@ -17,6 +17,9 @@ import java.util.Objects;
  * has ended, because it was asked to stop, or because of a fatal error.
  */
 final class Shutdown {
+  private static final String LAPSED =
+      "stopped because its lease could not be renewed in time; a longer --lease may help";
+
   /**
    * Stops handlers and returns items if the worker is shutting down, and otherwise does nothing.
    * Called in every step.
@@ -109,12 +112,14 @@ final class Shutdown {
    */
   static void release(WorkerDraft draft, InFlightItem item, boolean started) {
     draft.items.put(item.moveTo(Step.RELEASING, 0));
-    (started ? draft.unfinished : draft.unstarted).add(Objects.requireNonNull(item.grant));
+    List<Grant> kind =
+        !started ? draft.unstarted : item.stop == Stop.LEASE ? draft.lapsed : draft.unfinished;
+    kind.add(Objects.requireNonNull(item.grant));
   }
 
   /**
-   * Sends the releases that were scheduled in this step: one request for started items and one for
-   * unstarted items.
+   * Sends the releases that were scheduled in this step: one request for each kind. An item is not
+   * to blame for a lease that ran out, so that attempt is refunded.
    */
   static void sendReleases(WorkerDraft draft) {
     String worker = draft.settings.id();
@@ -122,6 +127,9 @@ final class Shutdown {
       draft.send(
           new LedgerRequest.Release(
               worker, List.copyOf(draft.unfinished), true, AllocationRules.excuse(draft)));
+    }
+    if (!draft.lapsed.isEmpty()) {
+      draft.send(new LedgerRequest.Release(worker, List.copyOf(draft.lapsed), true, LAPSED));
     }
     if (!draft.unstarted.isEmpty()) {
       draft.send(new LedgerRequest.Release(worker, List.copyOf(draft.unstarted), false));

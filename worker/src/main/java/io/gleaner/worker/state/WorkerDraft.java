@@ -35,6 +35,9 @@ final class WorkerDraft {
   /** The grants of started items that are released to the ledger at the end of this step. */
   final List<Grant> unfinished = new ArrayList<>();
 
+  /** The released grants whose handlers were stopped because a lease was running out. */
+  final List<Grant> lapsed = new ArrayList<>();
+
   final List<Grant> unstarted = new ArrayList<>();
 
   WorkerDraft(WorkerState before, WorkerSettings settings, long now) {
@@ -57,9 +60,16 @@ final class WorkerDraft {
     effects.add(effect);
   }
 
+  /** Sends a request, or holds it back if it needs leases that the worker has yet to regain. */
   void send(LedgerRequest request) {
     state.awaited = state.awaited.plus(request.getClass());
-    effects.add(new WorkerEffect.Send(request));
+    if (!(request instanceof LedgerRequest.OfHolder ofHolder)) {
+      effects.add(new WorkerEffect.Send(request));
+    } else if (state.regaining) {
+      state.toResend = state.toResend.plus(ofHolder);
+    } else {
+      effects.add(new WorkerEffect.Send(ofHolder.inEpoch(state.epoch)));
+    }
   }
 
   boolean awaits(Class<? extends LedgerRequest> kind) {
@@ -194,13 +204,18 @@ final class WorkerDraft {
     return state.spec == null ? LedgerSpec.DEFAULT_LEASE_MILLIS : state.spec.leaseMillis();
   }
 
+  private String status() {
+    if (stopping()) {
+      return WorkerInfo.STOPPING;
+    } else if (ended()) {
+      return "ending";
+    } else if (items.hasExclusive()) {
+      return WorkerInfo.ISOLATING;
+    }
+    return items.isEmpty() && state.aside.isEmpty() ? WorkerInfo.IDLE : "working";
+  }
+
   WorkerInfo info() {
-    String status =
-        stopping()
-            ? WorkerInfo.STOPPING
-            : ended()
-                ? "ending"
-                : items.isEmpty() && state.aside.isEmpty() ? WorkerInfo.IDLE : "working";
     SortedMap<Long, String> previews = new TreeMap<>();
     for (InFlightItem item : items.inStep(Step.RUNNING)) {
       if (!item.batch && !Chunk.is(item.index())) {
@@ -214,7 +229,7 @@ final class WorkerDraft {
         settings.id(),
         settings.host(),
         settings.pid(),
-        status,
+        status(),
         state.done,
         Math.min(items.count(Step.RUNNING), slots),
         slots,

@@ -123,6 +123,7 @@ public record WorkerMachine(WorkerSettings settings) {
       draft.state.renewDue = draft.now;
     } else if (event instanceof WorkerEvent.ClaimsPaused paused) {
       draft.state.claimsPausedUntil = paused.until();
+      Leases.spareOverloadedLedger(draft);
     } else if (event instanceof WorkerEvent.Resized resized) {
       Resizing.resize(draft, resized.slots());
     } else if (event instanceof WorkerEvent.Limited limited) {
@@ -148,6 +149,8 @@ public record WorkerMachine(WorkerSettings settings) {
     if (reply instanceof LedgerReply.Registered registered) {
       draft.state.uid = registered.uid();
       draft.state.spec = registered.spec();
+      draft.state.epoch = registered.view().epoch();
+      draft.state.regaining = false;
       draft.state.renewDue = draft.now + registered.spec().leaseMillis() / 3;
       updateView(draft, registered.view());
     } else if (reply instanceof LedgerReply.Exchanged exchanged
@@ -162,6 +165,11 @@ public record WorkerMachine(WorkerSettings settings) {
         && request instanceof LedgerRequest.Renew renew) {
       updateView(draft, renewed.view());
       Leases.renewed(draft, renew, renewed, sentAt);
+      if (renew.epoch() == draft.state.epoch) {
+        draft.state.regaining = false;
+        draft.state.toResend.forEach(draft::send);
+        draft.state.toResend = TreePVector.empty();
+      }
     } else if (reply instanceof LedgerReply.Released released
         && request instanceof LedgerRequest.Release release) {
       updateView(draft, released.view());
@@ -177,7 +185,7 @@ public record WorkerMachine(WorkerSettings settings) {
       draft.state.endBarrier = 0;
     } else if (reply instanceof LedgerReply.Recovered recovered) {
       draft.state.epoch = recovered.epoch();
-      recovered(draft);
+      draft.state.renewDue = draft.now;
     } else {
       throw new IllegalStateException("unexpected reply to " + request + ": " + reply);
     }
@@ -186,8 +194,11 @@ public record WorkerMachine(WorkerSettings settings) {
   private static void updateView(WorkerDraft draft, JobView view) {
     draft.state.view = view;
     if (view.epoch() != draft.state.epoch) {
-      // The Job was reopened, so an earlier barrier does not make its current end durable.
+      // Redis restarted or the Job was reopened, so an earlier barrier does not make the Job's
+      // current end durable.
       draft.state.endBarrier = 0;
+      draft.state.regaining = true;
+      draft.state.renewDue = draft.now;
     }
     draft.state.epoch = view.epoch();
     if (view.suspended() && !view.phase().terminal()) {
@@ -203,13 +214,12 @@ public record WorkerMachine(WorkerSettings settings) {
 
   /**
    * Handles the reply that Redis has restarted by asking the ledger to recover. Exchanges, chunk
-   * commits and releases are sent again after the recovery.
+   * commits and releases are sent again once a heartbeat has regained the worker's leases.
    */
   private static void restarted(WorkerDraft draft, LedgerRequest request) {
-    if (request instanceof LedgerRequest.Exchange
-        || request instanceof LedgerRequest.CommitChunk
-        || request instanceof LedgerRequest.Release) {
-      draft.state.toResend = draft.state.toResend.plus(request);
+    draft.state.regaining = true;
+    if (request instanceof LedgerRequest.OfHolder ofHolder) {
+      draft.state.toResend = draft.state.toResend.plus(ofHolder);
     } else {
       draft.answered(request.getClass());
       draft.state.endBarrier = 0;
@@ -217,21 +227,6 @@ public record WorkerMachine(WorkerSettings settings) {
     if (!draft.awaits(LedgerRequest.Recover.class)) {
       draft.send(new LedgerRequest.Recover(false));
     }
-  }
-
-  /**
-   * Resumes after the ledger has recovered. The heartbeat is sent first, to regain this worker's
-   * leases while the ledger still grants nothing to other workers.
-   */
-  private static void recovered(WorkerDraft draft) {
-    if (draft.registered() && !draft.awaits(LedgerRequest.Renew.class)) {
-      draft.state.renewDue = draft.now + draft.leaseMillis() / 3;
-      draft.send(Leases.heartbeat(draft));
-    } else {
-      draft.state.renewDue = draft.now;
-    }
-    draft.state.toResend.forEach(draft::send);
-    draft.state.toResend = TreePVector.empty();
   }
 
   private static void absent(WorkerDraft draft, @Nullable JobView verdict) {

@@ -37,6 +37,9 @@ public final class WorkerState implements Cloneable {
    */
   long epoch;
 
+  /** True from the news of a restart or of another epoch until a heartbeat has been answered. */
+  boolean regaining;
+
   InFlightItems items = new InFlightItems();
 
   /**
@@ -57,8 +60,8 @@ public final class WorkerState implements Cloneable {
    */
   PSet<Class<?>> awaited = HashTreePSet.empty();
 
-  /** The requests to send again once the ledger has recovered from a Redis restart. */
-  PVector<LedgerRequest> toResend = TreePVector.empty();
+  /** The requests to send once the leases are regained after a Redis restart. */
+  PVector<LedgerRequest.OfHolder> toResend = TreePVector.empty();
 
   /**
    * The number of durability barriers requested so far, which is also the number of the latest one.
@@ -105,6 +108,9 @@ public final class WorkerState implements Cloneable {
    * none.
    */
   long lastStartedToken;
+
+  /** True once a handler was stopped because its lease could not be renewed in time. */
+  boolean lostLease;
 
   /** The number of slots since the run was scaled, or -1 if it is still that of the settings. */
   int slots = -1;

@@ -8,6 +8,7 @@ import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.worker.handler.Stopwatch;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -19,6 +20,8 @@ final class FakeHandler implements Handler {
   private final Bytes output;
   private final Function<Bytes, List<Bytes>> finds;
   private final List<Attempt> attempts = new CopyOnWriteArrayList<>();
+
+  private Executor ending = Runnable::run;
 
   private FakeHandler(Predicate<Assignment> atOnce) {
     this(atOnce, Bytes.EMPTY, item -> List.of());
@@ -51,6 +54,13 @@ final class FakeHandler implements Handler {
     return new FakeHandler(any -> false);
   }
 
+  /** Returns a handler whose attempts are done when {@code executor} gets to them. */
+  static FakeHandler endedBy(Executor executor) {
+    FakeHandler handler = quick();
+    handler.ending = executor;
+    return handler;
+  }
+
   /** Patient with one item, quick with all others. */
   static FakeHandler patientWith(long index) {
     return new FakeHandler(assignment -> assignment.index() != index);
@@ -63,7 +73,7 @@ final class FakeHandler implements Handler {
         new Attempt(assignment, output, outcome -> whenEnded.accept(outcome.finding(found)));
     attempts.add(attempt);
     if (atOnce.test(assignment)) {
-      attempt.done();
+      ending.execute(attempt::done);
     }
     return attempt;
   }

@@ -27,11 +27,14 @@ import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.queue.amqp.RealBroker;
 import io.gleaner.queue.redis.RedisItemConsumer;
 import io.gleaner.queue.redis.RedisQueue;
+import io.gleaner.retry.RetryPolicy;
 import io.gleaner.worker.state.WorkerSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -109,16 +112,50 @@ class OverloadFaultIT {
     }
   }
 
+  /** Redis can serve only half of the heartbeats that all workers together would need. */
+  @Test
+  void longItemsKeepTheirOnlyAttemptWhenHeartbeatsSaturateRedis() throws Exception {
+    int items = 20;
+    long leaseMillis = 3_000;
+    Executor later = CompletableFuture.delayedExecutor(2 * leaseMillis, TimeUnit.MILLISECONDS);
+    try (RedisQueue queue = RedisQueue.connect(redis.uri(), job, "test");
+        ItemPublisher publisher = queue.publisher(UID, false)) {
+      queue.create();
+      send(
+          new LedgerRequest.Open(
+              UID, Specs.of("p", leaseMillis, new RetryPolicy(1, 0, 0), -1, -1, -1, -1, false)));
+      Function<String, ItemConsumer> consumers =
+          id -> new RedisItemConsumer(redis.uri(), job, id, Duration.ofSeconds(10));
+      List<Future<ExitCode>> exits =
+          IntStream.range(0, items)
+              .mapToObj(i -> startWorker("worker-" + i, consumers, FakeHandler.endedBy(later)))
+              .toList();
+      await().atMost(STALLED_AFTER).until(() -> summary().workers().size() == items);
+
+      proxy.limit(Duration.ofMillis(100), BYTES_PER_SECOND);
+      fill(publisher, items, 1);
+      await().atMost(STALLED_AFTER).until(() -> summary().ended());
+
+      assertThat(summary().done()).isEqualTo(items);
+      proxy.limit(Duration.ZERO, BYTES_PER_SECOND);
+      for (Future<ExitCode> exit : exits) {
+        assertThat(exit.get()).isEqualTo(ExitCode.COMPLETE);
+      }
+    }
+  }
+
   private void assertCompletes(ItemPublisher publisher, Function<String, ItemConsumer> consumers)
       throws Exception {
     send(new LedgerRequest.Open(UID, Specs.of("p")));
     List<Future<ExitCode>> exits =
-        IntStream.range(0, WORKERS).mapToObj(i -> startWorker("worker-" + i, consumers)).toList();
+        IntStream.range(0, WORKERS)
+            .mapToObj(i -> startWorker("worker-" + i, consumers, FakeHandler.quick()))
+            .toList();
     await().atMost(STALLED_AFTER).until(() -> summary().workers().size() == WORKERS);
 
     proxy.limit(TIME_PER_TURN, BYTES_PER_SECOND);
     long start = System.nanoTime();
-    fill(publisher);
+    fill(publisher, ITEMS, Chunk.SIZE);
     await()
         .atMost(STALLED_AFTER)
         .pollInterval(Duration.ofSeconds(5))
@@ -143,21 +180,22 @@ class OverloadFaultIT {
         proxy.requestBytes() / 1_000_000);
   }
 
-  private void fill(ItemPublisher publisher) {
+  private void fill(ItemPublisher publisher, int items, int perCall) {
     LedgerReply leading = send(new LedgerRequest.Lead("test", STALLED_AFTER.toMillis()));
     long lead = ((LedgerReply.Leading) leading).token();
-    for (int first = 0; first < ITEMS; first += Chunk.SIZE) {
+    for (int first = 0; first < items; first += perCall) {
       publisher.publish(
-          LongStream.range(first, first + Chunk.SIZE)
+          LongStream.range(first, first + perCall)
               .mapToObj(index -> new WorkItem(index, Bytes.utf8("item " + index)))
               .toList());
     }
     publisher.flush();
-    send(new LedgerRequest.Filled(lead, ITEMS, "digest"));
-    send(new LedgerRequest.Seal(lead, ITEMS));
+    send(new LedgerRequest.Filled(lead, items, "digest"));
+    send(new LedgerRequest.Seal(lead, items));
   }
 
-  private Future<ExitCode> startWorker(String id, Function<String, ItemConsumer> consumers) {
+  private Future<ExitCode> startWorker(
+      String id, Function<String, ItemConsumer> consumers, FakeHandler handler) {
     WorkerSettings settings =
         new WorkerSettings(
             id,
@@ -178,7 +216,7 @@ class OverloadFaultIT {
             1,
             slowLedgers.connect(job),
             spec -> consumers.apply(id),
-            FakeHandler.quick(),
+            handler,
             deadline -> {});
     return threads.submit(() -> worker.run().code());
   }

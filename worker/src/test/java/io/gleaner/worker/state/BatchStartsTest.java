@@ -49,7 +49,8 @@ class BatchStartsTest extends MachineCase {
     answer(exchange(), granted(7, 9));
     assertThat(starts()).containsExactly(new Grant(1, 9));
     assertThat(sent(LedgerRequest.Release.class))
-        .containsExactly(new LedgerRequest.Release("a", List.of(new Grant(0, 7)), false));
+        .containsExactly(
+            new LedgerRequest.Release("a", List.of(new Grant(0, 7)), false).inEpoch(1));
   }
 
   @Test
@@ -67,7 +68,8 @@ class BatchStartsTest extends MachineCase {
     answer(exchange(), granted(7, 8));
     step(new WorkerEvent.HandlerNotStarted(new Grant(1, 8)));
     LedgerRequest.Release release = only(LedgerRequest.Release.class);
-    assertThat(release).isEqualTo(new LedgerRequest.Release("a", List.of(new Grant(1, 8)), false));
+    assertThat(release)
+        .isEqualTo(new LedgerRequest.Release("a", List.of(new Grant(1, 8)), false).inEpoch(1));
     answer(release, new LedgerReply.Released(ACTIVE));
     answer(exchange(), granted(8));
     assertThat(starts()).isEmpty();

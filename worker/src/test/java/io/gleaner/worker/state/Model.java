@@ -154,6 +154,7 @@ final class Model {
       }
     }
     ProtocolInvariants.drained(world, before, request);
+    Restarts.answered(this, world, request, applied.reply());
     Backups.supersede(this, world);
     return applied.reply();
   }
@@ -267,6 +268,7 @@ final class Model {
     } else if (effect instanceof WorkerEffect.SplitChunk split) {
       splitChunk(world, w, split.chunk());
     } else if (effect instanceof WorkerEffect.StopHandler stop) {
+      Restarts.handlerStopped(this, world, stop.grant());
       stopHandler(world, w, stop.grant());
     } else if (effect instanceof WorkerEffect.Exit exit) {
       world.workers[w] = worker.life(ModelWorker.Life.LEFT);

@@ -16,6 +16,8 @@ enum ModelFault {
   CUT,
   /** Redis restarts, with all it had or with what was on disk at the last barrier. */
   ROLLBACK,
+  /** Redis restarts with all it had, and either a coordinator or a worker notices first. */
+  RESTART,
   /** Redis comes back with what was on disk before the last barrier: an old copy. */
   OLD_COPY,
   /** A run dies whole, its own Redis too, and is started again: nobody else can hold a lease. */

@@ -161,6 +161,14 @@ final class Moves {
           EarlyExpiry.forget(world);
         });
     fault(ModelFault.ROLLBACK, () -> "Redis restarts", world -> model.restart(world, world.ledger));
+    fault(ModelFault.RESTART, () -> "Redis restarts", world -> model.restart(world, world.ledger));
+    fault(
+        ModelFault.RESTART,
+        () -> "Redis restarts, and a coordinator recovers the ledger",
+        world -> {
+          model.restart(world, world.ledger);
+          model.ask(world, "u", new LedgerRequest.Recover(false));
+        });
     fault(
         ModelFault.OLD_COPY,
         () -> "Redis comes back with an old copy",

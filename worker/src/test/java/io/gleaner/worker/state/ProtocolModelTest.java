@@ -15,6 +15,7 @@ import static io.gleaner.worker.state.ModelFault.LEAD_LOST;
 import static io.gleaner.worker.state.ModelFault.OLD_COPY;
 import static io.gleaner.worker.state.ModelFault.REDELIVERY;
 import static io.gleaner.worker.state.ModelFault.REFUND;
+import static io.gleaner.worker.state.ModelFault.RESTART;
 import static io.gleaner.worker.state.ModelFault.RESUME;
 import static io.gleaner.worker.state.ModelFault.RETRY;
 import static io.gleaner.worker.state.ModelFault.REVOKE;
@@ -56,6 +57,15 @@ class ProtocolModelTest {
         Setup.of(1, FAILURE, RETRY, EARLY_EXPIRY, REDELIVERY).attempts(1).relaunching(),
         Setup.of(1, FAILURE, RETRY, FILLER_CRASH, LEAD_LOST).attempts(1).relaunching(),
         Setup.of(2, FAILURE, RETRY, REDELIVERY).workers(1).slots(3).attempts(1).relaunching(),
+        // Redis restarts with all its data, which must cost no work.
+        Setup.of(1, RESTART).attempts(1),
+        Setup.of(1, RESTART, CUT).workers(1).attempts(1),
+        Setup.of(1, RESTART, RESTART).workers(1).attempts(1),
+        Setup.of(2, RESTART).workers(1).slots(2).attempts(1),
+        Setup.of(2, RESTART).workers(1).ahead(1).attempts(1),
+        Setup.of(2, RESTART).workers(1).inChunksOf(2).attempts(1),
+        Setup.of(2, RESTART).workers(1).inChunksOf(2).finding(1).attempts(1),
+        Setup.of(1, RESTART).workers(1).overlapping().finding(1).attempts(1),
         // Redis comes back with a copy from before its last sync.
         Setup.of(1, OLD_COPY, CRASH, REDELIVERY),
         // A whole run dies with its Redis.

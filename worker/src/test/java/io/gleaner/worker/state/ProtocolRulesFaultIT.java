@@ -1,12 +1,14 @@
 package io.gleaner.worker.state;
 
 import static io.gleaner.worker.state.ModelFault.CRASH;
+import static io.gleaner.worker.state.ModelFault.CUT;
 import static io.gleaner.worker.state.ModelFault.EARLY_EXPIRY;
 import static io.gleaner.worker.state.ModelFault.FAILURE;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
 import static io.gleaner.worker.state.ModelFault.FREEZE;
 import static io.gleaner.worker.state.ModelFault.HASTY_SEAL;
 import static io.gleaner.worker.state.ModelFault.REDELIVERY;
+import static io.gleaner.worker.state.ModelFault.RESTART;
 import static io.gleaner.worker.state.ModelFault.RETRY;
 import static io.gleaner.worker.state.ModelFault.ROLLBACK;
 import static io.gleaner.worker.state.ModelFault.SLOW_INPUT;
@@ -38,6 +40,8 @@ class ProtocolRulesFaultIT {
             LedgerRule.SUPERSEDED_TAKE_UP_NOTHING,
             Setup.of(1, ROLLBACK, EARLY_EXPIRY, REDELIVERY),
             ProtocolInvariants.ONE_COMMIT),
+        Arguments.of(
+            LedgerRule.EVERY_HOLDER_HEARS_OF_A_RESTART, Setup.of(1, RESTART), Restarts.KEEP_WORK),
         Arguments.of(
             LedgerRule.SETTLING_GRANTS_NOTHING,
             Setup.of(1, ROLLBACK, REDELIVERY),
@@ -154,7 +158,7 @@ class ProtocolRulesFaultIT {
             WorkerRule.LEASES_ARE_NOT_OUTLIVED, Setup.of(1, FREEZE), ProtocolInvariants.LEASE),
         Arguments.of(
             WorkerRule.A_TOKEN_IS_FOR_ONE_START,
-            Setup.of(2, ROLLBACK, FREEZE).ahead(1).itemsAlike(),
+            Setup.of(1, ROLLBACK, FAILURE, CUT).workers(1),
             ProtocolInvariants.ONE_COMMIT));
   }
 

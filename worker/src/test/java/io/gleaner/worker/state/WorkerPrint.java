@@ -73,6 +73,10 @@ final class WorkerPrint extends Print {
     lanes(state.lanes);
     view(state.view);
     epoch(state.epoch);
+    add(state.regaining);
+    // A lost lease matters only for a late reply, which takes a freeze.
+    boolean late = worker.wire().stream().anyMatch(op -> op.sentAt() < world.now);
+    add(state.lostLease && (late || world.faults[ModelFault.FREEZE.ordinal()] > 0));
     add(state.items.size());
     for (int index : names.items()) {
       InFlightItem item = state.items.get((long) index);
@@ -188,6 +192,9 @@ final class WorkerPrint extends Print {
 
   void request(LedgerRequest request) {
     add(request.getClass().getSimpleName().hashCode());
+    if (request instanceof LedgerRequest.OfHolder ofHolder) {
+      epoch(ofHolder.epoch());
+    }
     if (request instanceof LedgerRequest.Exchange exchange) {
       exchange
           .commits()
@@ -226,6 +233,7 @@ final class WorkerPrint extends Print {
     } else if (request instanceof LedgerRequest.Release release) {
       release.grants().forEach(this::grant);
       add(release.started());
+      add(release.excuse().isEmpty());
     }
   }
 }

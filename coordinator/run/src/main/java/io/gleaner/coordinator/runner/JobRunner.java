@@ -19,6 +19,7 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.ledger.WorkerInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -60,6 +61,7 @@ public final class JobRunner implements WorkerListener {
   private @Nullable RuntimeException failure;
   private boolean ready;
   private boolean stopping;
+  private boolean isolationAnnounced;
 
   /**
    * Creates a runner without starting it.
@@ -226,9 +228,19 @@ public final class JobRunner implements WorkerListener {
       session.checkDeadline();
     }
     seen = List.of(job);
+    announceIsolation(job);
     OptionalLong total = job.total() >= 0 ? OptionalLong.of(job.total()) : inputTotal.get();
     progress.accept(job, total);
     return job;
+  }
+
+  private void announceIsolation(JobSummary job) {
+    if (!isolationAnnounced
+        && job.workers().stream().anyMatch(w -> w.info().state().equals(WorkerInfo.ISOLATING))) {
+      isolationAnnounced = true;
+      notices.accept(
+          "some items were interrupted twice by the death of their worker or run. Each of them now runs alone in its worker, to find out whether it is the cause.");
+    }
   }
 
   /**

@@ -18,6 +18,7 @@ public final class Invariants {
           new NothingLeft(),
           new TakenOverInTime(),
           new AttemptsCount(),
+          new RestartKeepsWork(),
           new WholeFiles(),
           new CancelledStaysCancelled());
 

@@ -13,7 +13,8 @@ record EndServer(boolean broker, boolean kill) implements Fault {
 
   @Override
   public Span span() {
-    return Span.SHORT;
+    // Redis is back at once after a clean stop, so that running items are expected to survive.
+    return broker || kill ? Span.SHORT : Span.MOMENT;
   }
 
   @Override

@@ -6,12 +6,14 @@ import io.gleaner.faults.fault.Fault;
 import io.gleaner.faults.fault.Faults;
 import io.gleaner.faults.process.ProcFs;
 import io.gleaner.faults.schedule.FaultSchedule;
+import io.gleaner.faults.schedule.Planned;
 import io.gleaner.faults.servers.Backend;
 import io.gleaner.faults.servers.Fsync;
 import io.gleaner.faults.servers.NativeBackend;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -100,6 +102,27 @@ class FaultIT {
     assertThat(outcome.faults().keySet())
         .anyMatch(name -> name.endsWith("item cancelled"))
         .contains("run scaled down", "run scaled up");
+  }
+
+  /** Redis restarts again and again, and nothing else happens. */
+  @Test
+  @Tag("soak")
+  void restarts_of_redis_stop_no_running_item() {
+    List<Fault> kinds =
+        Faults.all().stream().filter(f -> f.name().equals("clean restart of Redis")).toList();
+    List<Planned> schedule =
+        Collections.nCopies(
+            12, new Planned(0, 2 * LEASE_MILLIS, 0, /* overlapping= */ false, SEED));
+    RunOutcome unused =
+        holds(
+            (gleaner, backend) ->
+                new FaultedJob(gleaner, backend, /* hosts= */ null, kinds, () -> false)
+                    .run(
+                        0,
+                        SEED,
+                        Shape.of(0, SEED, 4 * ITEMS, LEASE_MILLIS),
+                        schedule,
+                        folder.resolve("run")));
   }
 
   private void holds(int run, int items) {
