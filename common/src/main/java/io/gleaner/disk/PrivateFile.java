@@ -1,21 +1,25 @@
 package io.gleaner.disk;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The temporary file to which one attempt writes an item's output file until the attempt is known
  * to count. For the target {@code FOLDER/NAME}, its path is {@code
  * FOLDER/.gleaner.JOB.INDEX/TOKEN/NAME}. It keeps the target's name because many programs choose
  * their output format by the extension, and it is on the same file system so that an atomic rename
- * can move it into place.
+ * can move it into place. It may also be a folder or a link, and have other files beside it.
  */
 public record PrivateFile(Path path) {
   private static final String PREFIX = ".gleaner.";
@@ -62,20 +66,32 @@ public record PrivateFile(Path path) {
     }
   }
 
-  /**
-   * Atomically moves this temporary file to its target. Returns false if the file is gone but its
-   * folder remains, which means that it was already moved. Throws if the folder does not exist
-   * either.
-   */
-  public boolean moveToTarget() throws IOException {
-    try {
-      Path unused = Files.move(path, target(), StandardCopyOption.ATOMIC_MOVE);
-      return true;
-    } catch (NoSuchFileException e) {
-      if (!Files.isDirectory(attemptFolder())) {
-        throw e;
+  /** Returns the files and folders that the attempt has written beside this one. */
+  public List<Path> others() throws IOException {
+    try (Stream<Path> inside = Files.list(attemptFolder())) {
+      // NFS keeps a deleted file under such a name for as long as it is open.
+      return inside
+          .filter(
+              each -> !each.equals(path) && !String.valueOf(each.getFileName()).startsWith(".nfs"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  /** Makes everything that the attempt has written durable. Links are not followed. */
+  public void sync() throws IOException {
+    try (Stream<Path> all = Files.walk(attemptFolder())) {
+      for (Path each : all.skip(1).toList()) {
+        if (Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS)) {
+          BulkFile.syncFolder(each);
+        } else if (Files.isRegularFile(each, LinkOption.NOFOLLOW_LINKS)) {
+          try (FileChannel file = FileChannel.open(each, StandardOpenOption.READ)) {
+            file.force(true);
+          }
+        }
       }
-      return false;
+    } catch (UncheckedIOException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 

@@ -5,7 +5,7 @@ package io.gleaner.item;
  *
  * @param name the absolute path of the temporary file that is still to be moved into place, or of a
  *     target that was already up to date. It is a relative path if the content is sent with the
- *     result, and empty if there is no file.
+ *     result, and empty if there is no file. See also {@link #archiveName}.
  * @param content the file's bytes if they are sent with the result, and otherwise empty
  * @param large the file's bytes if they were sent ahead of the result, as a stream
  */
@@ -21,6 +21,24 @@ public record OutputFile(Bytes name, Bytes content, LargeOutput large) {
   /** Returns a reference to a file on disk, whose content is not sent with the result. */
   public static OutputFile at(Bytes name) {
     return new OutputFile(name, Bytes.EMPTY);
+  }
+
+  /**
+   * Returns the name under which an output is sent as an archive of its attempt's folder. It begins
+   * with NUL, as no path does, so that an earlier release cannot mistake the archive for the file.
+   */
+  public static Bytes archiveName(Bytes path) {
+    return Bytes.latin1("\0" + path.latin1());
+  }
+
+  /** Returns whether the content is an archive of the output and of the files beside it. */
+  public boolean isArchive() {
+    return isThere() && name.array()[0] == 0;
+  }
+
+  /** Returns the name without the mark of an archive. */
+  public Bytes path() {
+    return isArchive() ? Bytes.latin1(name.latin1().substring(1)) : name;
   }
 
   /** Returns whether the result has an output file. */

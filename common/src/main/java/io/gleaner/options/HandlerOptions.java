@@ -159,7 +159,7 @@ public class HandlerOptions {
       names = "--output",
       paramLabel = "FILE",
       description =
-          "Name of the file that the command creates for each item, with placeholders. The"
+          "Name of the file or folder that the command creates for each item, with placeholders. The"
               + " command must write to {output}, a temporary path that is renamed to FILE when"
               + " the item succeeds, so a failure never leaves a partial file. Example: --output"
               + " '{.}.jpg' -- convert {} {output}")

@@ -2,9 +2,13 @@ package io.gleaner.options;
 
 import static io.gleaner.failure.GleanerException.refuseIf;
 
+import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.CommandWords.ReplacementValues;
 import io.gleaner.item.PathTemplate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,7 +44,7 @@ public record OutputSettings(
       return Optional.of("has characters that are invalid in this locale: set LC_ALL=C.UTF-8.");
     }
     if (file.endsWith("/")) {
-      return Optional.of("must name a file, not a folder: " + file);
+      return Optional.of("must not end with a slash, even if the command makes a folder: " + file);
     }
     return new PathTemplate(file, columns).hasPlaceholder()
         ? Optional.empty()
@@ -76,6 +80,18 @@ public record OutputSettings(
   /** Returns the path of an item's {@code --when-newer} file, or null if that option is not set. */
   public @Nullable Bytes source(ReplacementValues values) {
     return whenNewer == null ? null : path(whenNewer, values);
+  }
+
+  /** Returns true if both files exist and the target is not older than the source, as in make. */
+  public static boolean isUpToDate(Path target, Bytes source) {
+    try {
+      return source.latin1().indexOf('\0') < 0
+          && Files.getLastModifiedTime(RawPath.of(source))
+                  .compareTo(Files.getLastModifiedTime(target))
+              <= 0;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private Bytes path(String name, ReplacementValues values) {

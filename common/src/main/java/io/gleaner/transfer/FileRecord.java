@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * One record of the answer to a {@link FileRequest}. A piece of the answer's stream holds whole
- * records.
+ * One record of the answer to a {@link FileRequest}, or of a {@link FileArchive}. A piece of an
+ * answer's stream holds whole records.
  *
  * @param mode the permission bits of a file
  * @param modified the modification time of a file, in milliseconds since the epoch
@@ -73,6 +73,15 @@ public record FileRecord(Kind kind, int mode, long modified, Bytes bytes) {
         }
       }
     }
-    throw new IOException("the coordinator's answer is damaged");
+    throw new IOException("the files that were sent are damaged");
+  }
+
+  /** Receives the records of an answer. They may start again from the first at any time. */
+  public interface Receiver {
+    /** Handles the next record. */
+    void accept(FileRecord record) throws IOException;
+
+    /** Discards the unfinished file, if there is one. */
+    void reset();
   }
 }

@@ -35,12 +35,11 @@ class PrivateFileTest {
     assertThat(PrivateFile.at(file.path(), "thumbs", 18)).isEmpty();
     assertThat(PrivateFile.at(target, "thumbs", 17)).isEmpty();
 
-    assertThatThrownBy(file::moveToTarget).isInstanceOf(NoSuchFileException.class);
+    assertThatThrownBy(file::others).isInstanceOf(NoSuchFileException.class);
     file.makeFolders();
     Files.writeString(file.path(), "whole");
-    assertThat(file.moveToTarget()).isTrue();
-    assertThat(file.moveToTarget()).isFalse();
-    assertThat(target).hasContent("whole");
+    Path index = Files.createFile(file.path().resolveSibling("a.jpg.index"));
+    assertThat(file.others()).containsExactly(index);
   }
 
   @Test

@@ -16,7 +16,10 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.OutputFile;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
+import io.gleaner.transfer.FileArchive;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -42,6 +45,7 @@ final class OutputFileMover {
   private long openedAt = -1;
   private long upToDate;
   private long replaced;
+  private long setAside;
 
   OutputFileMover(JobSession session) {
     this.session = session;
@@ -58,7 +62,7 @@ final class OutputFileMover {
     for (ItemResult result : results) {
       OutputFile file = OutputFile.NONE;
       if (result.done() && result.file().isThere()) {
-        Path path = RawPath.of(result.file().name());
+        Path path = RawPath.of(result.file().path());
         PrivateFile temporary =
             result.file().isSent()
                 ? PrivateFile.of(path, job, result.index(), result.number())
@@ -67,8 +71,7 @@ final class OutputFileMover {
           upToDate++;
         } else {
           path = temporary.target();
-          place(result, temporary);
-          changed.add(path.getParent());
+          changed.addAll(place(result, temporary).changed);
         }
         file = OutputFile.at(RawPath.name(path));
       }
@@ -81,24 +84,22 @@ final class OutputFileMover {
     return placed;
   }
 
-  private void place(ItemResult result, PrivateFile temporary) {
+  private OutputPlacement place(ItemResult result, PrivateFile temporary) {
     Path target = temporary.target();
     try {
-      boolean overwrites = wasWrittenDuringJob(target);
       if (result.file().isSent()) {
         receive(result.file(), temporary);
       } else if (!Files.exists(temporary.attemptFolder()) && LateFiles.isOnNetwork(target)) {
         LateFiles.await(
             temporary.attemptFolder(), session.calls().retry().stopToken(), session::tell);
       }
-      if (DiskSpace.insist(target, temporary::moveToTarget) && overwrites && ++replaced == 1) {
-        session.tell(
-            "%s has replaced %s, which was written while the job ran: do several items have that --output?"
-                .formatted(new WorkItem(result.index(), result.item()), target));
-      }
+      OutputPlacement placement =
+          new OutputPlacement(temporary, result.file().isSent(), this::openedAt);
+      report(new WorkItem(result.index(), result.item()), DiskSpace.insist(target, placement::run));
       if (result.file().isSent()) {
         temporary.remove();
       }
+      return placement;
     } catch (NoSuchFileException e) {
       throw GleanerException.permanent(
           ("Cannot find the file %s that worker %s wrote for %s. Collect the results on"
@@ -111,6 +112,25 @@ final class OutputFileMover {
     }
   }
 
+  /** Reports the first case of each kind, and counts them all. */
+  private void report(WorkItem item, OutputPlacement placement) {
+    for (Path path : placement.overwritten) {
+      if (++replaced == 1) {
+        session.tell(
+            "%s has replaced %s, which was written while the job ran: do several items write to that name?"
+                .formatted(item, path));
+      }
+    }
+    placement.setAside.forEach(
+        (folder, kept) -> {
+          if (++setAside == 1) {
+            session.tell(
+                "%s has replaced the folder %s. The old one is kept as %s until you delete it."
+                    .formatted(item, folder, kept.getFileName()));
+          }
+        });
+  }
+
   /** Writes a file that a remote worker has sent. Its path must be inside the current folder. */
   private static void receive(OutputFile file, PrivateFile to) throws IOException {
     if (!to.target().normalize().startsWith(Path.of("").toAbsolutePath())) {
@@ -120,7 +140,19 @@ final class OutputFileMover {
     DiskSpace.insist(
         to.target(),
         () -> {
+          // An earlier try may have left a part of the files.
+          to.remove();
           to.makeFolders();
+          if (file.isArchive()) {
+            try (InputStream archive =
+                file.large().isThere()
+                    ? Files.newInputStream(Path.of(file.large().name()))
+                    : new ByteArrayInputStream(file.content().array())) {
+              FileArchive.unpack(archive, to.attemptFolder());
+            }
+            to.sync();
+            return to.path();
+          }
           if (file.large().isThere()) {
             OutputFolder.linkOrCopy(Path.of(file.large().name()), to.path());
             return to.path();
@@ -129,16 +161,9 @@ final class OutputFileMover {
         });
   }
 
-  /**
-   * Returns whether a file was modified after the Job was created, which suggests that another item
-   * wrote it.
-   */
-  private boolean wasWrittenDuringJob(Path target) throws IOException {
-    if (!Files.exists(target)) {
-      return false;
-    }
+  private long openedAt() {
     openedAt = openedAt < 0 ? session.summary().openedAt() : openedAt;
-    return Files.getLastModifiedTime(target).toMillis() >= openedAt;
+    return openedAt;
   }
 
   /**
@@ -148,7 +173,7 @@ final class OutputFileMover {
   void clean(List<ItemResult> results) {
     for (ItemResult result : results) {
       if (result.file().isThere()) {
-        PrivateFile.at(RawPath.of(result.file().name()), job, result.index())
+        PrivateFile.at(RawPath.of(result.file().path()), job, result.index())
             .ifPresent(PrivateFile::removeAll);
       }
     }
@@ -167,6 +192,9 @@ final class OutputFileMover {
     }
     if (replaced > 0) {
       session.tell("overwritten by other items' --output: " + Texts.count(replaced, "file") + ".");
+    }
+    if (setAside > 1) {
+      session.tell("replaced, and kept as NAME.replaced: " + Texts.count(setAside, "folder") + ".");
     }
     if (over) {
       folders.forEach(folder -> PrivateFile.removeAll(folder, job));

@@ -6,11 +6,10 @@ import io.gleaner.transfer.FileRecord;
 import io.gleaner.transfer.FileRecord.Kind;
 import io.gleaner.transfer.FileRequest;
 import io.gleaner.transfer.FileTree;
+import io.gleaner.transfer.TreeRecords;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +24,7 @@ final class Answer implements AutoCloseable {
   private final Path root;
   private final FileRequest request;
   private @Nullable FileRecord refusal;
-  private @Nullable FileTree tree;
-  private @Nullable InputStream file;
+  private @Nullable TreeRecords records;
   private boolean ended;
 
   /** Creates the answer that sends a file or a folder, unless the worker has it already. */
@@ -73,38 +71,20 @@ final class Answer implements AutoCloseable {
     if (refusal != null) {
       return refusal;
     }
-    if (tree == null) {
-      tree = new FileTree(root);
+    if (records == null) {
+      records = new TreeRecords(new FileTree(root));
       String seen = request.signature();
       if (request.existenceOnly() || (!seen.isEmpty() && seen.equals(FileTree.signature(root)))) {
         return FileRecord.of(Kind.NOT_NEEDED, Bytes.EMPTY);
       }
     }
-    byte[] data = file == null ? new byte[0] : file.readNBytes(maxBytes);
-    if (data.length > 0) {
-      return FileRecord.of(Kind.DATA, Bytes.wrap(data));
-    }
-    close();
-    FileTree.Entry entry = tree.next();
-    if (entry == null) {
-      return FileRecord.of(Kind.END, Bytes.EMPTY);
-    }
-    Bytes name = Bytes.latin1(entry.name());
-    if (entry.attributes().isDirectory()) {
-      return FileRecord.of(Kind.FOLDER, name);
-    }
-    file = Files.newInputStream(entry.path());
-    int mode = (Integer) Files.getAttribute(entry.path(), "unix:mode");
-    return new FileRecord(Kind.FILE, mode, entry.attributes().lastModifiedTime().toMillis(), name);
+    return records.next(maxBytes);
   }
 
-  /** Closes the file that is being read, if there is one. */
   @Override
   public void close() {
-    try (InputStream open = file) {
-      file = null;
-    } catch (IOException e) {
-      // The file was only read, so nothing is lost.
+    if (records != null) {
+      records.close();
     }
   }
 }

@@ -23,9 +23,13 @@ import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.LedgerReply.Exchanged;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.WorkerInfo;
+import io.gleaner.transfer.FileArchive;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,6 +39,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Files of items on their way from a worker to their names, and collectors that are killed. */
 @NullMarked
@@ -80,14 +86,14 @@ class OutputFileMoverTest {
     PrivateFile moved = written(folder.resolve("moved"), 0, 1, "moved");
     done(0, 1, OutputFile.at(name(moved.path())));
     // Killed before the result was kept.
-    assertThat(moved.moveToTarget()).isTrue();
+    Files.move(moved.path(), moved.target());
     collect();
     assertThat(moved.target()).hasContent("moved");
 
     PrivateFile kept = written(folder.resolve("kept"), 1, 1, "kept");
     done(1, 1, OutputFile.at(name(kept.path())));
     List<ItemResult> waiting = session.read(ledger -> ledger.results(1, 1)).stream().toList();
-    assertThat(kept.moveToTarget()).isTrue();
+    Files.move(kept.path(), kept.target());
     // Killed when it was kept, but not discarded.
     try (Results results = results()) {
       waiting.forEach(results::add);
@@ -137,6 +143,85 @@ class OutputFileMoverTest {
         .satisfiesExactly(
             first -> assertThat(first).contains("item 2", "has replaced " + target),
             last -> assertThat(last).contains("overwritten", "2 files"));
+  }
+
+  @Test
+  void filesBesideTheOutputArePlacedAndFoldersBesideItAreMerged() throws IOException {
+    for (int i = 0; i < 2; i++) {
+      PrivateFile file = written(folder.resolve(i + ".bam"), i, 1, "reads");
+      Files.writeString(file.path().resolveSibling(i + ".bam.bai"), "index");
+      Files.createFile(Files.createDirectory(file.path().resolveSibling("plots")).resolve("p" + i));
+      done(i, 1, OutputFile.at(name(file.path())));
+    }
+    collect();
+    assertThat(names()).containsExactly("0.bam", "0.bam.bai", "1.bam", "1.bam.bai", "plots");
+    assertThat(folder.resolve("plots").toFile().list()).containsExactlyInAnyOrder("p0", "p1");
+    assertThat(stage.notices).isEmpty();
+  }
+
+  @Test
+  void itemsThatWriteOneNameBesideTheirOutputsAreNoticedWhateverItsModificationTime()
+      throws IOException {
+    for (int i = 0; i < 2; i++) {
+      PrivateFile file = written(folder.resolve(i + ".out"), i, 1, "");
+      Path log = Files.writeString(file.path().resolveSibling("log"), "of " + i);
+      Files.setLastModifiedTime(log, FileTime.fromMillis(0));
+      done(i, 1, OutputFile.at(name(file.path())));
+    }
+    collect();
+    assertThat(stage.notices).singleElement().asString().contains("replaced " + folder + "/log");
+  }
+
+  @Test
+  void aFolderInTheWayIsKeptUnderAnotherName() throws IOException {
+    Path target = Files.createDirectory(folder.resolve("a.asm"));
+    Files.writeString(target.resolve("notes"), "precious");
+    PrivateFile made = PrivateFile.of(target, "primes", 0, 1);
+    Files.writeString(Files.createDirectories(made.path()).resolve("contigs"), "new");
+    done(0, 1, OutputFile.at(name(made.path())));
+    done(1, 1, OutputFile.at(name(written(target, 1, 1, "a file").path())));
+
+    collect();
+
+    assertThat(target).hasContent("a file");
+    assertThat(folder.resolve("a.asm.replaced/notes")).hasContent("precious");
+    assertThat(folder.resolve("a.asm.replaced-2").toFile().list()).containsExactly("contigs");
+    assertThat(stage.notices).anyMatch(notice -> notice.contains("kept as a.asm.replaced "));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rw-------, rw-r--r--, rw-------",
+    "rwxrwxr-x, rw-r--r--, rwxrwxr-x",
+    "rw-r-----, rwxr-xr-x, rwxr-x---"
+  })
+  void aReplacedFileKeepsItsPermissions(String old, String own, String expected)
+      throws IOException {
+    Path target = Files.createFile(folder.resolve("a"));
+    Files.setPosixFilePermissions(target, PosixFilePermissions.fromString(old));
+    Path file = written(target, 0, 1, "new").path();
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(own));
+    done(0, 1, OutputFile.at(name(file)));
+    collect();
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(target)))
+        .isEqualTo(expected);
+  }
+
+  @Test
+  void anArchiveThatWasSentIsUnpackedIntoPlace() throws IOException {
+    Files.writeString(Files.createDirectory(folder.resolve("a.asm")).resolve("contigs"), "acgt");
+    Files.writeString(folder.resolve("a.asm.log"), "log");
+    ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    FileArchive.pack(folder, archive);
+    Path here = Path.of("target", "sent-" + folder.getFileName());
+    Bytes name = OutputFile.archiveName(Bytes.utf8(here + "/a.asm"));
+    done(0, 1, new OutputFile(name, Bytes.wrap(archive.toByteArray())));
+
+    collect();
+
+    assertThat(here.toFile().list()).containsExactlyInAnyOrder("a.asm", "a.asm.log");
+    assertThat(here.resolve("a.asm/contigs")).hasContent("acgt");
+    assertThat(collected.get(0).file()).isEqualTo(OutputFile.at(name(here.resolve("a.asm"))));
   }
 
   private static PrivateFile written(Path target, long index, long token, String content)

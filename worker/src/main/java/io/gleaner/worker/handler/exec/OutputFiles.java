@@ -10,15 +10,17 @@ import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.options.OutputSettings;
+import io.gleaner.transfer.FileArchive;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.output.Outputs;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.function.BiFunction;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -60,7 +62,7 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, String.valueOf(e.getMessage()), "");
     }
     Path target = RawPath.of(name);
-    if (source != null && isUpToDate(target, source)) {
+    if (source != null && OutputSettings.isUpToDate(target, source)) {
       OutputFile existing = OutputFile.at(RawPath.name(target));
       return watch.outcome(Kind.DONE, 0, Bytes.EMPTY, "", "").with(existing);
     }
@@ -76,9 +78,16 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
       outcome =
           finished(
               command.apply(RawPath.name(privateFile.path())),
-              privateFile.path(),
+              privateFile,
               watch,
-              (ran, file) -> outputs.deliverFile(ran, name, file, assignment, watch, stopped));
+              (ran, file, archive) ->
+                  outputs.deliverFile(
+                      ran,
+                      archive ? OutputFile.archiveName(name) : name,
+                      file,
+                      assignment,
+                      watch,
+                      stopped));
     } catch (IOException e) {
       String error = "its --output, '%s', cannot be written: %s";
       outcome = watch.failed(error.formatted(name.text(), DiskSpace.reason(e)));
@@ -92,54 +101,94 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
   /** Returns why this name cannot be used for an output file, or null if it can. */
   private @Nullable String findProblem(Bytes name) {
     String text = name.latin1();
-    if (text.isEmpty() || text.endsWith("/") || text.indexOf('\0') >= 0) {
+    if (text.matches("(?s)(.*/)?\\.{0,2}") || text.indexOf('\0') >= 0) {
       return "is not a valid file name";
     }
     if (!settings.sent()) {
-      return Files.isDirectory(RawPath.of(name)) ? "is a folder" : null;
+      return settings.whenNewer() == null && isFolderWithContent(RawPath.of(name))
+          ? "is a folder that already has content; move it away, or add --when-newer to replace it only if it is out of date"
+          : null;
     }
     return text.startsWith("/") || ("/" + text + "/").contains("/../")
         ? "is not below the folder in which results are collected; use a relative path without .."
         : null;
   }
 
-  /** Returns true if both files exist and the target is not older than the source, as in make. */
-  private static boolean isUpToDate(Path target, Bytes source) {
-    try {
-      return source.latin1().indexOf('\0') < 0
-          && Files.getLastModifiedTime(RawPath.of(source))
-                  .compareTo(Files.getLastModifiedTime(target))
-              <= 0;
+  private static boolean isFolderWithContent(Path path) {
+    try (Stream<Path> inside = Files.list(path)) {
+      return !Files.isSymbolicLink(path) && inside.findAny().isPresent();
     } catch (IOException e) {
-      return false;
+      return Files.isDirectory(path);
     }
   }
 
   /**
-   * Checks the output file after the command has ended. The attempt succeeds only if the file
-   * exists and has been synced to disk or sent to the collector.
+   * Checks the output after the command has ended. The attempt succeeds only if the output exists
+   * and has been synced to disk or sent to the collector, with everything beside it.
    */
   private AttemptOutcome finished(
-      AttemptOutcome outcome,
-      Path written,
-      Stopwatch watch,
-      BiFunction<AttemptOutcome, FileChannel, AttemptOutcome> sending)
+      AttemptOutcome outcome, PrivateFile output, Stopwatch watch, Sender sender)
       throws IOException {
+    Path written = output.path();
     if (outcome.kind() != Kind.DONE) {
       // Report the path even on failure, so that the collector can remove the files that the item's
       // attempts left there.
       return settings.sent() ? outcome : outcome.with(OutputFile.at(RawPath.name(written)));
     }
-    if (!Files.isRegularFile(written)) {
+    if (!Files.isRegularFile(written)
+        && !Files.isDirectory(written)
+        && !Files.isSymbolicLink(written)) {
       return watch.rejected(outcome, Kind.FAILED, missing(written));
     }
-    try (FileChannel file = FileChannel.open(written, StandardOpenOption.READ)) {
-      if (!settings.sent()) {
-        file.force(true);
-        return outcome.with(OutputFile.at(RawPath.name(written)));
-      }
-      return sending.apply(outcome, file);
+    if (settings.sent()) {
+      return send(outcome, output, watch, sender);
     }
+    if (!OutputLinks.adjust(output)) {
+      String error = "made {output} a symbolic link to %s, which does not exist";
+      return watch.rejected(outcome, Kind.FAILED, error.formatted(Files.readSymbolicLink(written)));
+    }
+    output.sync();
+    return outcome.with(OutputFile.at(RawPath.name(written)));
+  }
+
+  /** Sends an ordinary file as it is, and anything else in an archive. Links are followed. */
+  private static AttemptOutcome send(
+      AttemptOutcome outcome, PrivateFile output, Stopwatch watch, Sender sender)
+      throws IOException {
+    Optional<Path> broken = OutputLinks.broken(output);
+    if (broken.isPresent()) {
+      String error = "wrote the symbolic link %s, which leads nowhere and so cannot be sent back";
+      return watch.rejected(outcome, Kind.FAILED, error.formatted(broken.get()));
+    }
+    if (Files.isRegularFile(output.path()) && hasDefaultMode(output) && output.others().isEmpty()) {
+      try (FileChannel file = FileChannel.open(output.path(), StandardOpenOption.READ)) {
+        return sender.send(outcome, file, /* archive= */ false);
+      }
+    }
+    // The open file has no name, so a worker that is killed leaves nothing behind.
+    try (FileChannel archive =
+        FileChannel.open(
+            Files.createTempFile(TEMPORARY, "gleaner-output-", ""),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE)) {
+      FileArchive.pack(output.attemptFolder(), Channels.newOutputStream(archive));
+      return sender.send(outcome, archive.position(0), /* archive= */ true);
+    }
+  }
+
+  /**
+   * Returns true if the file has the permissions that the umask gives, as its folder shows them.
+   */
+  private static boolean hasDefaultMode(PrivateFile output) throws IOException {
+    int file = (Integer) Files.getAttribute(output.path(), "unix:mode");
+    int folder = (Integer) Files.getAttribute(output.attemptFolder(), "unix:mode");
+    return (file & 0777) == (folder & 0666);
+  }
+
+  /** Adds the content of a file to an outcome. */
+  private interface Sender {
+    AttemptOutcome send(AttemptOutcome outcome, FileChannel file, boolean archive);
   }
 
   /**

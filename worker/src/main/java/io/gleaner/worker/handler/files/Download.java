@@ -29,15 +29,6 @@ final class Download {
   private static final long MAX_WAITING_REQUEST_BYTES = 16L << 20;
   private static final long MAX_PAUSE_MILLIS = 100;
 
-  /** Receives the records of an answer. They may start again from the first at any time. */
-  interface Receiver {
-    /** Handles the next record. */
-    void accept(FileRecord record) throws IOException;
-
-    /** Discards the unfinished file, if there is one. */
-    void reset();
-  }
-
   /** The coordinator cannot send the path. The message says why. */
   static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -67,7 +58,7 @@ final class Download {
    *
    * @throws InterruptedIOException if the download was given up
    */
-  boolean fetch(FileRequest request, Receiver receiver) throws IOException {
+  boolean fetch(FileRequest request, FileRecord.Receiver receiver) throws IOException {
     progress();
     while (true) {
       // Requests are served in the order of their names.
@@ -103,7 +94,7 @@ final class Download {
   }
 
   /** Returns the last record of the answer, or null if the answer was interrupted. */
-  private @Nullable FileRecord receive(String id, Receiver receiver) throws IOException {
+  private @Nullable FileRecord receive(String id, FileRecord.Receiver receiver) throws IOException {
     String name = FileRequest.answerStream(id);
     long offset = 0;
     while (true) {

@@ -6,6 +6,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.options.SendSettings;
+import io.gleaner.transfer.CopyWriter;
 import io.gleaner.transfer.FileRequest;
 import io.gleaner.transfer.FileTree;
 import java.io.IOException;

@@ -10,6 +10,7 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.ledger.ByteStreams;
+import io.gleaner.transfer.CopyWriter;
 import io.gleaner.transfer.FileRequest;
 import io.gleaner.transfer.FileTree;
 import io.gleaner.worker.handler.Assignment;

@@ -8,7 +8,9 @@ import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.options.OutputSettings;
+import io.gleaner.transfer.FileArchive;
 import io.gleaner.worker.handler.output.Outputs;
+import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands that write a file, each in a place of its own. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -61,10 +65,10 @@ class OutputFilesTest {
 
   @Test
   void aNameThatCannotBeIsNotTriedAgain() throws Exception {
-    Files.createDirectories(folder.resolve("a.jpg"));
+    Files.createDirectories(folder.resolve("a.jpg/precious"));
     AttemptOutcome outcome = run("a.png", null, "true");
     assertThat(outcome.kind()).isEqualTo(Kind.FAILED_FOR_GOOD);
-    assertThat(outcome.error()).endsWith("a.jpg', is a folder");
+    assertThat(outcome.error()).contains("a.jpg', is a folder that already has content");
     Files.createFile(folder.resolve("file"));
     assertThat(run("file/a.png", null, "true").error()).contains("a.jpg', cannot be written: ");
   }
@@ -92,12 +96,63 @@ class OutputFilesTest {
         run(sent, "a.txt", "sh", "-c", "echo 12345 | tee \"$1\"", "", "{output}");
     assertThat(large.kind()).isEqualTo(Kind.FAILED_FOR_GOOD);
     assertThat(large.error()).contains("total 12 bytes, which exceeds --max-result (10 bytes)");
-    for (String outside : List.of("../a", "x/../../a", "..")) {
+    for (String outside : List.of("../a", "x/../../a")) {
       assertThat(run(sent, outside, "true").error()).contains("is not below the folder");
     }
     try (Stream<Path> left = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
       assertThat(left).noneMatch(file -> file.endsWith(".gleaner.a job.4"));
     }
+  }
+
+  @Test
+  void theOutputMayBeAFolder() throws Exception {
+    Files.createDirectory(folder.resolve("a.jpg"));
+    AttemptOutcome done = run("a.png", null, "sh", "-c", "mkdir -p \"$GLEANER_OUTPUT/x\"");
+    assertThat(RawPath.of(done.file().name())).isNotEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "ln -sr $in $out|a.jpg|a.png",
+        "ln -s a.png $out|a.jpg|a.png",
+        "ln -s $in $out|a.jpg|FOLDER/a.png",
+        "touch $out; ln -s $out $out.too|a.jpg.too|FOLDER/a.jpg",
+        "touch $out; ln -sr $out $out.too|a.jpg.too|a.jpg",
+        "mkdir $out; ln -sr $in $out/in|a.jpg/in|../a.png",
+      })
+  void aLinkLeadsToTheSameFileFromItsFinalPlace(String script, String link, String expected)
+      throws Exception {
+    folder = folder.toRealPath();
+    Files.createFile(folder.resolve("a.png"));
+    String named = "in=\"$0\" out=\"$GLEANER_OUTPUT\"; IFS=; " + script;
+    AttemptOutcome done = run("a.png", null, "sh", "-c", named, "{}");
+    assertThat(done.kind()).as("%s", done).isEqualTo(Kind.DONE);
+    assertThat(Files.readSymbolicLink(RawPath.of(done.file().name()).resolveSibling(link)))
+        .hasToString(expected.replace("FOLDER", folder.toString()));
+  }
+
+  @Test
+  void aLinkThatLeadsNowhereFailsItsItem() throws Exception {
+    String[] link = {"sh", "-c", "ln -s nothing \"$GLEANER_OUTPUT\""};
+    assertThat(run("a.png", null, link).error()).contains("a symbolic link to nothing");
+    assertThat(run(new OutputSettings("out/{}", null, false, true), "a", link).error())
+        .contains("symbolic link a, which leads nowhere");
+  }
+
+  @Test
+  void filesBesideAnOutputThatIsSentTravelInAnArchive() throws Exception {
+    OutputSettings sent = new OutputSettings("out/{}", null, false, true);
+    String script = "o=$GLEANER_OUTPUT; echo 1 >\"$o\"; chmod 700 \"$o\"; ln -s a \"$o.bai\"";
+    try (Commands commands =
+        Commands.writing(new OutputFiles(sent, Outputs.inline(1_000)), "sh", "-c", script)) {
+      OutputFile file = commands.run("a").file();
+      assertThat(file.name()).isEqualTo(OutputFile.archiveName(Bytes.utf8("out/a")));
+      FileArchive.unpack(new ByteArrayInputStream(file.content().array()), folder);
+    }
+    assertThat(folder.resolve("a")).hasContent("1").isExecutable();
+    assertThat(folder.resolve("a.bai")).hasContent("1");
   }
 
   private AttemptOutcome run(String item, @Nullable String whenNewer, String... words)

@@ -1,8 +1,7 @@
-package io.gleaner.worker.handler.files;
+package io.gleaner.transfer;
 
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
-import io.gleaner.transfer.FileRecord;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -15,10 +14,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the files of an answer. Each gets its name only when it is complete, so a command never
- * sees part of one.
+ * Writes the files that a series of records describes. Each gets its name only when it is complete,
+ * so a command never sees part of one.
  */
-final class CopyWriter implements Download.Receiver {
+public final class CopyWriter implements FileRecord.Receiver {
   private static final int PERMISSION_BITS = 0777;
   private static final int OWNER_READ_WRITE = 0600;
 
@@ -32,7 +31,7 @@ final class CopyWriter implements Download.Receiver {
    * @param root the copy's path
    * @param beforePlacing is given the path of each file just before the file appears there
    */
-  CopyWriter(Path root, Consumer<Path> beforePlacing) {
+  public CopyWriter(Path root, Consumer<Path> beforePlacing) {
     this.root = root;
     this.beforePlacing = beforePlacing;
   }
@@ -41,7 +40,7 @@ final class CopyWriter implements Download.Receiver {
   public void accept(FileRecord record) throws IOException {
     if (record.kind() == FileRecord.Kind.DATA) {
       if (current == null) {
-        throw new IOException("the coordinator's answer has data outside a file");
+        throw new IOException("the files that were sent have data outside a file");
       }
       current.out().write(record.bytes().array());
       return;
@@ -66,8 +65,9 @@ final class CopyWriter implements Download.Receiver {
     if (name.size() == 0) {
       return root;
     }
-    if (!new SentPath(name).isInside()) {
-      throw new IOException("the coordinator's answer names a file outside the copy: " + name);
+    String text = name.latin1();
+    if (text.startsWith("/") || text.indexOf('\0') >= 0 || ("/" + text + "/").contains("/../")) {
+      throw new IOException("a file that was sent lies outside the copy: " + name);
     }
     return RawPath.of(root, name);
   }
@@ -95,7 +95,7 @@ final class CopyWriter implements Download.Receiver {
       try (OutputStream out = file.out()) {
         Files.deleteIfExists(file.temporary());
       } catch (IOException e) {
-        // The file is removed with the worker's folder.
+        // The file is removed with its folder.
       }
     }
   }
