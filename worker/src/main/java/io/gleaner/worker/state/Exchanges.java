@@ -225,8 +225,6 @@ final class Exchanges {
   private static void granted(
       WorkerDraft draft, InFlightItem item, ClaimOutcome.Granted granted, long sentAt) {
     long until = sentAt + draft.leaseMillis();
-    // Heartbeats may have been put off while the worker held nothing.
-    draft.state.renewDue = Math.min(draft.state.renewDue, sentAt + draft.leaseMillis() / 3);
     Grant grant = new Grant(item.index(), granted.token());
     if (item.outcome != null && grant.equals(item.grant)) {
       // The old grant is still valid, so commit the existing outcome without running the item

@@ -69,24 +69,24 @@ final class Leases {
   }
 
   /**
-   * Delays the next heartbeat for as long as claims are paused, if the worker has no lease to
-   * renew. That leaves an overloaded ledger to the workers that have.
+   * Returns when the next heartbeat is due. A worker without a lease leaves an overloaded ledger to
+   * those that have one.
    */
-  static void spareOverloadedLedger(WorkerDraft draft) {
-    boolean needsHeartbeats =
-        !draft.working()
-            || draft.state.regaining
-            || draft.items.values().stream().anyMatch(InFlightItem::held);
-    if (!needsHeartbeats) {
-      draft.state.renewDue = Math.max(draft.state.renewDue, draft.state.claimsPausedUntil);
-    }
+  private static long heartbeatDue(WorkerDraft draft) {
+    WorkerState state = draft.state;
+    boolean mayPause =
+        draft.now < state.heartbeatsPausedUntil
+            && draft.working()
+            && !state.regaining
+            && draft.items.values().stream().noneMatch(InFlightItem::held);
+    return mayPause ? Math.max(state.renewDue, state.heartbeatsPausedUntil) : state.renewDue;
   }
 
   /** Sends a heartbeat when one is due. */
   static void renew(WorkerDraft draft) {
     if (draft.registered()
         && draft.canSend(LedgerRequest.Renew.class)
-        && draft.due(draft.state.renewDue)) {
+        && draft.due(heartbeatDue(draft))) {
       draft.state.renewDue = draft.now + intervalMillis(draft);
       draft.send(heartbeat(draft));
     }

@@ -112,6 +112,7 @@ public record WorkerMachine(WorkerSettings settings) {
       Acknowledgements.broken(draft);
     } else if (event instanceof WorkerEvent.JobChanged) {
       draft.state.turnAt = 0;
+      draft.state.heartbeatsPausedUntil = 0;
       draft.state.renewDue = Math.min(draft.state.renewDue, draft.now);
       WaitingItems.wakeFinders(draft);
     } else if (event instanceof WorkerEvent.Freed freed) {
@@ -123,7 +124,7 @@ public record WorkerMachine(WorkerSettings settings) {
       draft.state.renewDue = draft.now;
     } else if (event instanceof WorkerEvent.ClaimsPaused paused) {
       draft.state.claimsPausedUntil = paused.until();
-      Leases.spareOverloadedLedger(draft);
+      draft.state.heartbeatsPausedUntil = paused.until();
     } else if (event instanceof WorkerEvent.Resized resized) {
       Resizing.resize(draft, resized.slots());
     } else if (event instanceof WorkerEvent.Limited limited) {

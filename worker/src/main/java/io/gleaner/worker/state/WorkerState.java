@@ -86,6 +86,9 @@ public final class WorkerState implements Cloneable {
   long claimsPausedUntil;
   long turnAt;
 
+  /** The ledger is overloaded, so no heartbeat is sent before this time unless a lease needs it. */
+  long heartbeatsPausedUntil;
+
   /**
    * The time at which running handlers are stopped, or {@link #NEVER} if the worker is not
    * stopping.
