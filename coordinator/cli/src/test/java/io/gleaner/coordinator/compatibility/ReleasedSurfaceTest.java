@@ -120,7 +120,7 @@ class ReleasedSurfaceTest {
       assertThat(result.path("output").asText().lines().map(line -> line.replaceFirst("=.*", "")))
           .containsAll(
               words(
-                  "GLEANER_JOB GLEANER_WORKER GLEANER_ITEM_INDEX GLEANER_ATTEMPT GLEANER_FENCING_TOKEN GLEANER_MORE"));
+                  "GLEANER_JOB GLEANER_WORKER GLEANER_ITEM_INDEX GLEANER_ATTEMPT GLEANER_FENCING_TOKEN GLEANER_MORE GLEANER_SLOT"));
 
       assertFields(
           JSON.readTree(folder.gleaner(0, "status %new -o json").out()),

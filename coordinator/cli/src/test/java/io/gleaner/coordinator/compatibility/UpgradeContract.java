@@ -145,6 +145,24 @@ abstract class UpgradeContract {
         .doesNotContain("result c");
   }
 
+  @ParameterizedTest(name = "stored by {0}")
+  @MethodSource("releasesWithLogs")
+  void largeOutputsAndLogsAreShownWhole(String release) throws Exception {
+    Fixture stored = open(release, "large");
+
+    assertThat(stored.gleaner(0, "results %large -k").out())
+        .isEqualTo("result a\n" + "\0".repeat(5_000_000) + "result large\n");
+    Fixture.Output log = stored.gleaner(0, "logs %large 2");
+    assertThat(log.out() + log.err()).contains("made large");
+    assertThat(stored.gleaner(0, "run --job %large -p 1" + COMMAND + " ::: a large").err())
+        .contains("Nothing was run")
+        .doesNotContain("missing", "changed");
+  }
+
+  static List<String> releasesWithLogs() throws IOException {
+    return releasesWithUpdate().stream().filter(release -> !release.equals("b707c54b")).toList();
+  }
+
   static List<String> releasesWithUpdate() throws IOException {
     return Fixture.releases().stream().filter(release -> !release.equals("c732534")).toList();
   }
