@@ -56,4 +56,11 @@ public final class PythonHandler {
         .filter(name -> new File(name).exists())
         .findFirst();
   }
+
+  /** Returns the {@link #source} of a handler, or empty if it is not a function given by name. */
+  public static Optional<String> sourceOfHandler(@Nullable String handler) {
+    return handler != null && handler.startsWith(NAMED)
+        ? source(handler.substring(NAMED.length()))
+        : Optional.empty();
+  }
 }

@@ -15,6 +15,7 @@ import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.report.MissingResults;
 import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.coordinator.runner.RunListener;
 import io.gleaner.coordinator.runner.ScaleClient;
@@ -137,15 +138,14 @@ final class StartedJob implements Job, ResultIterator.Source {
       JobSession session = run.session();
       discard.compareAndSet(true, session.opened().created());
       resources.add(() -> leave(run, discard.get()));
-      if (!session.summary().ended()) {
-        backend
-            .workingFolder()
-            .ifPresent(here -> run.files().runIn(here.toString(), /* mayChange= */ false));
-      }
+      run.compareWithEarlierRuns(description, backend, caller.env(), /* newCommand= */ false)
+          .ifPresent(caller::say);
       LastSeen.remove(folder);
       session.lead(run.files());
       Results results = run.files().openResults(run.files().results());
       resources.add(results::close);
+      MissingResults.of(results.log(), session.summary(), description.handler().output())
+          .forEach(caller::say);
       ItemSource input =
           items.open(
               run.files(), JobParameters.inputRule(session.spec().parameters()), caller::say);

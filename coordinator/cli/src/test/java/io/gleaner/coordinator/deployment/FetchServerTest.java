@@ -88,6 +88,15 @@ class FetchServerTest {
     assertThat(checkout.resolve(".gleaner")).doesNotExist();
   }
 
+  @Test
+  void aServerCanBeFetchedEvenIfOneIsInstalled() throws Exception {
+    script("bin/redis-server", "echo 'Server v=7.0.1 sha=0'");
+    standIn("micromamba", CONDA);
+
+    assertThat(run(0, FETCH + " --even-if-installed")).doesNotContain("is installed");
+    assertThat(run(0, VERSION)).contains("Valkey");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"micromamba", "mamba", "conda"})
   void condaForgeIsPreferredAndAskedOnce(String conda) throws Exception {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class NextList implements ItemCursor {
   private final ItemCursor list;
   private final @Nullable KeyColumn key;
+  private final Predicate<WorkItem> mustRepeat;
   private final KnownItems done = new KnownItems();
   private final KnownItems failures = new KnownItems();
 
@@ -39,8 +41,15 @@ public final class NextList implements ItemCursor {
   private final BitSet standing = new BitSet();
   private long left;
   private long failed;
+  private long repeated;
 
-  private NextList(JobFiles files, ResultLog results, ItemCursor list, @Nullable KeyColumn key) {
+  private NextList(
+      JobFiles files,
+      ResultLog results,
+      ItemCursor list,
+      @Nullable KeyColumn key,
+      Predicate<WorkItem> mustRepeat) {
+    this.mustRepeat = mustRepeat;
     this.key = key;
     this.list = list;
     EarlierResults earlier = results.earlier();
@@ -80,8 +89,9 @@ public final class NextList implements ItemCursor {
    * @param left how many of its items remain to be run
    * @param failed how many of the remaining items failed permanently before
    * @param gone how many done items of the previous list are not in this one
+   * @param repeated how many of the remaining items were done, but must be done again
    */
-  public record Difference(long done, long left, long failed, long gone) {
+  public record Difference(long done, long left, long failed, long gone, long repeated) {
     /**
      * Returns a summary for the user. If {@code whole}, every item of the previous list had
      * finished, so the remaining items are called new.
@@ -89,13 +99,16 @@ public final class NextList implements ItemCursor {
     public String sentence(boolean whole) {
       List<String> parts = new ArrayList<>();
       parts.add(Texts.count(done, "item") + (done == 1 ? " was" : " were") + " done before");
-      long others = left - failed;
+      long others = left - failed - repeated;
       String what = whole ? " new" : " left";
-      if (others > 0 || failed == 0) {
+      if (others > 0 || failed + repeated == 0) {
         parts.add((others == 0 ? "nothing is" : are(others)) + what);
       }
       if (failed > 0) {
         parts.add(are(failed) + " tried again after a failure");
+      }
+      if (repeated > 0) {
+        parts.add(are(repeated) + " redone for --when-newer");
       }
       if (gone > 0) {
         parts.add(are(gone) + " gone from the list");
@@ -112,10 +125,16 @@ public final class NextList implements ItemCursor {
    * Reads and closes a list, and saves the items that the current Job has not done as the input of
    * the next Job. The current Job is unchanged until this method returns. Without a key, items are
    * compared by all their bytes.
+   *
+   * @param mustRepeat selects the items that the next Job gets even if they were done
    */
   public static Difference leave(
-      JobFiles files, Results results, ItemCursor list, @Nullable KeyColumn key) {
-    NextList next = new NextList(files, results.log(), list, key);
+      JobFiles files,
+      Results results,
+      ItemCursor list,
+      @Nullable KeyColumn key,
+      Predicate<WorkItem> mustRepeat) {
+    NextList next = new NextList(files, results.log(), list, key, mustRepeat);
     try (Spool spool = new Spool(files.nextItems()).record(next);
         ItemCursor items = spool.items()) {
       while (items.next() != null) {
@@ -125,7 +144,11 @@ public final class NextList implements ItemCursor {
     files.leave(results.log().toNext(files.shownBytes(), next.standing));
     next.before.andNot(next.standing);
     return new Difference(
-        next.standing.cardinality(), next.left, next.failed, next.before.cardinality());
+        next.standing.cardinality(),
+        next.left,
+        next.failed,
+        next.before.cardinality(),
+        next.repeated);
   }
 
   @Override
@@ -135,6 +158,11 @@ public final class NextList implements ItemCursor {
       int index = done.take(name);
       if (index < 0) {
         failed += failures.take(name) < 0 ? 0 : 1;
+        return new WorkItem(left, item.body());
+      }
+      if (mustRepeat.test(item)) {
+        before.clear(index);
+        repeated++;
         return new WorkItem(left, item.body());
       }
       standing.set(index);

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -33,16 +34,19 @@ final class ResultFolder implements ResultSink {
   private final Path folder;
   private final String owner;
   private final LoggedErrors errors;
+  private final LongConsumer missing;
 
   /** The number of the first result that the folder does not have. */
   private long next;
 
   private long marked = -1;
 
-  private ResultFolder(Path folder, String owner, LoggedErrors errors, long next) {
+  private ResultFolder(
+      Path folder, String owner, LoggedErrors errors, LongConsumer missing, long next) {
     this.folder = folder;
     this.owner = owner;
     this.errors = errors;
+    this.missing = missing;
     this.next = next;
   }
 
@@ -73,9 +77,15 @@ final class ResultFolder implements ResultSink {
    *
    * @param note a file of the Job that tells it from other Jobs with the same name
    * @param again whether to write all results again, even those that the folder has
+   * @param missing receives the index of each result that was written earlier and is gone
    */
   static ResultFolder open(
-      Path folder, JobName job, Path note, LoggedErrors errors, boolean again) {
+      Path folder,
+      JobName job,
+      Path note,
+      LoggedErrors errors,
+      boolean again,
+      LongConsumer missing) {
     check(folder, job);
     try {
       if (!Files.exists(note)) {
@@ -92,7 +102,8 @@ final class ResultFolder implements ResultSink {
       }
       boolean continues = own && !again && marker.get(2).matches("[0-9]{1,18}");
       ResultFolder opened =
-          new ResultFolder(folder, owner, errors, continues ? Long.parseLong(marker.get(2)) : 0);
+          new ResultFolder(
+              folder, owner, errors, missing, continues ? Long.parseLong(marker.get(2)) : 0);
       opened.sync();
       return opened;
     } catch (IOException e) {
@@ -104,6 +115,9 @@ final class ResultFolder implements ResultSink {
   public void accept(ItemResult result) {
     if (result.number() < next) {
       errors.skip(result);
+      if (!Files.exists(folder.resolve((result.index() + 1) + "/exitcode"))) {
+        missing.accept(result.index());
+      }
       return;
     }
     Path item = folder.resolve(Long.toString(result.index() + 1));

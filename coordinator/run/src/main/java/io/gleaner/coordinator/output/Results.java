@@ -11,10 +11,12 @@ import io.gleaner.log.LogFolder;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -95,12 +97,20 @@ public final class Results implements AutoCloseable {
    *
    * @param note a file in the Job's state folder, in which the folder's ownership is kept
    * @param again whether to write the results that the folder already has again
+   * @return how many results of the current list were written earlier and are gone from the folder
    */
-  public void copyToFolder(Path folder, JobName job, Path note, boolean again) {
+  public int copyToFolder(Path folder, JobName job, Path note, boolean again) {
     LoggedErrors errors =
         new LoggedErrors(
             folder.resolve(".gleaner-stderr"), log, new LogFolder(attempts), this::feedAfter);
-    copies.add(new Copy(ResultFolder.open(folder, job, note, errors, again), 0));
+    BitSet gone = new BitSet();
+    LongConsumer missing = index -> gone.set(Math.toIntExact(index), log.earlier().stands(index));
+    Copy copy = new Copy(ResultFolder.open(folder, job, note, errors, again, missing), 0);
+    copies.add(copy);
+    if (!again) {
+      copy.update();
+    }
+    return gone.cardinality();
   }
 
   /** Prints the lines of running attempts as they come. Call it after {@link #printTo}. */

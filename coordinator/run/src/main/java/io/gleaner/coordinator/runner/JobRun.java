@@ -5,6 +5,8 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.description.CommandSources;
+import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.fill.Filler;
 import io.gleaner.coordinator.fill.Republisher;
 import io.gleaner.coordinator.input.ItemSource;
@@ -16,11 +18,14 @@ import io.gleaner.coordinator.send.FileSender;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.coordinator.session.ResultSources;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.options.SendSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -92,6 +97,23 @@ public final class JobRun implements AutoCloseable {
   /** Returns the Job's files on this machine. */
   public JobFiles files() {
     return job.files();
+  }
+
+  /**
+   * Makes sure that the results of earlier runs are not taken for those of this one. Throws a
+   * configuration error if they were made in another folder, and returns a notice if they were made
+   * with other scripts or variables.
+   *
+   * @param newCommand whether the user accepts such changes
+   */
+  public Optional<String> compareWithEarlierRuns(
+      JobDescription description,
+      WorkerBackend backend,
+      Map<String, String> env,
+      boolean newCommand) {
+    backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand));
+    return ResultSources.compare(
+        files(), session.summary(), CommandSources.of(description, env), newCommand);
   }
 
   /** Makes {@link #execute} send these files to the workers that ask for them. */

@@ -26,6 +26,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +41,15 @@ import org.jspecify.annotations.Nullable;
 public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBeforeUpgrade) {
   private static final Pattern JOB_FILE_NAME =
       Pattern.compile(
-          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts)-.*");
+          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts|sources)-.*");
 
   /**
    * The prefix of the file that tells the next Job of this name to inherit an earlier Job's files.
    */
   private static final String NEXT = "next-";
+
+  /** The files that the next Job of this name takes over. */
+  private static final Set<String> INHERITED = Set.of("results", "known", "folder", "sources");
 
   private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9-]");
 
@@ -247,9 +251,19 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     String before = read("folder").filter(it -> !it.isEmpty()).orElse(here);
     GleanerException.refuseIf(
         !mayChange && !before.equals(here),
-        "Job %s was started in the folder %s, and its command may refer to different files here. Resume it in that folder, or add --new-command to run the remaining items here."
+        "Job %s was started in the folder %s, and its command may refer to different files here. Use another --job for the files in this folder. To go on with this Job, run it in that folder, or add --new-command to keep its results and run any remaining items here."
             .formatted(folder.job(), before));
     folder.write(named("folder"), here);
+  }
+
+  /** Returns what {@link #keepSources} has stored, if anything. */
+  Optional<String> sources() {
+    return read("sources");
+  }
+
+  /** Stores the digests of the scripts and variables with which the results were made. */
+  void keepSources(String digests) {
+    folder.write(named("sources"), digests);
   }
 
   /** Returns the file that records which cluster runs the Job's workers. It may not exist. */
@@ -322,7 +336,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     String end = other.named("");
     for (String name : names(folder)) {
       String what = name.endsWith(end) ? name.substring(0, name.length() - end.length()) : "";
-      if (what.equals("results") || what.equals("known") || what.startsWith("shown-")) {
+      if (INHERITED.contains(what) || what.startsWith("shown-")) {
         rename(name, named(what));
       }
     }

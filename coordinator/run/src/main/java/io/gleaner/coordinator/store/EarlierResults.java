@@ -59,7 +59,7 @@ public record EarlierResults(String uid, long count, long bytes, long shown, Bit
   }
 
   /** Returns whether the result with this index belongs to an item of the current list. */
-  boolean stands(long index) {
+  public boolean stands(long index) {
     return !has(index) || standing.get(Math.toIntExact(index));
   }
 }

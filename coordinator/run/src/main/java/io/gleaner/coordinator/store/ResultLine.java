@@ -72,6 +72,13 @@ record ResultLine(String uid, long index, long number, String status) {
     }
   }
 
+  /** Returns false if the line cannot refer to an --output file or to a large output. */
+  static boolean mayNameFile(byte[] line) {
+    // Inside a string these quotes would be escaped.
+    String text = new String(line, StandardCharsets.ISO_8859_1);
+    return text.contains(",\"file\":") || text.contains("{\"path\":");
+  }
+
   /** Returns whether the bytes are a complete JSON object. */
   static boolean isWhole(byte[] line) {
     try {

@@ -451,6 +451,34 @@ public final class ResultLog implements ResultSink {
     }
   }
 
+  /**
+   * Visits the current results of done items that have an --output file or a large output. This is
+   * much faster than reading all results.
+   */
+  public void doneWithFiles(Consumer<ItemResult> reader) {
+    if (end() == 0) {
+      return;
+    }
+    try {
+      LineReader some = reader(0);
+      while (some.end() < end() && some.next()) {
+        if (ResultLine.mayNameFile(some.line())) {
+          ItemResult result = outputs.locate(ResultLine.decode(some.line()));
+          if (result.done() && earlier.stands(result.index())) {
+            reader.accept(result);
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw FileErrors.reading(file, e);
+    }
+  }
+
+  /** Returns how many items of the current Job are logged as done. */
+  public synchronized long doneCount() {
+    return done.cardinality();
+  }
+
   public synchronized boolean hasFailures() {
     return !failures.isEmpty();
   }

@@ -42,14 +42,14 @@ class NextListTest {
 
     key = new KeyColumn("id");
     assertThat(next(second, row("a", 2), row("b", 2), row("c", 2)))
-        .isEqualTo(new Difference(2, 1, 0, 0));
+        .isEqualTo(new Difference(2, 1, 0, 0, 0));
     JobFiles third = job("u-3");
     assertThat(items(third)).containsExactly(row("c", 2));
     assertThatThrownBy(() -> next(third, row("a", 2), "bare"))
         .hasMessageContaining("no column 'id'");
 
     key = null;
-    assertThat(next(third, row("a", 2), row("b", 1))).isEqualTo(new Difference(1, 1, 0, 1));
+    assertThat(next(third, row("a", 2), row("b", 1))).isEqualTo(new Difference(1, 1, 0, 1, 0));
   }
 
   @Test
@@ -69,7 +69,7 @@ class NextListTest {
   void onlyWhatIsNotDoneIsLeftAndTheRestIsSaid() {
     JobFiles first = job("u-1");
     run(first, List.of("a", "b", "c", "bad"));
-    assertThat(next(first, "b", "new", "a", "bad")).isEqualTo(new Difference(2, 2, 1, 1));
+    assertThat(next(first, "b", "new", "a", "bad")).isEqualTo(new Difference(2, 2, 1, 1, 0));
     assertThat(items(job("u-2"))).containsExactly("new", "bad");
   }
 
@@ -77,7 +77,7 @@ class NextListTest {
   void equalItemsAreDoneAsOftenAsTheyWereDone() {
     JobFiles first = job("u-1");
     run(first, List.of("a", "a"));
-    assertThat(next(first, "a", "a", "a")).isEqualTo(new Difference(2, 1, 0, 0));
+    assertThat(next(first, "a", "a", "a")).isEqualTo(new Difference(2, 1, 0, 0, 0));
     assertThat(items(job("u-2"))).containsExactly("a");
   }
 
@@ -89,13 +89,13 @@ class NextListTest {
     JobFiles second = job("u-2");
     run(second, List.of("bad mended", "c"));
     // What has gone may come back, and is done all the same.
-    assertThat(next(second, "b", "bad mended", "c", "d")).isEqualTo(new Difference(3, 1, 0, 1));
+    assertThat(next(second, "b", "bad mended", "c", "d")).isEqualTo(new Difference(3, 1, 0, 1, 0));
     JobFiles third = job("u-3");
     run(third, List.of("d"));
-    assertThat(next(third, "a", "c")).isEqualTo(new Difference(2, 0, 0, 3));
+    assertThat(next(third, "a", "c")).isEqualTo(new Difference(2, 0, 0, 3, 0));
     JobFiles last = job("u-4");
     assertThat(copied(last, "fresh")).containsExactly("a done", "c done");
-    assertThat(next(last, "c")).isEqualTo(new Difference(1, 0, 0, 1));
+    assertThat(next(last, "c")).isEqualTo(new Difference(1, 0, 0, 1, 0));
   }
 
   @Test
@@ -117,29 +117,29 @@ class NextListTest {
     next(first, "a", "b");
     // The Job is still there: another command comes, and then the same one.
     assertThat(new JobFiles(first.folder(), "u-1").prepare().results()).exists();
-    assertThat(next(first, "a", "b", "c")).isEqualTo(new Difference(1, 2, 0, 0));
+    assertThat(next(first, "a", "b", "c")).isEqualTo(new Difference(1, 2, 0, 0, 0));
     // It is gone, and no other was opened.
     JobFiles left = JobFiles.left(first.folder()).orElseThrow();
-    assertThat(next(left, "a", "b", "c", "d")).isEqualTo(new Difference(1, 3, 0, 0));
+    assertThat(next(left, "a", "b", "c", "d")).isEqualTo(new Difference(1, 3, 0, 0, 0));
     // Another was opened, and has taken over a part.
     Files.move(left.results(), new JobFiles(first.folder(), "u-2").results());
     JobFiles second = job("u-2");
     assertThat(items(second)).containsExactly("b", "c", "d");
-    assertThat(next(second, "a")).isEqualTo(new Difference(1, 0, 0, 0));
+    assertThat(next(second, "a")).isEqualTo(new Difference(1, 0, 0, 0, 0));
     assertThat(JobFiles.left(job("u-3").folder())).isEmpty();
   }
 
   @Test
   void itIsSaidInASentence() {
-    assertThat(new Difference(1_204, 17, 0, 3).sentence(true))
+    assertThat(new Difference(1_204, 17, 0, 3, 0).sentence(true))
         .isEqualTo("1,204 items were done before, 17 are new, 3 are gone from the list.");
-    assertThat(new Difference(1, 1, 1, 0).sentence(true))
+    assertThat(new Difference(1, 1, 1, 0, 0).sentence(true))
         .isEqualTo("1 item was done before, 1 is tried again after a failure.");
-    assertThat(new Difference(5, 9, 2, 1).sentence(false))
+    assertThat(new Difference(5, 9, 2, 1, 0).sentence(false))
         .isEqualTo(
             "5 items were done before, 7 are left, 2 are tried again after a failure, 1 is gone"
                 + " from the list.");
-    assertThat(new Difference(5, 0, 0, 0).sentence(true))
+    assertThat(new Difference(5, 0, 0, 0, 0).sentence(true))
         .isEqualTo("5 items were done before, nothing is new.");
   }
 
@@ -180,7 +180,7 @@ class NextListTest {
   private Difference next(JobFiles job, String... list) {
     try (Results results = job.openResults(job.results())) {
       ItemCursor items = ItemSource.of(List.of(list)).items();
-      return NextList.leave(job, results, items, key);
+      return NextList.leave(job, results, items, key, item -> false);
     }
   }
 

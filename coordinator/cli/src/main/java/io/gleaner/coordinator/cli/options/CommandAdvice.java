@@ -33,7 +33,53 @@ final class CommandAdvice {
                   + " time trap true type typeset ulimit umask unset until wait while")
               .split(" "));
 
+  /** The long options that hardly any program but Gleaner has. */
+  private static final Set<String> DISTINCTIVE_OPTIONS =
+      Set.of(
+          ("--active-deadline --backoff-limit --gpu-devices --handler-classpath --item-cpus"
+                  + " --item-gpus --item-memory --item-timeout --joblog --keep-order --max-attempts"
+                  + " --max-failed-items --max-item --max-result --max-retry-delay"
+                  + " --max-waiting-results --new-command --on-end --on-end-url --on-exit"
+                  + " --pod-template --raw-cells --raw-items --send-input --speculate --ssh-file"
+                  + " --ssh-wait --tagstring --tolerate-failed-items --when-newer")
+              .split(" "));
+
   private CommandAdvice() {}
+
+  /** Returns a warning if one of Gleaner's own options is among the arguments of a command. */
+  static Optional<String> misplacedOptionWarning(List<String> command) {
+    return command.stream()
+        .skip(1)
+        .map(word -> word.split("=", 2)[0])
+        .filter(DISTINCTIVE_OPTIONS::contains)
+        .findFirst()
+        .map(
+            option ->
+                "%s is passed to %s as an argument. Gleaner's options go before the command. If it is meant for the command, put -- before that."
+                    .formatted(option, command.get(0)));
+  }
+
+  /**
+   * Returns a warning if a command has a name in braces that the first item shows to be a column or
+   * a key, although items are taken whole.
+   */
+  static Optional<String> unsplitItemsWarning(Set<String> names, String firstItem) {
+    for (String name : names) {
+      String quoted = Pattern.quote(name);
+      String advice;
+      if (firstItem.matches("(?is)\\s*\\{.*\"" + quoted + "\"\\s*:.*")) {
+        advice = "To read each line as JSON, add --jsonl.";
+      } else if (firstItem.matches("(?is)(.*[,;\t])? *\"?" + quoted + "\"? *([,;\t].*)?")) {
+        advice = "To read the input as a table with a header, give it with --csv FILE.";
+      } else {
+        continue;
+      }
+      return Optional.of(
+          "the command gets {%s} as it is, because each line is taken whole. %s"
+              .formatted(name, advice));
+    }
+    return Optional.empty();
+  }
 
   /** Refuses a command whose program is missing, unless the program depends on the item. */
   static void requireProgram(

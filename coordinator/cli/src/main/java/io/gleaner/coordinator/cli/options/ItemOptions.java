@@ -334,6 +334,14 @@ public final class ItemOptions {
     return standardInput() && (keptInput || Terminal.isStandardInput());
   }
 
+  /**
+   * Returns whether the command is repeated without its input, as a Job that has stored a pipe
+   * allows: at a terminal, or with {@code </dev/null}.
+   */
+  public boolean leavesInputOut() {
+    return typed() || (standardInput() && isSame("/dev/stdin", Path.of("/dev/null")));
+  }
+
   /** Opens the input for a caller that reads all of it before filling. */
   public ItemCursor readAll(CliContext context, LongConsumer endCheck) {
     if (typed()) {

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.cli.options;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
+import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.input.ItemSource;
@@ -111,6 +112,14 @@ public final class ResultOptions {
     require(
         results == null || !results.equals(Path.of("-")),
         "--results names a file; without it, results go to standard output.");
+    require(
+        !hasPlaceholder(results),
+        "--results takes no placeholders, but %s has one. For a folder per item, write --results DIR/. For a file per item, use --output, and have the command write to {output}."
+            .formatted(results));
+    require(
+        !hasPlaceholder(jobLog),
+        "--joblog is one file for all items and takes no placeholders, but %s has one."
+            .formatted(jobLog));
     require(results == null || !results.equals(jobLog), "--results and --joblog need a file each.");
     require(
         !isLive() || !commandsToStandardOutput,
@@ -128,6 +137,16 @@ public final class ResultOptions {
     if (results != null && table()) {
       ResultTable.check(results);
     }
+  }
+
+  /** Returns true if the part of a path that does not exist yet has something in braces. */
+  private static boolean hasPlaceholder(@Nullable Path path) {
+    for (Path part = path; part != null && !Files.exists(part); part = part.getParent()) {
+      if (String.valueOf(part.getFileName()).matches("(?s).*\\{[^{}]*}.*")) {
+        return true;
+      }
+    }
+    return path != null && path.toString().contains("{/") && !Files.exists(path);
   }
 
   /**
@@ -280,7 +299,7 @@ public final class ResultOptions {
         print(kept, job, again);
       }
       if (results != null && folder) {
-        kept.copyToFolder(results, job.files().folder().job(), job.files().shown("folder"), again);
+        copyToFolder(kept, results, job, again);
       } else if (results != null && table()) {
         kept.tabulateIn(new ResultTable(results, rawCells, job.files()::shown, job.context()::say));
       } else if (results != null && !log.equals(results)) {
@@ -295,6 +314,21 @@ public final class ResultOptions {
     } catch (RuntimeException e) {
       kept.close();
       throw e;
+    }
+  }
+
+  private static void copyToFolder(Results kept, Path folder, ShownJob job, boolean again) {
+    JobName name = job.files().folder().job();
+    int missing = kept.copyToFolder(folder, name, job.files().shown("folder"), again);
+    if (missing > 0) {
+      job.context()
+          .say(
+              "%s/ is missing %s that it had. To write them again, run gleaner results %s --results %s/"
+                  .formatted(
+                      folder,
+                      Texts.count(missing, "result"),
+                      name,
+                      ShellWords.quoted(folder.toString())));
     }
   }
 

@@ -190,7 +190,15 @@ public final class WorkOptions extends HandlerOptions {
       items.preview(context, keys::add);
       addKeys(keys.found());
     }
-    items.check(context, first -> settings().checkFirst(command(), first).forEach(context::say));
+    items.check(
+        context,
+        first -> {
+          HandlerSettings handler = settings();
+          handler.checkFirst(command(), first).forEach(context::say);
+          if (!handler.columns() && !handler.isStream()) {
+            CommandAdvice.unsplitItemsWarning(columnNames(), first.text()).ifPresent(context::say);
+          }
+        });
   }
 
   /** Learns the keys of an input that an earlier run has kept, which need not be given again. */
@@ -212,14 +220,18 @@ public final class WorkOptions extends HandlerOptions {
   }
 
   /** Warns of command lines that are valid but probably mistaken. */
-  public void warn(CliContext context, Set<String> options) {
+  public void warn(CliContext context, Set<String> options, List<String> arguments) {
     List<String> command = decodedCommand();
+    int beforeCommand = arguments.size() - super.decodedCommand().size();
+    if (beforeCommand > 0 && !arguments.subList(0, beforeCommand).contains("--")) {
+      CommandAdvice.misplacedOptionWarning(command).ifPresent(context::say);
+    }
     if (!usesShell()) {
       CommandAdvice.operatorWarning(command).ifPresent(context::say);
     }
     super.decodedCommand().stream()
         .skip(command.size())
-        .filter(word -> word.startsWith("--") && options.contains(word))
+        .filter(word -> word.startsWith("--") && options.contains(word.split("=", 2)[0]))
         .forEach(
             word -> context.say(word + " is taken for an item: options go before the command."));
   }

@@ -117,7 +117,9 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
         options.job.policy().ledgerSpec(JobParameters.text(options.items.format()), Chunk.SIZE);
     try (JobServers servers = locator().shared(job);
         JobRun open =
-            new ListUpdate(options, servers, context, interruption).open("fill", spec, false)) {
+            new ListUpdate(
+                    options, servers, context, interruption, Optional.empty(), Optional.empty())
+                .open("fill", spec, false)) {
       JobSession session = open.session();
       ForegroundRun run = new ForegroundRun(options, context, open, interruption);
       try (ItemSource input = run.open()) {

@@ -16,6 +16,7 @@ import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.report.FailureTally;
 import io.gleaner.coordinator.report.JobMetrics;
 import io.gleaner.coordinator.report.MemoryAdvice;
+import io.gleaner.coordinator.report.MissingResults;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.report.RunSummary;
 import io.gleaner.coordinator.runner.JobRun;
@@ -31,6 +32,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.metrics.MetricsServer;
+import io.gleaner.options.HandlerSettings;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
@@ -67,7 +69,7 @@ final class ForegroundRun {
         options.results.hasClient() ? context.progress().forClient() : options.progress.of(context);
   }
 
-  ExitCode run(Function<WorkItem, Bytes> lines, long itemMemory, WorkerBackend backend) {
+  ExitCode run(Function<WorkItem, Bytes> lines, HandlerSettings handler, WorkerBackend backend) {
     long began = System.nanoTime();
     session.lead(files);
     JobSummary before = session.summary();
@@ -79,6 +81,7 @@ final class ForegroundRun {
             outcome -> lines.apply(new WorkItem(outcome.index(), outcome.item())));
     try (Results collected = options.results.openForRun(shown)) {
       FailureTally failures = failures(collected);
+      MissingResults.of(collected.log(), before, handler.output()).forEach(progress::tell);
       ExitCode code;
       if (before.ended()) {
         progress.end();
@@ -97,7 +100,8 @@ final class ForegroundRun {
         try (ItemSource input = open()) {
           JobRunner.End end = work(input, collected, backend, progress::tell);
           if (end.job().ended()) {
-            MemoryAdvice.of(collected.log(), itemMemory).ifPresent(this::say);
+            MemoryAdvice.of(collected.log(), handler.resources().memoryBytes())
+                .ifPresent(this::say);
           }
           code = unlessUnread(verdict(before, end.job(), failures, began), end.shown());
         }

@@ -21,6 +21,7 @@ import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.LastSeen;
 import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.embedded.ClusterServers;
+import io.gleaner.coordinator.fill.StaleOutputs;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.launch.NoWorkersLeftException;
 import io.gleaner.coordinator.launch.SlotPlan;
@@ -137,7 +138,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       return new Detachment(this, self, items, job).start();
     }
     work.checkItems(items, context);
-    work.warn(context, self.optionsMap().keySet());
+    work.warn(context, self.optionsMap().keySet(), arguments());
     if (dryRun) {
       work.print(items, context);
       return ExitCode.COMPLETE.code();
@@ -208,14 +209,19 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         "There is no job %s to resume: an unnamed job is deleted once it is complete. To run all items again, leave --job out."
             .formatted(job));
     try (JobRun open =
-        new ListUpdate(options, servers, context, interruption)
+        new ListUpdate(
+                options,
+                servers,
+                context,
+                interruption,
+                backend.workingFolder(),
+                servers.job().isGenerated() ? Optional.empty() : StaleOutputs.of(description))
             .open("run", description.ledgerSpec(InputRule.RAW), newCommand)) {
       open.send(description.handler().send());
       ForegroundRun run = new ForegroundRun(options, context, open, interruption);
       StateFolder folder = run.files.folder();
-      if (!open.session().summary().ended()) {
-        backend.workingFolder().ifPresent(here -> run.files.runIn(here.toString(), newCommand));
-      }
+      open.compareWithEarlierRuns(description, backend, context.env(), newCommand)
+          .ifPresent(context::say);
       LastSeen.remove(folder);
       opened = run;
       deleteFolderOnExit = false;
@@ -229,8 +235,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         run.observer = recorder::progress;
         ExitCode code =
             run.tellEnd(
-                run.run(work.lines(), description.handler().resources().memoryBytes(), backend),
-                () -> resume(servers.job()));
+                run.run(work.lines(), description.handler(), backend), () -> resume(servers.job()));
         // The results of a detached run have not been shown yet.
         deleteFolderOnExit =
             code == ExitCode.COMPLETE

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli.run;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.cli.GleanerMain;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +63,7 @@ class RunCommandTest {
         "run -- cat {output}|--output is missing, though the command has {output}: name that file",
         "run --when-newer {} -- cat|--when-newer compares a file with what --output names",
         "run --output all.jpg -- cat|--output must contain a placeholder for the item",
-        "run --output {}/ -- cat|--output must name a file, not a folder: {}/",
+        "run --output {}/ -- cat|--output must not end with a slash",
         "run --output \uFFFD{} -- cat|--output has characters that are invalid in this locale",
         "run --output {%}.jpg -- cat|--output must not have {%}",
         "run --output {} --handler stream -- cat|--output is for a command that is started",
@@ -74,7 +76,11 @@ class RunCommandTest {
         "run --max-procs 10001 -- cat|must be between 1 and 10000, not 10001.",
         "run --max-result lots -- cat|'lots' is not a number of bytes",
         "run --dry-run -a no/such/file -- cat|no/such/file",
-        "run --update --job x --output {}.o --when-newer {} -- cp {} {output}|use --when-newer without it",
+        "run --update --job x --output {#}.o -- cp {} {output}|{#} would begin at 1 again",
+        "run --results out-{}.txt -- cat|--results takes no placeholders",
+        "run --results out/{1}/ -- cat|--results takes no placeholders",
+        "run --results {/.}.txt -- cat|--results takes no placeholders",
+        "run --joblog log-{#} -- cat|--joblog is one file for all items",
         "run -- pom.xml|here is ./pom.xml",
         "-j2 echo|gleaner run -j2",
         "run --key id -- cat|add --update",
@@ -274,6 +280,29 @@ class RunCommandTest {
         .isZero();
     assertThat(err.toString(StandardCharsets.UTF_8))
         .contains("each item is quoted", "--tag is taken for an item");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '^',
+      value = {
+        "a|echo {} --max-attempts 2|--max-attempts is passed to echo as an argument",
+        "a|echo --item-timeout=5s|--item-timeout is passed to echo as an argument",
+        "a|-- echo {} --max-attempts 2|",
+        "a|echo {} --output x --verbose|",
+        "id,name|-- echo {name}|--csv FILE",
+        "\"Name\";id|-- echo {name.}|--csv FILE",
+        "{\"name\": 1}|-- echo {name}|--jsonl",
+        "surname|-- echo {name}|",
+      })
+  void aLikelyMistakeGetsANotice(String input, String words, @Nullable String notice) {
+    assertThat(run(input, out, ("run --dry-run " + words).split(" "))).isZero();
+    if (notice == null) {
+      assertThat(err.toString(UTF_8)).isEmpty();
+    } else {
+      assertThat(err.toString(UTF_8)).contains(notice);
+    }
   }
 
   private int run(String input, OutputStream output, String... args) {
