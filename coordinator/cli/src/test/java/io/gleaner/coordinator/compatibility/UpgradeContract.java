@@ -152,7 +152,7 @@ abstract class UpgradeContract {
 
     assertThat(stored.gleaner(0, "results %large -k").out())
         .isEqualTo("result a\n" + "\0".repeat(5_000_000) + "result large\n");
-    Fixture.Output log = stored.gleaner(0, "logs %large 2");
+    Fixture.Output log = stored.gleaner(0, "logs %large --item 2");
     assertThat(log.out() + log.err()).contains("made large");
     assertThat(stored.gleaner(0, "run --job %large -p 1" + COMMAND + " ::: a large").err())
         .contains("Nothing was run")
