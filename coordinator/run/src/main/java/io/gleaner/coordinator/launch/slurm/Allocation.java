@@ -22,6 +22,15 @@ final class Allocation {
   /** What Slurm last said about the allocation, or null before that. */
   @Nullable SlurmJob listed;
 
+  /** Since when Slurm has given its current reason for the allocation's state. */
+  Instant reasonSince;
+
+  /** Whether Slurm's reason shows that waiting will not let the allocation start. */
+  boolean canNeverStart;
+
+  /** Since when a limit holds the allocation back that a smaller one may pass, or null. */
+  @Nullable Instant tooLargeSince;
+
   /** The slots that the worker should use since the run was scaled, or null for all of them. */
   @Nullable Integer scaledSlots;
 
@@ -48,6 +57,7 @@ final class Allocation {
     this.range = range;
     this.log = log;
     this.submittedAt = now;
+    this.reasonSince = now;
     this.uncertainSince = now;
   }
 

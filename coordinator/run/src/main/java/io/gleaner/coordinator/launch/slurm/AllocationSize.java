@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Decides how many items one allocation runs, and what to ask Slurm for. */
-record AllocationSize(Resources item, SbatchOptions options) {
+record AllocationSize(Resources item, SbatchOptions options, Partitions partitions) {
   /** Small allocations start sooner, because they fit beside other people's jobs. */
   private static final int USUAL_SLOTS = 8;
 
@@ -17,12 +17,10 @@ record AllocationSize(Resources item, SbatchOptions options) {
   /**
    * Returns the most slots of one allocation. That is at least 1 even if no node is large enough,
    * because Slurm then explains what is wrong.
-   *
-   * @param nodes what each node of the partition has
    */
-  int maxSlots(int parallelism, List<Resources> nodes) {
+  int maxSlots(int parallelism) {
     List<Integer> fitting =
-        nodes.stream()
+        partitions.nodes().stream()
             .map(node -> node.slotsFor(item))
             .filter(slots -> slots > 0)
             .sorted()
@@ -30,7 +28,7 @@ record AllocationSize(Resources item, SbatchOptions options) {
     // At least half of the nodes that can run an item can run an allocation of the median size.
     int perNode = fitting.isEmpty() ? USUAL_SLOTS : fitting.get((fitting.size() - 1) / 2);
     int wanted =
-        options.has("exclusive", "cpus-per-task")
+        partitions.exclusive() || options.has("exclusive", "cpus-per-task")
             ? perNode
             : Math.max(USUAL_SLOTS, -Math.floorDiv(-parallelism, USUAL_ALLOCATIONS));
     Resources given =
@@ -39,6 +37,34 @@ record AllocationSize(Resources item, SbatchOptions options) {
             options.value("mem").map(Resources::mebibytes).orElse(UNLIMITED),
             givenGpus());
     return Math.max(1, Math.min(Math.min(wanted, perNode), given.slotsFor(item)));
+  }
+
+  /** Returns true if each allocation gets, and is charged for, all CPUs and GPUs of its node. */
+  boolean takesWholeNodes() {
+    // With --exclusive=user or mcs, a node is still shared among some jobs.
+    return partitions.exclusive()
+        || options.value("exclusive").filter(kind -> kind.matches("|exclusive")).isPresent();
+  }
+
+  /** Returns true if an allocation with half of these slots would count for less under a limit. */
+  boolean halvingEases(SizeLimit limit, int slots) {
+    if (slots < 2) {
+      return false;
+    }
+    List<String> reduced = new ArrayList<>(request(slots));
+    reduced.removeAll(request(slots / 2));
+    boolean fewerGpus = reduced.stream().anyMatch(option -> option.startsWith("--gres="));
+    boolean fewerCpus =
+        reduced.stream().anyMatch(option -> option.startsWith("--cpus-per-task="))
+            || (fewerGpus && options.has("cpus-per-gpu"));
+    return switch (limit) {
+      case CPUS -> fewerCpus && !takesWholeNodes();
+      case GPUS -> fewerGpus && !takesWholeNodes();
+      case BILLING -> !reduced.isEmpty() && !takesWholeNodes();
+      // Unless it is given, the memory usually follows from the number of CPUs or GPUs.
+      case MEMORY -> !reduced.isEmpty() && !options.has("mem");
+      case NODE -> !reduced.isEmpty();
+    };
   }
 
   /** Returns the options that request the resources which the user's own options do not. */

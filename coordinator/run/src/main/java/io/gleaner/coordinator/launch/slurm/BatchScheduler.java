@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Matcher;
@@ -24,8 +23,6 @@ final class BatchScheduler implements Scheduler {
   private static final Pattern SUBMIT_LIMIT = Pattern.compile("(Max|Grp)SubmitJob");
   private static final Pattern PERSONAL_LIMIT =
       Pattern.compile("AssocMaxSubmitJobLimit|MaxSubmitJobPerUser");
-  private static final Pattern TOO_LARGE =
-      Pattern.compile("node configuration is not available|can not be satisfied");
 
   private final SlurmCommands slurm;
   private final JobName job;
@@ -33,10 +30,10 @@ final class BatchScheduler implements Scheduler {
   private final RunFolder folder;
   private final Set<String> avoided = new ConcurrentSkipListSet<>();
 
-  /** Whether a request that no node can satisfy may be repeated with fewer slots. */
-  private final boolean mayShrink;
+  private final int maxSlots;
 
-  private volatile int maxSlots;
+  /** Whether an allocation may have fewer slots, as it may unless -p counts workers. */
+  private final boolean mayShrink;
 
   BatchScheduler(
       SlurmCommands slurm,
@@ -53,33 +50,14 @@ final class BatchScheduler implements Scheduler {
     this.folder = folder;
   }
 
-  /** Returns what each node of the chosen partitions, or of the default partition, has. */
-  static List<Resources> nodes(SlurmCommands slurm, SbatchOptions options) {
-    Optional<String> partitions =
-        options
-            .value("partition")
-            .or(() -> Optional.ofNullable(slurm.env().get("SBATCH_PARTITION")));
-    List<String> command =
-        new ArrayList<>(List.of("sinfo", "--noheader", "--Node", "--format=%P|%c|%m|%G"));
-    partitions.ifPresent(names -> command.add("--partition=" + names));
-    return slurm
-        .ask(command)
-        .lines()
-        .filter(line -> line.matches("[^|]*\\|[0-9]{1,9}\\|[0-9]{1,12}\\|.*"))
-        .map(line -> line.split("\\|", 4))
-        .filter(fields -> partitions.isPresent() || fields[0].endsWith("*"))
-        .map(
-            fields ->
-                new Resources(
-                    Double.parseDouble(fields[1]),
-                    Double.parseDouble(fields[2]),
-                    Resources.gpusIn(fields[3])))
-        .toList();
-  }
-
   @Override
   public int room() {
     return maxSlots;
+  }
+
+  @Override
+  public boolean halvingEases(SizeLimit limit, int slots) {
+    return mayShrink && size.halvingEases(limit, slots);
   }
 
   @Override
@@ -102,10 +80,6 @@ final class BatchScheduler implements Scheduler {
     String message = output.error().isEmpty() ? "sbatch printed no job id" : output.error();
     if (SUBMIT_LIMIT.matcher(message).find()) {
       return new Submission.OverLimit(message, PERSONAL_LIMIT.matcher(message).find());
-    }
-    if (mayShrink && slots > 1 && TOO_LARGE.matcher(message).find()) {
-      maxSlots = slots / 2;
-      return new Submission.TooLarge();
     }
     return output.isTemporaryFailure()
         ? new Submission.Failed(message)
@@ -144,6 +118,7 @@ final class BatchScheduler implements Scheduler {
                 "squeue",
                 "--noheader",
                 "--all",
+                "--federation",
                 "--me",
                 "--states=all",
                 "--format=" + SlurmJob.FORMAT)));

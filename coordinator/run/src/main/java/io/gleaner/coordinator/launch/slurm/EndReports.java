@@ -38,6 +38,11 @@ final class EndReports {
     anyConnected |= allocation.registered;
   }
 
+  /** Returns true once the script of any allocation has run. */
+  boolean anyStarted() {
+    return anyStarted;
+  }
+
   /** Reports an end, and returns the error with which the run must end because of it, if any. */
   Optional<GleanerException> report(Allocation allocation, AllocationEnd end, Instant now) {
     observe(allocation);

@@ -5,11 +5,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Decides when to ask Slurm about its jobs, and tells the user why allocations are pending. */
+/** Decides when to ask Slurm about its jobs, and judges why allocations are pending. */
 final class QueueWatch {
   private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(3);
   private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(30);
@@ -18,6 +21,9 @@ final class QueueWatch {
   private final Set<String> toldReasons = new HashSet<>();
   private Instant askedAt = Instant.MIN;
   private boolean failing;
+
+  /** Since when no job of the user has been running, or null if one may be. */
+  private @Nullable Instant userIdleSince;
 
   QueueWatch(Consumer<String> notices) {
     this.notices = notices;
@@ -57,8 +63,14 @@ final class QueueWatch {
     askedAt = now;
   }
 
-  void answered() {
+  /** Takes note of Slurm's list of the user's jobs. */
+  void answered(List<SlurmJob> jobs, Instant now) {
     failing = false;
+    if (!jobs.stream().allMatch(job -> job.isPending() || job.hasEnded())) {
+      userIdleSince = null;
+    } else if (userIdleSince == null) {
+      userIdleSince = now;
+    }
   }
 
   void failed(GleanerException error) {
@@ -70,19 +82,35 @@ final class QueueWatch {
   }
 
   /**
-   * Takes note of what Slurm says about an allocation that has not ended. Throws a configuration
-   * error if it says for the second time that the allocation can never start.
+   * Takes note of what Slurm says about an allocation that has not ended. It can never start if
+   * Slurm says so twice, or if it keeps exceeding the user's own limit all by itself.
    */
-  void update(Allocation allocation, SlurmJob job) {
-    SlurmJob before = allocation.listed;
+  void update(Allocation allocation, SlurmJob job, Instant now) {
+    boolean repeated = allocation.listed != null && allocation.listed.reason().equals(job.reason());
     allocation.listed = job;
-    GleanerException.refuseIf(
-        job.canNeverStart() && before != null && before.reason().equals(job.reason()),
-        "%s can never start in partition %s. Slurm's reason is: %s. Change the options for sbatch, or what an item needs."
-            .formatted(allocation.describe(), job.partitions(), job.reason()));
+    allocation.reasonSince = repeated ? allocation.reasonSince : now;
+    boolean exceedsAlone =
+        job.waitsForOwnJobs()
+            && userIdleSince != null
+            && hasPassed(userIdleSince, SizeCap.PATIENCE, now)
+            && hasPassed(allocation.reasonSince, SizeCap.PATIENCE, now);
+    allocation.canNeverStart = exceedsAlone || (repeated && job.canNeverStart());
     if (job.isPending() && !job.reason().equals("None") && toldReasons.add(job.reason())) {
       notices.accept("%s is pending: %s.".formatted(allocation.describe(), job.reason()));
     }
+  }
+
+  /** Returns a sentence that says why the run is stuck, if none of its allocations can start. */
+  static Optional<String> deadlock(List<Allocation> allocations) {
+    if (allocations.isEmpty()
+        || !allocations.stream().allMatch(it -> it.canNeverStart && it.stopAt == null)) {
+      return Optional.empty();
+    }
+    Allocation first = allocations.get(0);
+    SlurmJob job = Objects.requireNonNull(first.listed);
+    return Optional.of(
+        "%s can never start in partition %s. Slurm's reason is: %s. Change the options for sbatch, or what an item needs."
+            .formatted(first.describe(), job.partitions(), job.reason()));
   }
 
   /** Notes that no allocation is pending, so that the next wait is explained again. */

@@ -82,6 +82,10 @@ public final class SbatchOptions {
           Map.entry("quiet", MUST_SUBMIT),
           Map.entry("test-only", MUST_SUBMIT));
 
+  /** The variables that sbatch takes as defaults, and that Gleaner's request does not override. */
+  private static final Map<String, String> VARIABLES =
+      Map.of("SBATCH_EXCLUSIVE", "exclusive", "SBATCH_PARTITION", "partition");
+
   /** Matches one piece of a word: quoted text, an escaped character, or plain characters. */
   private static final Pattern PIECE =
       Pattern.compile("(?s)'([^']*+)'|\"((?:[^\"\\\\]|\\\\.)*+)\"|\\\\(.)|([^\\s'\"\\\\]++)");
@@ -159,6 +163,18 @@ public final class SbatchOptions {
       return piece.group(2).replaceAll("\\\\([\"\\\\$`])", "$1");
     }
     return piece.group(1) != null ? piece.group(1) : piece.group(piece.group(3) != null ? 3 : 4);
+  }
+
+  /** Returns these options with the defaults that sbatch will find in this environment. */
+  SbatchOptions withDefaultsFrom(Map<String, String> env) {
+    Map<String, String> all = new HashMap<>(values);
+    VARIABLES.forEach(
+        (variable, name) -> {
+          if (env.containsKey(variable)) {
+            all.putIfAbsent(name, env.get(variable));
+          }
+        });
+    return new SbatchOptions(words, all);
   }
 
   /** Returns true if the user gave no option. */

@@ -11,6 +11,9 @@ interface Scheduler {
   /** Returns the most slots that the next worker can have, or 0 if there is no room for one. */
   int room();
 
+  /** Returns true if a worker with half of these slots would count for less under a limit. */
+  boolean halvingEases(SizeLimit limit, int slots);
+
   /** Places no more workers on this node. */
   void avoid(String node);
 
@@ -46,7 +49,7 @@ interface Scheduler {
      */
     record OverLimit(String message, boolean personal) implements Submission {}
 
-    /** The request was too large for the nodes, and {@link #room} is smaller now. */
+    /** The worker no longer fits, because {@link #room} has become smaller. */
     record TooLarge() implements Submission {}
 
     record Rejected(String message) implements Submission {}

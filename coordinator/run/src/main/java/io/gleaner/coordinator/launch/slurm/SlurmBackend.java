@@ -35,9 +35,10 @@ public final class SlurmBackend implements WorkerBackend {
   private final Request request;
   private final SlurmSettings settings;
   private final SlurmCommands slurm;
+  private final SbatchOptions options;
   private final Resources item;
   private @Nullable SurroundingJob surrounding;
-  private List<Resources> nodes = List.of();
+  private Partitions partitions = new Partitions(List.of(), false);
 
   /**
    * What to run.
@@ -58,17 +59,18 @@ public final class SlurmBackend implements WorkerBackend {
     this.request = request;
     this.settings = settings;
     this.slurm = new SlurmCommands(env);
+    this.options = settings.options().withDefaultsFrom(env);
     this.item = Resources.of(request.job().handler().resources());
   }
 
   @Override
   public void prepare(JobName job, StopToken stop) {
-    Future<List<Resources>> survey = Background.begin("slurm", this::survey);
+    Future<Partitions> survey = Background.begin("slurm", this::survey);
     try {
       while (!survey.isDone()) {
         stop.goOnOrThrow(POLL_INTERVAL);
       }
-      nodes = Background.result(survey);
+      partitions = Background.result(survey);
     } finally {
       survey.cancel(true);
     }
@@ -80,20 +82,20 @@ public final class SlurmBackend implements WorkerBackend {
   }
 
   /** Finds out whether the run is inside a job, and returns the nodes that it can use. */
-  private List<Resources> survey() {
+  private Partitions survey() {
     // Options for sbatch say that the user wants new allocations, even from inside one.
-    surrounding = settings.options().isEmpty() ? SurroundingJob.find(slurm).orElse(null) : null;
+    surrounding = options.isEmpty() ? SurroundingJob.find(slurm).orElse(null) : null;
     if (surrounding != null) {
-      return List.copyOf(surrounding.nodes().values());
+      return new Partitions(surrounding.resources(), /* exclusive= */ false);
     }
     slurm.require("sbatch", "squeue", "scancel", "sinfo");
-    return BatchScheduler.nodes(slurm, settings.options());
+    return Partitions.of(slurm, options);
   }
 
   /** Returns the value of {@code -p} that fills the surrounding job. */
   private int fittingInside() {
     int unit = Math.max(1, workerSlots());
-    return nodes.stream().mapToInt(node -> node.slotsFor(item) / unit).sum();
+    return partitions.nodes().stream().mapToInt(node -> node.slotsFor(item) / unit).sum();
   }
 
   private int workerSlots() {
@@ -118,12 +120,18 @@ public final class SlurmBackend implements WorkerBackend {
           new StepScheduler(
               slurm, surrounding, item, mostThatAWorkerHolds(Integer.MAX_VALUE), setup.folder());
     } else {
-      AllocationSize size = new AllocationSize(item, settings.options());
+      AllocationSize size = new AllocationSize(item, options, partitions);
       int slots =
           request.countsWorkers()
               ? handler.concurrency()
-              : mostThatAWorkerHolds(size.maxSlots(request.parallelism().orElse(1), nodes));
+              : mostThatAWorkerHolds(size.maxSlots(request.parallelism().orElse(1)));
       parallelism = request.parallelism().orElse(request.countsWorkers() ? 1 : slots);
+      if (size.takesWholeNodes()) {
+        listener.line(
+            "",
+            "each allocation takes a whole node, and runs up to %s item%s at once."
+                .formatted(slots, slots == 1 ? "" : "s"));
+      }
       scheduler =
           new BatchScheduler(
               slurm, job.name(), size, slots, !request.countsWorkers(), setup.folder());
@@ -149,9 +157,9 @@ public final class SlurmBackend implements WorkerBackend {
   }
 
   private String usingSentence(SurroundingJob job, int parallelism) {
+    int nodes = job.nodes().size();
     String using =
-        "using the %s of Slurm job %s"
-            .formatted(nodes.size() == 1 ? "node" : nodes.size() + " nodes", job.id());
+        "using the %s of Slurm job %s".formatted(nodes == 1 ? "node" : nodes + " nodes", job.id());
     return parallelism <= fittingInside()
         ? using + "."
         : "%s, which has room only for -p %s. To submit new allocations instead, give options with --slurm."
@@ -159,15 +167,15 @@ public final class SlurmBackend implements WorkerBackend {
   }
 
   private List<String> workerOptions() {
-    List<String> options = new ArrayList<>(List.of("--preemptible", ORPHAN_TIMEOUT));
+    List<String> words = new ArrayList<>(List.of("--preemptible", ORPHAN_TIMEOUT));
     if (surrounding == null) {
-      options.add("--idle-timeout=" + settings.idleTimeout().toMillis() + "ms");
-      if (!settings.options().has("time-min", "deadline")) {
+      words.add("--idle-timeout=" + settings.idleTimeout().toMillis() + "ms");
+      if (!options.has("time-min", "deadline")) {
         // All allocations have the same time limit, so an item that outlasts one outlasts them all.
-        options.add("--fail-overlong-items");
+        words.add("--fail-overlong-items");
       }
     }
-    return options;
+    return words;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.gleaner.coordinator.launch.slurm;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -18,7 +20,7 @@ record SlurmJob(String id, String state, String reason, String partitions, Strin
 
   /** The final states in which Slurm or a person ended a job, rather than the job itself. */
   private static final Set<String> TAKEN_AWAY =
-      Set.of("TIMEOUT", "PREEMPTED", "CANCELLED", "DEADLINE", "REVOKED", "NODE_FAIL", "BOOT_FAIL");
+      Set.of("TIMEOUT", "PREEMPTED", "CANCELLED", "DEADLINE", "NODE_FAIL", "BOOT_FAIL");
 
   private static final Set<String> ENDED_BY_ITSELF = Set.of("COMPLETED", "FAILED", "OUT_OF_MEMORY");
 
@@ -29,14 +31,24 @@ record SlurmJob(String id, String state, String reason, String partitions, Strin
               + "|(QOS|Account)NotAllowed|MaxMemPerLimit|(Assoc|QOS)Max\\w*Per(Job|Node)\\w*|QOSMin\\w+"
               + "|.*not permitted to use this partition.*");
 
-  /** Reads the output of {@code squeue}, and skips lines that do not describe a job. */
+  /**
+   * Reads the output of {@code squeue}, and skips lines that do not describe a job. A federation
+   * may list a job once for each cluster, and then the copy that was not revoked counts.
+   */
   static List<SlurmJob> parse(String output) {
-    return output
+    Map<String, SlurmJob> jobs = new LinkedHashMap<>();
+    output
         .lines()
         .map(line -> line.strip().split("\\|", 5))
         .filter(fields -> fields.length == 5)
         .map(fields -> new SlurmJob(fields[0], fields[1], fields[2], fields[3], fields[4]))
-        .toList();
+        .forEach(job -> jobs.merge(job.id, job, (one, other) -> one.isRevoked() ? other : one));
+    return List.copyOf(jobs.values());
+  }
+
+  /** Returns true if another cluster of the federation has started the job, which may still run. */
+  private boolean isRevoked() {
+    return state.equals("REVOKED");
   }
 
   boolean isPending() {
@@ -52,9 +64,21 @@ record SlurmJob(String id, String state, String reason, String partitions, Strin
     return TAKEN_AWAY.contains(state);
   }
 
+  /** Returns true if the job waits for resources that only the user's own jobs can free. */
+  boolean waitsForOwnJobs() {
+    return hasOnePartition()
+        && isPending()
+        && reason.contains("PerUser")
+        && SizeLimit.namedIn(reason).isPresent();
+  }
+
   /** Returns true if waiting will not help this job. */
   boolean canNeverStart() {
-    // With several partitions, the reason is that of just one of them.
-    return isPending() && !partitions.contains(",") && PERMANENT.matcher(reason).matches();
+    return hasOnePartition() && isPending() && PERMANENT.matcher(reason).matches();
+  }
+
+  /** With several partitions, the reason is that of just one of them. */
+  private boolean hasOnePartition() {
+    return !partitions.contains(",");
   }
 }

@@ -63,6 +63,7 @@ final class SlurmPool implements WorkerPool {
   private final WorkerListener listener;
   private final Executor background;
   private final SubmissionPace pace;
+  private final SizeCap cap;
   private final QueueWatch queue;
   private final EndReports ends;
 
@@ -100,6 +101,7 @@ final class SlurmPool implements WorkerPool {
     this.limits = limits;
     this.listener = listener;
     this.pace = new SubmissionPace(limits.backoffLimit(), notice -> listener.line("", notice));
+    this.cap = new SizeCap(scheduler, notice -> listener.line("", notice));
     this.queue = new QueueWatch(notice -> listener.line("", notice));
     this.ends = new EndReports(scheduler, setup, pace, listener);
     this.mustList = setup.folder().followsUnfinishedRun();
@@ -114,6 +116,7 @@ final class SlurmPool implements WorkerPool {
       each.observe(job, Optional.ofNullable(records.get(each.worker)), now);
       ends.observe(each);
     }
+    cap.observe(allocations);
     boolean wanted =
         fatal == null && !job.ended() && !job.view().suspended() && !job.view().draining();
     if (wanted) {
@@ -253,7 +256,7 @@ final class SlurmPool implements WorkerPool {
   }
 
   private void listed(List<SlurmJob> jobs, Instant now) {
-    queue.answered();
+    queue.answered(jobs, now);
     mustList = false;
     userHasJobs = jobs.stream().anyMatch(job -> !job.hasEnded());
     Map<String, SlurmJob> byId = new HashMap<>();
@@ -264,18 +267,34 @@ final class SlurmPool implements WorkerPool {
         strays.add(job.id());
       }
     }
-    for (Allocation each : allocations) {
+    List<Allocation> before = List.copyOf(allocations);
+    for (Allocation each : before) {
       SlurmJob job = byId.get(each.id);
       if (job == null || job.hasEnded()) {
         each.report = setup.folder().report(each.worker);
         ended(each, AllocationEnd.of(each.report, each.registered, job), now);
       } else if (each.stopAt == null) {
-        queue.update(each, job);
+        queue.update(each, job, now);
+        if (cap.lowerForPending(each, job, now)) {
+          each.stopBy(now);
+        }
       }
+    }
+    // An allocation that has only just ended may yet get a replacement that can start.
+    if (allocations.size() == before.size()) {
+      QueueWatch.deadlock(allocations).ifPresent(this::giveUp);
     }
     if (allocations.stream().noneMatch(Allocation::isPending)) {
       queue.nonePending();
     }
+  }
+
+  /** If the same options have worked before, it is the cluster that has changed. */
+  private void giveUp(String reason) {
+    fail(
+        ends.anyStarted()
+            ? new NoWorkersLeftException(reason)
+            : GleanerException.configuration(reason));
   }
 
   private void submitIfNeeded(JobSummary job, Instant now) {
@@ -285,8 +304,7 @@ final class SlurmPool implements WorkerPool {
         || allocations.stream().filter(Allocation::isPending).count() >= limits.maxPending()) {
       return;
     }
-    Optional<SlotRange> next =
-        demand.next(job, allocations, scheduler.room(), scheduler.isElastic());
+    Optional<SlotRange> next = demand.next(job, allocations, cap.slots(), scheduler.isElastic());
     if (next.isEmpty()) {
       if (allocations.isEmpty() && demand.shortage(job, allocations) > 0) {
         fail(
@@ -296,6 +314,10 @@ final class SlurmPool implements WorkerPool {
       return;
     }
     SlotRange range = next.get();
+    boolean mayBeTooLarge = job.total() < 0 && range.size() > demand.shortage(job, allocations);
+    if (mayBeTooLarge && scheduler.isElastic() && pace.awaitsInput(now)) {
+      return;
+    }
     String worker = setup.prepareWorker(range);
     inBackground(
         () -> {
@@ -317,11 +339,14 @@ final class SlurmPool implements WorkerPool {
     }
     // Slurm may have accepted a job although sbatch failed. Without its files, it ends at once.
     setup.folder().removeWorker(worker);
+    if (answer instanceof Submission.Rejected rejected
+        && cap.lowerAfterRejection(range.size(), rejected.message())) {
+      return;
+    }
     mustList |=
         answer instanceof Submission.Failed
             || (answer instanceof Submission.OverLimit && allocations.isEmpty());
-    boolean hasJobs = userHasJobs || !allocations.isEmpty();
-    pace.refused(answer, hasJobs, now);
+    pace.refused(answer, !allocations.isEmpty(), userHasJobs, now);
   }
 
   private void ended(Allocation allocation, AllocationEnd end, Instant now) {

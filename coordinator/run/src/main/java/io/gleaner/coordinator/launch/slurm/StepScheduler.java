@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -63,7 +62,12 @@ final class StepScheduler implements Scheduler {
   }
 
   private Resources resources(String node) {
-    return Objects.requireNonNull(job.nodes().get(node));
+    return job.node(node).resources();
+  }
+
+  @Override
+  public boolean halvingEases(SizeLimit limit, int slots) {
+    return false;
   }
 
   @Override
@@ -91,10 +95,10 @@ final class StepScheduler implements Scheduler {
                 "--nodes=1",
                 "--ntasks=1",
                 "--nodelist=" + node,
-                "--cpus-per-task=" + (long) resources(node).cpus(),
                 "--mpi=none",
-                "--export=ALL",
-                "/bin/bash"));
+                "--export=ALL"));
+    command.addAll(job.stepRequest(node));
+    command.add("/bin/bash");
     command.addAll(folder.scriptCall(worker));
     command.add("step");
     ProcessBuilder srun =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.resources.ItemResources;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -15,6 +16,9 @@ class AllocationSizeTest {
           new Resources(64, 65_536, 0),
           new Resources(32, 65_536, 0),
           new Resources(32, 65_536, 2));
+
+  private static final Partitions SHARED = new Partitions(NODES, false);
+  private static final Resources ONE_CPU = Resources.of(ItemResources.NONE);
 
   @ParameterizedTest(name = "{0}")
   @CsvSource(
@@ -47,10 +51,56 @@ class AllocationSizeTest {
     AllocationSize size =
         new AllocationSize(
             Resources.of(new ItemResources(cpus, mebibytes << 20, gpus, List.of())),
-            SbatchOptionsTest.options(options));
+            SbatchOptionsTest.options(options),
+            SHARED);
 
-    assertThat(size.maxSlots(parallelism, NODES)).isEqualTo(slots);
+    assertThat(size.maxSlots(parallelism)).isEqualTo(slots);
     assertThat(String.join(" ", size.request(slots))).isEqualTo(request);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "shared nodes, NO, cons_tres, SBATCH_ACCOUNT, 8",
+    "an exclusive partition, EXCLUSIVE, cons_tres, SBATCH_ACCOUNT, 32",
+    "a cluster that allocates only nodes, NO, linear, SBATCH_ACCOUNT, 32",
+    "the user's default, NO, cons_tres, SBATCH_EXCLUSIVE, 32"
+  })
+  void wholeNodesAreFilled(String rule, String sharing, String plugin, String variable, int slots) {
+    Partitions partitions =
+        Partitions.parse(
+            "main*|32|65536|%s|(null)\nother|4|2048|EXCLUSIVE|gpu:2\n".formatted(sharing),
+            "SelectType              = select/" + plugin,
+            /* onlyDefault= */ true);
+    SbatchOptions options = SbatchOptionsTest.options("").withDefaultsFrom(Map.of(variable, ""));
+    AllocationSize size = new AllocationSize(ONE_CPU, options, partitions);
+
+    assertThat(size.maxSlots(24)).isEqualTo(slots);
+    assertThat(size.takesWholeNodes()).isEqualTo(slots == 32);
+  }
+
+  @ParameterizedTest(name = "{0} with {1} CPUs, {2} GPUs and ''{3}''")
+  @CsvSource({
+    "QOSMaxCpuPerUserLimit, 1, 0, '', true",
+    "AssocGrpCPURunMinutesLimit, 1, 0, '', true",
+    "QOSMaxCpuPerUserLimit, 0.1, 0, '', false",
+    "QOSMaxCpuPerUserLimit, 1, 1, -c 8, false",
+    "QOSMaxCpuPerUserLimit, 1, 1, --cpus-per-gpu=2, true",
+    "QOSMaxCpuPerUserLimit, 1, 0, --exclusive, false",
+    "QOSMaxCpuPerUserLimit, 1, 0, --exclusive=user, true",
+    "QOSMaxGRESPerJob, 1, 1, -c 8, true",
+    "QOSMaxGRESPerJob, 1, 1, --gres=gpu:8, false",
+    "QOSMaxMemoryPerJob, 1, 0, '', true",
+    "MaxMemPerLimit, 1, 0, --mem=1T, false",
+    "AssocGrpBilling, 1, 0, '', true",
+    "sbatch: error: Memory specification can not be satisfied, 1, 0, --exclusive, true"
+  })
+  void halvingHelpsOnlyIfGleanerChoseTheLimitedResource(
+      String reason, double cpus, double gpus, String options, boolean helps) {
+    AllocationSize size =
+        new AllocationSize(
+            new Resources(cpus, 0, gpus), SbatchOptionsTest.options(options), SHARED);
+
+    assertThat(size.halvingEases(SizeLimit.namedIn(reason).orElseThrow(), 8)).isEqualTo(helps);
   }
 
   @ParameterizedTest

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +22,13 @@ final class FakeScheduler implements Scheduler {
   /** Gives the answer to a submission, or null to accept it. */
   Supplier<@Nullable Submission> refusal = () -> null;
 
+  /** Gives the reason why a pending job waits, or null to leave its reason as it is. */
+  Function<Job, @Nullable String> reasons = job -> null;
+
   boolean elastic = true;
   boolean answering = true;
   int submissions;
+  int requestedSlots;
   int listings;
   private final RunFolder folder;
 
@@ -80,6 +86,11 @@ final class FakeScheduler implements Scheduler {
   }
 
   @Override
+  public boolean halvingEases(SizeLimit limit, int slots) {
+    return elastic && slots > 1;
+  }
+
+  @Override
   public void avoid(String node) {
     avoided.add(node);
   }
@@ -87,6 +98,7 @@ final class FakeScheduler implements Scheduler {
   @Override
   public Submission submit(String worker, int slots) {
     submissions++;
+    requestedSlots = slots;
     Submission refused = refusal.get();
     if (refused != null) {
       return refused;
@@ -101,6 +113,9 @@ final class FakeScheduler implements Scheduler {
     listings++;
     if (!answering) {
       throw GleanerException.unreachable("squeue failed: Socket timed out", null);
+    }
+    for (Job job : live()) {
+      job.reason = Objects.requireNonNullElse(reasons.apply(job), job.reason);
     }
     List<SlurmJob> all = new ArrayList<>(others);
     jobs.forEach(

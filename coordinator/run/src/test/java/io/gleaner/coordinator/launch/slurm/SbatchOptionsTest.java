@@ -3,6 +3,7 @@ package io.gleaner.coordinator.launch.slurm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +50,17 @@ class SbatchOptionsTest {
       })
   void whatWouldBreakTheSubmissionIsRefused(String line, String message) {
     assertThatThrownBy(() -> options(line)).hasMessageContaining(message);
+  }
+
+  @Test
+  void variablesAreDefaultsThatSbatchReadsItself() {
+    SbatchOptions options =
+        options("-p long")
+            .withDefaultsFrom(Map.of("SBATCH_PARTITION", "short", "SBATCH_EXCLUSIVE", "user"));
+
+    assertThat(options.value("partition")).contains("long");
+    assertThat(options.value("exclusive")).contains("user");
+    assertThat(options.words()).containsExactly("-p", "long");
   }
 
   @Test

@@ -50,7 +50,7 @@ class SlurmBackendTest extends WorkerBackendContract {
   private static final Map<String, String> SLURM =
       Map.of(
           "sinfo",
-          "echo 'main*|4|2048|(null)'; mkfifo \"$cluster/never\" 2>/dev/null || true",
+          "echo 'main*|4|2048|NO|(null)'; mkfifo \"$cluster/never\" 2>/dev/null || true",
           "scontrol",
           "echo 'JobId=1 EndTime=Unknown'",
           "sbatch",

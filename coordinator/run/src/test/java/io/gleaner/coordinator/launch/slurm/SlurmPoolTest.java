@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("NullAway.Init") // Each test calls open() first.
 class SlurmPoolTest implements WorkerListener {
   private static final JobName JOB = new JobName("thumbs");
+  private static final String DRAINED = "Required partition not available (inactive or drain)";
   private static final Duration TICK = Duration.ofMillis(200);
 
   @TempDir private Path state;
@@ -52,6 +53,7 @@ class SlurmPoolTest implements WorkerListener {
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private long items = 1_000;
   private long done;
+  private boolean sealed = true;
 
   private void open(int parallelism) {
     JobFiles files = new JobFiles(new StateFolder(JOB, state), "u1").prepare();
@@ -90,6 +92,30 @@ class SlurmPoolTest implements WorkerListener {
     pass(10);
 
     assertThat(slurm.jobs).extracting(job -> job.slots).containsExactly(4, 1);
+  }
+
+  @Test
+  void aShortListIsReadToItsEndBeforeAnythingIsAskedFor() {
+    items = 1;
+    sealed = false;
+    open(200);
+
+    pass(2);
+    sealed = true;
+    pass(1);
+
+    assertThat(slurm.jobs).extracting(job -> job.slots).containsExactly(1);
+  }
+
+  @Test
+  void anInputThatStaysOpenGetsAnAllocationWithRoomForMore() {
+    items = 1;
+    sealed = false;
+    open(200);
+
+    pass(6);
+
+    assertThat(slurm.jobs).extracting(job -> job.slots).containsExactly(4);
   }
 
   @Test
@@ -158,10 +184,9 @@ class SlurmPoolTest implements WorkerListener {
       strings = {"PartitionTimeLimit", "QOSMaxWallDurationPerJobLimit", "AssocMaxCpuPerJobLimit"})
   void aReasonThatNeverClearsEndsTheRunAndLeavesNothingPending(String reason) {
     open(12);
-    pass(1);
-    slurm.jobs.forEach(job -> job.reason = reason);
+    slurm.reasons = job -> reason;
 
-    assertRefused(15, reason);
+    assertRefused(60, reason);
     assertThat(slurm.live()).isEmpty();
   }
 
@@ -171,15 +196,15 @@ class SlurmPoolTest implements WorkerListener {
         "Resources",
         "QOSMaxJobsPerUserLimit",
         "AssocGrpCpuLimit",
+        "QOSGrpNodeLimit",
         "JobHeldUser",
         "ReqNodeNotAvail"
       })
   void otherReasonsAreWaitedOut(String reason) {
-    open(4);
-    pass(1);
-    slurm.jobs.get(0).reason = reason;
+    open(1);
+    slurm.reasons = job -> reason;
 
-    pass(120);
+    pass(600);
 
     assertThat(slurm.live()).hasSize(1);
   }
@@ -190,6 +215,138 @@ class SlurmPoolTest implements WorkerListener {
     slurm.refusal = () -> new Submission.Rejected("sbatch: error: invalid partition specified: x");
 
     assertRefused(1, "invalid partition specified: x");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {DRAINED, "Requested node configuration is not available"})
+  void aRejectionInMidRunStopsNothingAndIsTriedAgain(String message) {
+    open(8);
+    startAll();
+    slurm.refusal = () -> new Submission.Rejected(message);
+    leave(slurm.jobs.get(0), 75);
+
+    pass(3_600);
+    assertThat(slurm.stopped).isEmpty();
+    assertThat(slurm.submissions).isLessThan(70);
+    assertThat(said).filteredOn(line -> line.contains(message)).hasSize(1);
+    slurm.refusal = () -> null;
+    pass(61);
+
+    assertThat(slurm.live()).extracting(job -> job.slots).containsExactly(4, 4);
+  }
+
+  @Test
+  void theRunPausesOnceNothingRunsAndNothingCanBeSubmitted() {
+    open(4);
+    startAll();
+    slurm.refusal = () -> new Submission.Rejected(DRAINED);
+    leave(slurm.jobs.get(0), 75);
+
+    pass(20);
+
+    assertPaused(60, DRAINED);
+  }
+
+  @Test
+  void anAllocationThatCanNeverStartEndsTheRunOnlyAfterTheOthers() {
+    open(8);
+    startAll();
+    slurm.reasons = job -> "PartitionTimeLimit";
+    leave(slurm.jobs.get(0), 75);
+
+    pass(600);
+    assertThat(slurm.stopped).isEmpty();
+    leave(slurm.jobs.get(1), 75);
+
+    assertPaused(60, "PartitionTimeLimit");
+    assertThat(slurm.live()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"QOSMaxCpuPerJobLimit", "Requested node configuration is not available"})
+  void aSizeThatIsRejectedIsHalved(String message) {
+    open(6);
+    slurm.refusal = () -> slurm.requestedSlots > 3 ? new Submission.Rejected(message) : null;
+
+    startAll();
+    leave(slurm.jobs.get(0), 75);
+    pass(2);
+
+    assertThat(slurm.jobs).extracting(job -> job.slots).containsExactly(2, 2, 2, 2);
+    assertThat(said).filteredOn(line -> line.contains(message)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "QOSMaxCpuPerJobLimit",
+        "QOSMaxCpuPerUserLimit",
+        "QOSMaxGRESPerUser",
+        "AssocGrpMemLimit",
+        "MaxCpuPerAccount"
+      })
+  void aSizeThatALimitHoldsBackIsHalvedUntilItFits(String reason) {
+    open(4);
+    slurm.reasons = job -> job.slots > 1 ? reason : "Priority";
+
+    pass(60);
+
+    assertThat(slurm.live()).extracting(job -> job.slots).containsExactly(1, 1, 1);
+    assertThat(pool.status().failure()).isEmpty();
+  }
+
+  @Test
+  void anAllocationThatWaitsOnlyForTheRunsOthersKeepsItsSizeAndPlace() {
+    open(8);
+    pass(1);
+    start(slurm.jobs.get(0));
+    slurm.reasons = job -> "QOSMaxCpuPerUserLimit";
+
+    pass(3_600);
+
+    assertThat(slurm.jobs).hasSize(2).allMatch(Job::isLive);
+  }
+
+  @Test
+  void allocationsGrowAgainOnceOtherJobsNoLongerUseUpASharedLimit() {
+    open(4);
+    slurm.reasons = job -> "AssocGrpCpuLimit";
+    pass(60);
+    slurm.reasons = job -> "None";
+    startAll();
+    startAll();
+
+    slurm.live().forEach(job -> leave(job, 75));
+    pass(2);
+
+    assertThat(slurm.live()).extracting(job -> job.slots).containsExactly(4);
+  }
+
+  @Test
+  void anItemThatAloneExceedsTheUsersLimitEndsTheRun() {
+    open(1);
+    slurm.reasons = job -> "QOSMaxCpuPerUserLimit";
+    slurm.others.add(new SlurmJob("901", "RUNNING", "None", "main", "/home/me/other.sh"));
+    pass(600);
+
+    slurm.others.clear();
+    pass(120);
+
+    assertRefused(180, "QOSMaxCpuPerUserLimit");
+  }
+
+  @Test
+  void aJobThatAnotherClusterOfTheFederationRunsHasNotEnded() {
+    open(4);
+    startAll();
+
+    slurm.jobs.get(0).state = "REVOKED";
+    pass(600);
+    assertThat(ends).isEmpty();
+    leave(slurm.jobs.get(0), 75);
+    pass(1);
+
+    assertThat(ends).containsExactly(new WorkerEnd.Exited(75));
   }
 
   @Test
@@ -397,6 +554,12 @@ class SlurmPoolTest implements WorkerListener {
         .hasMessageContaining(text);
   }
 
+  private void assertPaused(int withinSeconds, String text) {
+    assertThatThrownBy(() -> pass(withinSeconds))
+        .isInstanceOf(NoWorkersLeftException.class)
+        .hasMessageContaining(text);
+  }
+
   private void startAll() {
     pass(2);
     slurm.live().stream().filter(job -> job.state.equals("PENDING")).forEach(this::start);
@@ -436,7 +599,7 @@ class SlurmPoolTest implements WorkerListener {
         false,
         0,
         items,
-        items,
+        sealed ? items : -1,
         done,
         0,
         0,
