@@ -126,6 +126,29 @@ class SshE2E {
   }
 
   @Test
+  void ctrlCLetsItemsFinishThroughAControlMaster() {
+    try (TestHosts hosts = TestHosts.start(2, folder)) {
+      Workspace here = hosts.here;
+      here.write("wait", "#!/bin/sh\nuntil [ -e /tmp/go ]; do sleep 0.2; done; echo $1\n");
+      String login = "ssh -oControlPath=master";
+      here.sh(login + " -M -f -N host2 >/dev/null 2>&1");
+      try {
+        Process run =
+            here.begin(
+                "--ssh '1/%s host2' --send wait --drain 2m -- ./wait ::: 1 2".formatted(login));
+        awaitItemOn(hosts, "host2", "/bin/sh ./wait 1");
+        here.sh("kill -INT -" + run.pid());
+        here.await(() -> here.text("err").contains("stopping"));
+        hosts.asRoot("host2", "touch /tmp/go");
+        here.awaitExit(run, 130);
+      } finally {
+        here.sh(login + " -O exit host2");
+      }
+      assertThat(here.lines("out")).containsExactly("1");
+    }
+  }
+
+  @Test
   @Tag("soak")
   void aPasswordIsAskedForOnTheTerminal() {
     try (TestHosts hosts = TestHosts.start(2, folder)) {

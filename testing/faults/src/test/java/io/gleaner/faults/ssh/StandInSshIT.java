@@ -83,6 +83,15 @@ class StandInSshIT {
   }
 
   @Test
+  void aRunThatEndsBeforeALoginTimesOutNamesThatHost() {
+    here.write("silent.rc", "read -r _");
+
+    here.run(0, "--ssh silent,: -- echo ::: 1");
+
+    assertThat(here.text("err")).containsOnlyOnce("gleaner: silent had not answered");
+  }
+
+  @Test
   void aRunWithoutHostsEndsAndResumesWithADamagedCacheRepaired() {
     String line = "--job j --ssh down --ssh-wait 1s --remote-dir '~/my files' -k -- echo ::: 1 2";
     here.write("down.error", REFUSED);

@@ -53,6 +53,7 @@ final class HostConnector {
   private final Thread thread;
   private volatile State state = new Starting();
   private volatile @Nullable SshProcess ssh;
+  private volatile boolean answered;
 
   // These belong to the connector's thread.
   private boolean hasWorked;
@@ -72,6 +73,11 @@ final class HostConnector {
 
   State state() {
     return state;
+  }
+
+  /** Returns true once a login has succeeded, or has failed for a reason that the user is told. */
+  boolean hasAnswered() {
+    return answered;
   }
 
   /** Ends the connection or the attempt to make one, and tries no more. It does not wait. */
@@ -96,7 +102,7 @@ final class HostConnector {
     try {
       do {
         try {
-          serve(attempt.connect(this::started, () -> state = new Starting()));
+          serve(attempt.connect(this::started, this::loggedIn));
         } catch (HostFailure failure) {
           failed(failure);
         } catch (GleanerException e) {
@@ -120,6 +126,11 @@ final class HostConnector {
     }
   }
 
+  private void loggedIn() {
+    answered = true;
+    state = new Starting();
+  }
+
   private void killSsh() {
     SshProcess process = ssh;
     if (process != null) {
@@ -128,6 +139,7 @@ final class HostConnector {
   }
 
   private void serve(HostConnection connection) {
+    answered = true;
     synchronized (this) {
       state = new Up(connection);
       if (closed.requested()) {
@@ -159,6 +171,7 @@ final class HostConnector {
     } else {
       state = new LeftOut(reason);
     }
+    answered = true;
   }
 
   private void tell(String sentence) {

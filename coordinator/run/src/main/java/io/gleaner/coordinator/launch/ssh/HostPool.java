@@ -39,6 +39,7 @@ final class HostPool implements WorkerPool {
   private final Consumer<String> notices;
   private OptionalInt parallelism;
   private boolean over;
+  private boolean anyUsed;
   private Optional<String> failure = Optional.empty();
 
   /** When the run gives up because no host is up, or null while one is. */
@@ -69,6 +70,7 @@ final class HostPool implements WorkerPool {
       List<State> states = hosts.stream().map(HostWorkers::state).toList();
       if (ready) {
         provideSlots(states, job, now);
+        anyUsed |= status().atWork() > 0;
       }
       requireHosts(states, now);
     }
@@ -184,6 +186,21 @@ final class HostPool implements WorkerPool {
         .collect(Collectors.joining(" "));
   }
 
+  /** A short Job can end before the login to a host that is down has timed out. */
+  private void announceUnusedHosts() {
+    List<String> silent =
+        hosts.stream()
+            .filter(workers -> !workers.connector.hasAnswered())
+            .map(workers -> workers.host.name())
+            .toList();
+    hosts.forEach(HostWorkers::announceIfLeftOut);
+    if (!silent.isEmpty()) {
+      notices.accept(
+          "%s had not answered when the Job ended, and ran no items."
+              .formatted(String.join(", ", silent)));
+    }
+  }
+
   private void abandonSilentHosts() {
     for (HostWorkers workers : hosts) {
       if (workers.connector.state() instanceof Up up
@@ -252,6 +269,9 @@ final class HostPool implements WorkerPool {
 
   @Override
   public void close() {
+    if (over && anyUsed) {
+      announceUnusedHosts();
+    }
     abandonSilentHosts();
     launcher.close();
     hosts.forEach(workers -> workers.connector.close());

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.launch.ssh;
 
-import io.gleaner.agent.HostAgent;
 import io.gleaner.coordinator.launch.ssh.HostFailure.Kind;
 import io.gleaner.coordinator.terminal.TerminalPrompt;
 import java.time.Duration;
@@ -46,13 +45,7 @@ final class Logins {
 
   /** Creates the logins of one run, each of which ends in a /bin/sh that reads its script. */
   Logins(String setup, Duration maxSilence, Map<String, String> env, Consumer<String> notices) {
-    // The login shell may be csh or fish, so this uses only syntax that all shells share.
-    this.remoteCommand =
-        "/bin/sh -c 'echo %s >&2'; echo; echo %s login; %sexec /bin/sh"
-            .formatted(
-                HostAgent.STEP_MARK,
-                HostAgent.MARK,
-                setup.isBlank() ? "" : "eval " + Bootstrap.quote(setup) + " </dev/null && ");
+    this.remoteCommand = LoginCommand.of(setup, LoginCommand.PROFILE_FOLDER);
     this.maxSilence = maxSilence;
     this.env = env;
     this.notices = notices;
@@ -66,7 +59,8 @@ final class Logins {
   SshProcess login(SshHost host, Consumer<SshProcess> started)
       throws HostFailure, InterruptedException {
     if (!host.usesOpenSsh()) {
-      return quietly(host.command(), started);
+      // Another program cannot be told to ask no questions, so it keeps the terminal.
+      return quietly(() -> SshProcess.startAtTerminal(remote(host.command()), line -> {}), started);
     }
     SshConfiguration configuration = configuration(host);
     List<String> options = new ArrayList<>(configuration.options(maxSilence));
@@ -87,7 +81,7 @@ final class Logins {
     }
     options.add("-oBatchMode=yes");
     try {
-      return quietly(host.commandWith(options), started);
+      return quietly(() -> SshProcess.startDetached(remote(host.commandWith(options))), started);
     } catch (HostFailure failure) {
       if (failure.kind != Kind.NEEDS_USER || !mayAsk) {
         throw failure;
@@ -116,11 +110,17 @@ final class Logins {
             && !askpass.equals("never"));
   }
 
-  private SshProcess quietly(List<String> command, Consumer<SshProcess> started)
+  @FunctionalInterface
+  private interface Start {
+    SshProcess run() throws HostFailure;
+  }
+
+  private SshProcess quietly(Start start, Consumer<SshProcess> started)
       throws HostFailure, InterruptedException {
     slots.acquire();
     try {
-      SshProcess ssh = start(command, line -> {}, started);
+      SshProcess ssh = start.run();
+      started.accept(ssh);
       ssh.expectProgressWithin(LOGIN_TIMEOUT);
       return awaitLogin(ssh, Kind.NEEDS_USER);
     } finally {
@@ -133,17 +133,15 @@ final class Logins {
     notices.accept("logging in to %s.".formatted(host.name()));
     // The instructions for a second factor, and the answer to a wrong password, are on standard
     // error.
-    return awaitLogin(start(command, notices, started), Kind.REFUSED);
+    SshProcess ssh = SshProcess.startAtTerminal(remote(command), notices);
+    started.accept(ssh);
+    return awaitLogin(ssh, Kind.REFUSED);
   }
 
-  private SshProcess start(
-      List<String> command, Consumer<String> errors, Consumer<SshProcess> started)
-      throws HostFailure {
-    List<String> words = new ArrayList<>(command);
+  private List<String> remote(List<String> login) {
+    List<String> words = new ArrayList<>(login);
     words.add(remoteCommand);
-    SshProcess ssh = SshProcess.start(words, errors);
-    started.accept(ssh);
-    return ssh;
+    return words;
   }
 
   private static SshProcess awaitLogin(SshProcess ssh, Kind ifDenied) throws HostFailure {

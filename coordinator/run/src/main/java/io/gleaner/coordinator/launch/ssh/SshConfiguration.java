@@ -19,7 +19,7 @@ record SshConfiguration(Map<String, String> values) {
   /** Asks ssh, which does not connect for this. An error in the settings shows at the login. */
   static SshConfiguration of(SshHost host) throws HostFailure {
     Map<String, String> values = new HashMap<>();
-    SshProcess ssh = SshProcess.start(host.commandWith(List.of("-G")), line -> {});
+    SshProcess ssh = SshProcess.startAtTerminal(host.commandWith(List.of("-G")), line -> {});
     ssh.expectProgressWithin(CONNECT_TIMEOUT);
     for (String line = SshProcess.readLine(ssh.input());
         line != null;
@@ -32,14 +32,31 @@ record SshConfiguration(Map<String, String> values) {
   }
 
   /**
-   * Returns the options that Gleaner adds: no terminal, no other remote command, and timeouts where
-   * the user has set none. Nothing that concerns host keys or authentication is among them.
+   * Returns the options that Gleaner adds: they undo settings that are meant for interactive
+   * sessions or tunnels, and add timeouts where the user has set none. Nothing that concerns host
+   * keys or authentication is among them.
    */
   List<String> options(Duration maxSilence) {
     List<String> options = new ArrayList<>(List.of("-T"));
     if (value("remotecommand").isPresent()) {
       options.add("-oRemoteCommand=none");
     }
+    // Older versions of ssh neither print these settings nor accept them.
+    if (!values.getOrDefault("sessiontype", "default").equals("default")) {
+      options.add("-oSessionType=default");
+    }
+    if (value("stdinnull").isPresent()) {
+      options.add("-oStdinNull=no");
+    }
+    if (value("forkafterauthentication").isPresent()) {
+      options.add("-oForkAfterAuthentication=no");
+    }
+    // A remote forwarding stays, because commands or workers may reach a server through it. Local
+    // ones would only take ports away from the user's own sessions.
+    options.add(
+        value("remoteforward").isPresent()
+            ? "-oExitOnForwardFailure=no"
+            : "-oClearAllForwardings=yes");
     if (value("controlmaster").isPresent() && value("controlpersist").isEmpty()) {
       // An existing master is still used. As the master, this ssh would take the user's other
       // sessions with it when it ends.

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.gleaner.agent.HostAgent;
 import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.DaemonThreads;
 import java.io.ByteArrayOutputStream;
@@ -26,12 +27,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class SshProcess {
   /**
-   * Makes ssh ignore the terminal's signals, so that workers can be stopped gracefully after
-   * Ctrl-C. It cannot have a session of its own instead, because it needs the terminal to ask for
-   * passwords.
+   * Shields an ssh that stays at the terminal from its signals, so that workers can be stopped
+   * gracefully after Ctrl-C. As the client of a ControlMaster, ssh handles even signals that were
+   * ignored, so they are also blocked where {@code env} can do that.
    */
   private static final List<String> IGNORING_TERMINAL_SIGNALS =
-      List.of("/bin/sh", "-c", "trap '' INT QUIT HUP; exec \"$@\"", "gleaner-ssh");
+      List.of(
+          "/bin/sh",
+          "-c",
+          """
+          trap '' INT QUIT HUP
+          if env --block-signal=INT true 2>/dev/null; then set -- env --block-signal=INT,QUIT,HUP "$@"; fi
+          exec "$@"
+          """,
+          "gleaner-ssh");
 
   private static final Pattern UNINFORMATIVE =
       Pattern.compile(
@@ -54,9 +63,24 @@ final class SshProcess {
     this.errorListener = errorListener;
   }
 
-  /** Starts ssh, and passes the lines of its standard error to the listener until the login. */
-  static SshProcess start(List<String> command, Consumer<String> errorListener) throws HostFailure {
-    List<String> words = new ArrayList<>(IGNORING_TERMINAL_SIGNALS);
+  /** Starts an ssh that asks no questions, in a session that Ctrl-C does not reach. */
+  static SshProcess startDetached(List<String> command) throws HostFailure {
+    return start(WorkerProgram.ownSession(System.getenv()), command, line -> {});
+  }
+
+  /**
+   * Starts an ssh that may ask questions at the terminal, and passes the lines of its standard
+   * error to the listener until the login.
+   */
+  static SshProcess startAtTerminal(List<String> command, Consumer<String> errorListener)
+      throws HostFailure {
+    return start(IGNORING_TERMINAL_SIGNALS, command, errorListener);
+  }
+
+  private static SshProcess start(
+      List<String> launcher, List<String> command, Consumer<String> errorListener)
+      throws HostFailure {
+    List<String> words = new ArrayList<>(launcher);
     words.addAll(command);
     ProcessBuilder builder = new ProcessBuilder(words);
     CallerEnvironment.restore(builder.environment());

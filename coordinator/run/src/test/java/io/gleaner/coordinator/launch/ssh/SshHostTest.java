@@ -64,11 +64,10 @@ class SshHostTest {
     assertThat(
             new SshConfiguration(Map.of("serveraliveinterval", "0", "connecttimeout", "none"))
                 .options(silence))
-        .containsExactly(
-            "-T", "-oConnectTimeout=15", "-oServerAliveInterval=5", "-oServerAliveCountMax=5");
+        .endsWith("-oConnectTimeout=15", "-oServerAliveInterval=5", "-oServerAliveCountMax=5");
     assertThat(
             new SshConfiguration(Map.of("serveraliveinterval", "60", "connecttimeout", "3"))
                 .options(silence))
-        .containsExactly("-T");
+        .noneMatch(option -> option.matches("-o(ConnectTimeout|ServerAlive).*"));
   }
 }
