@@ -86,11 +86,24 @@ public record ItemSetup(
       problems.accept(Setting.ENV, "has '%s', which is not a variable's name.".formatted(name));
     } else if (variable.indexOf('\0') >= 0) {
       problems.accept(Setting.ENV, "has a NUL character in the value of %s.".formatted(name));
+    } else if (resources.gpus() > 0 && GpuDevices.AMD_VARIABLES.contains(name)) {
+      problems.accept(
+          Setting.ENV,
+          "cannot give %1$s a value, because Gleaner chooses each item's GPUs. To have it set on NVIDIA's GPUs too, write --env %1$s."
+              .formatted(name));
     } else if (name.matches(OWN_VARIABLES)
         || (resources.gpus() > 0 && GpuDevices.VARIABLES.contains(name))) {
       problems.accept(
           Setting.ENV, "cannot set %s, which Gleaner sets for each item.".formatted(name));
     }
+  }
+
+  /** Returns AMD's GPU variables that the user has named, to have them set on any maker's GPUs. */
+  public List<String> demandedGpuVariables() {
+    return exported.stream()
+        .flatMap(list -> Stream.of(list.split(",", -1)))
+        .filter(name -> resources.gpus() > 0 && GpuDevices.AMD_VARIABLES.contains(name))
+        .toList();
   }
 
   /** Returns the values of the variables, with their placeholders. */
@@ -102,6 +115,7 @@ public record ItemSetup(
     return Stream.of(
             resources.workerOptions().stream(),
             variables.stream().map(variable -> "--env=" + variable),
+            demandedGpuVariables().stream().map(name -> "--env=" + name),
             asManyAsFit ? Stream.of("--as-many-as-fit") : Stream.<String>empty())
         .flatMap(some -> some);
   }

@@ -33,7 +33,7 @@ public final class ResourceOptions {
       paramLabel = "N",
       converter = Amount.class,
       description =
-          "Give each running item N GPUs of its own, through CUDA_VISIBLE_DEVICES and ROCR_VISIBLE_DEVICES. With 0.5, two items share each GPU. By default, as many items run at once as fit.")
+          "Give each running item N GPUs of its own, through CUDA_VISIBLE_DEVICES, and ROCR_VISIBLE_DEVICES unless they are NVIDIA's. With 0.5, two items share each GPU. By default, as many items run at once as fit.")
   private double gpus;
 
   @Option(

@@ -37,7 +37,10 @@ public record Capacity(ItemResources needs, Limit milliCpus, Limit memory, GpuDe
                 MemorySize.text(needs.memoryBytes()),
                 memory.scope().isEmpty() ? "machine" : "container or control group",
                 MemorySize.text(memory.amount())));
-    GpuDevices gpus = needs.gpus() > 0 ? GpuDevices.find(needs.gpuDevices(), env) : GpuDevices.NONE;
+    GpuDevices gpus =
+        needs.gpus() > 0
+            ? GpuDevices.find(needs.gpuDevices(), env, groups.root())
+            : GpuDevices.NONE;
     refuseIf(
         needs.devicesPerItem() > gpus.names().size(),
         "--item-gpus is %s, but %s lists %s."

@@ -22,8 +22,9 @@ import java.util.stream.Stream;
  *
  * @param names the index or UUID of each device
  * @param source where the list came from, for messages
+ * @param nvidia whether the devices are known to be NVIDIA's
  */
-public record GpuDevices(List<String> names, String source) {
+public record GpuDevices(List<String> names, String source, boolean nvidia) {
   private static final String CUDA = "CUDA_VISIBLE_DEVICES";
   private static final String ROCR = "ROCR_VISIBLE_DEVICES";
   private static final String HIP = "HIP_VISIBLE_DEVICES";
@@ -31,7 +32,10 @@ public record GpuDevices(List<String> names, String source) {
   /** The variables that tell a command which GPUs it may use. */
   public static final List<String> VARIABLES = List.of(CUDA, ROCR, HIP);
 
-  static final GpuDevices NONE = new GpuDevices(List.of(), "");
+  /** Those of the {@link #VARIABLES} that only AMD's software reads. */
+  public static final List<String> AMD_VARIABLES = List.of(ROCR, HIP);
+
+  static final GpuDevices NONE = new GpuDevices(List.of(), "", false);
 
   private static final String NVIDIA_SMI = "nvidia-smi";
   private static final String ORDER = "CUDA_DEVICE_ORDER";
@@ -41,15 +45,19 @@ public record GpuDevices(List<String> names, String source) {
   /** Remembers what nvidia-smi has listed, because it can take seconds to start. */
   private static final Map<Path, GpuDevices> ANSWERS = new ConcurrentHashMap<>();
 
-  /** Finds the devices in the explicit list, or else in the environment, or else by nvidia-smi. */
-  static GpuDevices find(List<String> listed, Map<String, String> env) {
+  /**
+   * Finds the devices in the explicit list, or else in the environment, or else by nvidia-smi.
+   *
+   * @param root the folder that contains {@code dev}
+   */
+  static GpuDevices find(List<String> listed, Map<String, String> env, Path root) {
     if (!listed.isEmpty()) {
-      return new GpuDevices(listed, "--gpu-devices");
+      return named(listed, "--gpu-devices", root);
     }
     String inner = env.containsKey(HIP) ? HIP : CUDA;
     List<String> outerNames = split(env.getOrDefault(ROCR, ""));
     if (!env.containsKey(inner)) {
-      return env.containsKey(ROCR) ? new GpuDevices(outerNames, ROCR) : askNvidiaSmi(env);
+      return env.containsKey(ROCR) ? named(outerNames, ROCR, root) : askNvidiaSmi(env);
     }
     // On AMD, the other two variables select by position among the devices that ROCR leaves
     // visible.
@@ -58,22 +66,44 @@ public record GpuDevices(List<String> names, String source) {
         !names.equals(outerNames)
             && names.stream()
                 .allMatch(it -> isIndex(it) && Integer.parseInt(it) < outerNames.size());
-    return new GpuDevices(
+    return named(
         positions ? names.stream().map(it -> outerNames.get(Integer.parseInt(it))).toList() : names,
-        inner);
+        inner,
+        root);
   }
 
-  /** Returns the variables that restrict a command to the given devices. */
-  public Map<String, String> variables(List<String> given, Map<String, String> env) {
+  /**
+   * The variable that lists the devices proves nothing, because Slurm sets those of both makers.
+   */
+  private static GpuDevices named(List<String> names, String source, Path root) {
+    // AMD's UUIDs have no further hyphens, and its programs need /dev/kfd.
+    boolean byName = names.stream().anyMatch(name -> name.matches("MIG-.*|GPU-[^-]+-.*"));
+    boolean byDriver =
+        Files.exists(root.resolve("dev/nvidiactl")) && !Files.exists(root.resolve("dev/kfd"));
+    return new GpuDevices(names, source, byName || byDriver);
+  }
+
+  /**
+   * Returns the variables that restrict a command to the given devices. Some frameworks refuse to
+   * start if AMD's variables are set beside CUDA's, so NVIDIA's devices get those only on demand.
+   *
+   * @param demanded the {@link #AMD_VARIABLES} that the user wants in any case
+   */
+  public Map<String, String> variables(
+      List<String> given, Map<String, String> env, List<String> demanded) {
     Map<String, String> variables = new LinkedHashMap<>();
     variables.put(CUDA, String.join(",", given));
-    variables.put(ROCR, String.join(",", given));
-    // Without this, HIP would apply CUDA's list to the devices that ROCR has already renumbered.
-    variables.put(
-        HIP,
-        IntStream.range(0, given.size())
-            .mapToObj(Integer::toString)
-            .collect(Collectors.joining(",")));
+    if (!nvidia || demanded.contains(ROCR)) {
+      variables.put(ROCR, String.join(",", given));
+    }
+    if (!nvidia || demanded.contains(HIP)) {
+      // Without this, HIP would apply CUDA's list to the devices that ROCR has already renumbered.
+      variables.put(
+          HIP,
+          IntStream.range(0, given.size())
+              .mapToObj(Integer::toString)
+              .collect(Collectors.joining(",")));
+    }
     if (!VARIABLES.contains(source) && !env.containsKey(ORDER)) {
       // By default CUDA puts the fastest device first, and its numbers differ from nvidia-smi's.
       variables.put(ORDER, "PCI_BUS_ID");
@@ -127,7 +157,8 @@ public record GpuDevices(List<String> names, String source) {
               .map(line -> line.split(",", 2)[0].strip())
               .filter(GpuDevices::isIndex)
               .toList(),
-          NVIDIA_SMI);
+          NVIDIA_SMI,
+          /* nvidia= */ true);
     } catch (IOException e) {
       throw notFound("could not be run (" + e.getMessage() + ")");
     } catch (InterruptedException e) {

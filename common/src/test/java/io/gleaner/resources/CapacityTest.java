@@ -124,13 +124,38 @@ class CapacityTest {
     GpuDevices gpus = capacity(0, 0, 2).gpus();
 
     assertThat(gpus.names()).containsExactly("0", "1", "2");
-    assertThat(gpus.variables(List.of("1", "2"), env))
-        .isEqualTo(
-            Map.of(
-                "CUDA_VISIBLE_DEVICES", "1,2",
-                "ROCR_VISIBLE_DEVICES", "1,2",
-                "HIP_VISIBLE_DEVICES", "0,1",
-                "CUDA_DEVICE_ORDER", "PCI_BUS_ID"));
+    assertThat(gpus.variables(List.of("1", "2"), env, List.of()))
+        .isEqualTo(Map.of("CUDA_VISIBLE_DEVICES", "1,2", "CUDA_DEVICE_ORDER", "PCI_BUS_ID"));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "an unknown maker, 3, '', true",
+    "AMD's driver, 3, kfd, true",
+    "both drivers, 3, nvidiactl kfd, true",
+    "AMD's UUID, GPU-f980f88ef31631a2, '', true",
+    "NVIDIA's driver, 3, nvidiactl, false",
+    "NVIDIA's UUID, GPU-8932f937-d72c-4106-c12f-20bd9faed9f6, kfd, false",
+    "a MIG device, MIG-b2, '', false"
+  })
+  void amdsVariablesAreLeftOutOnlyForDevicesKnownToBeNvidias(
+      String rule, String device, String drivers, boolean amd) throws IOException {
+    // Slurm sets both variables, whatever the maker.
+    env.put("CUDA_VISIBLE_DEVICES", device);
+    env.put("ROCR_VISIBLE_DEVICES", device);
+    for (String driver : drivers.isEmpty() ? new String[0] : drivers.split(" ", -1)) {
+      write("dev/" + driver, "");
+    }
+    GpuDevices gpus = capacity(0, 0, 1).gpus();
+    Map<String, String> all =
+        Map.of(
+            "CUDA_VISIBLE_DEVICES", device,
+            "ROCR_VISIBLE_DEVICES", device,
+            "HIP_VISIBLE_DEVICES", "0");
+
+    assertThat(gpus.variables(List.of(device), env, List.of()))
+        .isEqualTo(amd ? all : Map.of("CUDA_VISIBLE_DEVICES", device));
+    assertThat(gpus.variables(List.of(device), env, GpuDevices.AMD_VARIABLES)).isEqualTo(all);
   }
 
   @Test

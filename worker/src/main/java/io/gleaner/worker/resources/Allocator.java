@@ -1,10 +1,12 @@
 package io.gleaner.worker.resources;
 
+import io.gleaner.options.ItemSetup;
 import io.gleaner.process.ThisHost;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.resources.ItemResources;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
@@ -23,6 +25,7 @@ public final class Allocator implements AutoCloseable {
   private final @Nullable Capacity capacity;
 
   private final Map<String, String> env;
+  private final List<String> demandedGpuVariables;
   private final String machine;
   private final MemoryMonitor monitor;
   private final Queue<Request> waiting = new ArrayDeque<>();
@@ -34,10 +37,12 @@ public final class Allocator implements AutoCloseable {
    * Creates an allocator for a worker with this environment. Throws a configuration error if not
    * even one item fits.
    */
-  public Allocator(ItemResources needs, Map<String, String> env, ControlGroups groups) {
+  public Allocator(ItemSetup setup, Map<String, String> env, ControlGroups groups) {
+    ItemResources needs = setup.resources();
     int processors = Runtime.getRuntime().availableProcessors();
     this.capacity = needs.isStated() ? Capacity.of(needs, env, groups, processors) : null;
     this.env = env;
+    this.demandedGpuVariables = setup.demandedGpuVariables();
     // Slurm gives each allocation on a node its own resources, and may call every first GPU 0.
     this.machine =
         capacity == null ? "" : ThisHost.name() + " " + env.getOrDefault("SLURM_JOB_ID", "");
@@ -147,7 +152,7 @@ public final class Allocator implements AutoCloseable {
     Map<String, String> variables() {
       return capacity == null || shares == null || shares.devices().isEmpty()
           ? Map.of()
-          : capacity.gpus().variables(shares.devices(), env);
+          : capacity.gpus().variables(shares.devices(), env, demandedGpuVariables);
     }
 
     void releaseShares() {

@@ -4,6 +4,7 @@ import static io.gleaner.resources.MemorySize.MIB;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.options.ItemSetup;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.resources.ItemResources;
@@ -114,7 +115,8 @@ class AllocatorTest {
   }
 
   private Allocator worker(ItemResources needs) {
-    return new Allocator(needs, Map.of(), new ControlGroups(root));
+    return new Allocator(
+        new ItemSetup(needs, List.of(), List.of(), false), Map.of(), new ControlGroups(root));
   }
 
   /** Asks for resources on another thread, and returns once that thread has had to wait. */

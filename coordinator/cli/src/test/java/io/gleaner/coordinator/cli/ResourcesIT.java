@@ -107,6 +107,16 @@ class ResourcesIT {
     assertThat(err.toString(UTF_8)).contains("the item has no key for {seed}");
   }
 
+  @Test
+  void envBringsBackAVariableOfAmdThatNvidiasDevicesDoNotGet() {
+    String options = "--item-gpus 1 --gpu-devices MIG-a --env ROCR_VISIBLE_DEVICES";
+    String command =
+        "echo {} $CUDA_VISIBLE_DEVICES $ROCR_VISIBLE_DEVICES ${HIP_VISIBLE_DEVICES-no}";
+
+    assertThat(run(options, command, List.of("1"))).as("%s", err).isZero();
+    assertThat(out.toString(UTF_8)).isEqualTo("1 MIG-a MIG-a no\n");
+  }
+
   /**
    * Runs 40 items without -p, and returns the most that were on each device at once. No item ends
    * before {@code expectedAtOnce} have started.

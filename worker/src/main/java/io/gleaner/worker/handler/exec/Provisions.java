@@ -1,8 +1,8 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.ItemSetup;
 import io.gleaner.resources.ControlGroups;
-import io.gleaner.resources.ItemResources;
 import io.gleaner.worker.handler.files.InputFiles;
 import io.gleaner.worker.resources.Allocator;
 import java.util.Map;
@@ -22,14 +22,14 @@ public record Provisions(
    */
   public static Provisions of(
       HandlerSettings settings, Map<String, String> env, ControlGroups groups) {
-    Allocator allocator = new Allocator(settings.resources(), env, groups);
+    Allocator allocator = new Allocator(settings.setup(), env, groups);
     return new Provisions(allocator, ItemVariables.of(settings, env), null);
   }
 
   /** Returns the provisions for items that need nothing in particular. */
   public static Provisions none() {
     return new Provisions(
-        new Allocator(ItemResources.NONE, Map.of(), ControlGroups.OWN), ItemVariables.NONE, null);
+        new Allocator(ItemSetup.NONE, Map.of(), ControlGroups.OWN), ItemVariables.NONE, null);
   }
 
   /** Returns these provisions with another source of input files. */
