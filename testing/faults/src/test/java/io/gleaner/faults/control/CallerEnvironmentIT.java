@@ -15,20 +15,23 @@ class CallerEnvironmentIT extends ShellLines {
   @ValueSource(strings = {"-p 1", "-p 1 -c 1", "-p 1 -c 90 --max-result 1KiB"})
   void commandsGetTheCallersVariablesLimitsAndDescriptors(String workers) {
     write("in", "from 4\n");
+    write("high", "from 251\n");
     write(
         "show",
         """
         echo $JAVA_TOOL_OPTIONS $_JAVA_OPTIONS ${_JAVA_SR_SIGNUM-unset} $(ulimit -Sn)
-        cat <&4; echo to 3 >&3
+        echo $GLEANER_HOME $(env | grep -E '^GLEANER_(JAVA_FLAGS|SAVED|CALLER)')
+        cat <&4; echo to 3 >&3; cat /dev/fd/251
         """);
     String line =
         """
-        export JAVA_TOOL_OPTIONS=-XX:+UseG1GC _JAVA_OPTIONS=-Xms8g; ulimit -Sn 512
-        gleaner run %s -- sh show ::: a >out 2>err 3>log 4<in
+        export JAVA_TOOL_OPTIONS=-XX:+UseG1GC _JAVA_OPTIONS=-Xms8g GLEANER_HOME=/mine; ulimit -Sn 512
+        bash -c 'gleaner run %s -- sh show ::: a >out 2>err 3>log 4<in 251<high'
         """;
 
     assertThat(exit(shell(line.formatted(workers)))).as("%s", lines("err")).isZero();
-    assertThat(lines("out")).containsExactly("-XX:+UseG1GC -Xms8g unset 512", "from 4");
+    assertThat(lines("out"))
+        .containsExactly("-XX:+UseG1GC -Xms8g unset 512", "/mine", "from 4", "from 251");
     assertThat(lines("log")).containsExactly("to 3");
     assertThat(lines("err")).noneMatch(said -> said.contains("Picked up"));
   }

@@ -31,7 +31,7 @@ final class InheritedDescriptors {
   private static final int FIFO = 0x1000;
   private static final int SOCKET = 0xC000;
 
-  private final TreeSet<Integer> numbers = new TreeSet<>();
+  private final TreeSet<Integer> open = new TreeSet<>();
   private final List<Reopened> reopened = new ArrayList<>();
 
   private record Reopened(int number, Memory path, int flags) {}
@@ -49,25 +49,23 @@ final class InheritedDescriptors {
     InheritedDescriptors all = new InheritedDescriptors();
     for (int i = 1; i < words.length; i++) {
       int number = Integer.parseInt(words[i]);
-      if (owner == ProcessHandle.current().pid() || all.prepareReopening(owner, number)) {
-        all.numbers.add(number);
+      if (owner == ProcessHandle.current().pid()) {
+        all.open.add(number);
+      } else {
+        all.prepareReopening(owner, number);
       }
     }
     return all;
   }
 
-  boolean contains(int descriptor) {
-    return numbers.contains(descriptor);
-  }
-
-  /** Returns the highest inherited descriptor, or 2 if there are none. */
-  int highest() {
-    return numbers.isEmpty() ? 2 : numbers.last();
+  /** Returns those that are open in this process, in ascending order. */
+  List<Integer> open() {
+    return List.copyOf(open);
   }
 
   /**
    * Adds the posix_spawn file actions that give a child the inherited descriptors. Call this after
-   * adding the actions for descriptors 0 to 2.
+   * adding the actions that close descriptors.
    */
   void addTo(Pointer actions) {
     for (Reopened each : reopened) {
@@ -75,15 +73,15 @@ final class InheritedDescriptors {
     }
     if (Libc.MACOS) {
       // On macOS, posix_spawn closes every descriptor that no action names.
-      numbers.forEach(number -> Libc.posix_spawn_file_actions_adddup2(actions, number, number));
+      open.forEach(number -> Libc.posix_spawn_file_actions_adddup2(actions, number, number));
     }
   }
 
   /**
-   * Prepares to reopen a descriptor of process {@code owner} through /proc. Returns false if it
-   * cannot be reopened, or if opening it could block.
+   * Prepares to reopen a descriptor of process {@code owner} through /proc, unless it cannot be
+   * reopened or opening it could block.
    */
-  private boolean prepareReopening(long owner, int number) {
+  private void prepareReopening(long owner, int number) {
     Path link = Path.of("/proc/" + owner + "/fd/" + number);
     try {
       int mode = accessMode(Path.of("/proc/" + owner + "/fdinfo/" + number));
@@ -93,16 +91,15 @@ final class InheritedDescriptors {
           (mode == READ_ONLY || Files.isWritable(link))
               && ((mode != READ_ONLY && mode != READ_WRITE) || Files.isReadable(link));
       if (type == 0 || type == SOCKET || (namedPipe && mode != READ_WRITE) || !permitted) {
-        return false;
+        return;
       }
       Memory path = new Memory(link.toString().length() + 1L);
       path.setString(0, link.toString(), "US-ASCII");
       // Each command gets its own file offset, so writers must append.
       int flags = mode | NO_CONTROLLING_TERMINAL | (mode == READ_ONLY ? 0 : APPEND);
       reopened.add(new Reopened(number, path, flags));
-      return true;
     } catch (IOException e) {
-      return false;
+      // The owner has closed the descriptor, or /proc hides it. Commands go without it.
     }
   }
 

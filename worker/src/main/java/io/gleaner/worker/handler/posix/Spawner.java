@@ -21,7 +21,6 @@ public final class Spawner {
   private static final Bytes SHELL = Bytes.utf8("/bin/sh");
   private static final int O_RDONLY = 0;
   private static final int O_WRONLY = 1;
-  private static final int FIRST_AFTER_STANDARD = 3;
   // The bytes to allocate for file actions, attributes or a signal set. This is several times what
   // any C library needs.
   private static final int STRUCT_BYTES = 1024;
@@ -37,7 +36,11 @@ public final class Spawner {
   private final Memory attributes;
   private final List<Bytes> inherited;
   private final InheritedDescriptors descriptors;
+  private final List<Integer> kept;
   private final List<Bytes> launcher;
+
+  /** The actions that close the JVM's descriptors, or none if they must be closed one by one. */
+  private final List<FileAction> closing;
 
   private Spawner(
       Environment environment,
@@ -46,7 +49,14 @@ public final class Spawner {
       List<Bytes> launcher) {
     this.onlyOldCalls = onlyOldCalls;
     this.descriptors = descriptors;
+    this.kept = descriptors.open();
     this.launcher = launcher;
+    // A descriptor above the limit on open files can stay open, but cannot be moved.
+    boolean canCloseAtOnce =
+        !onlyOldCalls
+            && Libc.CloseFrom.AVAILABLE
+            && kept.stream().allMatch(fd -> fd < OpenFileLimit.soft());
+    this.closing = canCloseAtOnce ? FileAction.keepingOnly(kept) : List.of();
     devNull.setString(0, "/dev/null");
     attributes = attributes(onlyOldCalls);
     inherited = environment.entries();
@@ -88,8 +98,8 @@ public final class Spawner {
         connect(actions, 0, stdin);
         connect(actions, 1, stdout);
         connect(actions, 2, stderr);
-        descriptors.addTo(actions);
         closeOthers(actions);
+        descriptors.addTo(actions);
         if (launcher.isEmpty()) {
           return start(path, arguments, variables, actions);
         }
@@ -162,28 +172,36 @@ public final class Spawner {
     if (Libc.SPAWN_CLOSE_BY_DEFAULT != 0) {
       return;
     }
-    if (!onlyOldCalls && Libc.CloseFrom.AVAILABLE) {
-      closeUpTo(actions, descriptors.highest());
-      Libc.CloseFrom.posix_spawn_file_actions_addclosefrom_np(actions, descriptors.highest() + 1);
-      return;
+    if (closing.isEmpty()) {
+      closeOneByOne(actions);
     }
-    // The JVM's sockets are not close-on-exec, so close every descriptor number, whether it is open
-    // or not.
-    int last = FIRST_AFTER_STANDARD + SPARE_DESCRIPTORS;
-    String[] open = new File("/proc/self/fd").list();
-    for (String fd : open == null ? new String[0] : open) {
-      last = Math.max(last, Integer.parseInt(fd) + SPARE_DESCRIPTORS);
+    for (FileAction action : closing) {
+      if (action instanceof FileAction.Duplicate copy) {
+        Libc.posix_spawn_file_actions_adddup2(actions, copy.from(), copy.to());
+      } else if (action instanceof FileAction.Close close) {
+        Libc.posix_spawn_file_actions_addclose(actions, close.descriptor());
+      } else if (action instanceof FileAction.CloseFrom rest) {
+        Libc.CloseFrom.posix_spawn_file_actions_addclosefrom_np(actions, rest.descriptor());
+      }
     }
-    closeUpTo(actions, last);
   }
 
   /**
-   * Adds actions that close descriptors 3 to {@code last}, except the inherited ones. Errors are
-   * ignored: they mean that the number is above the limit on open files, and so is not open.
+   * The JVM's sockets are not close-on-exec, so this closes every number that it may have used,
+   * whether it is open or not. Errors are ignored: they mean that the number is above the limit on
+   * open files, and so is not open.
    */
-  private void closeUpTo(Pointer actions, int last) {
-    for (int fd = FIRST_AFTER_STANDARD; fd <= last; fd++) {
-      if (!descriptors.contains(fd)) {
+  private void closeOneByOne(Pointer actions) {
+    int highest = FileAction.FIRST_AFTER_STANDARD;
+    String[] open = new File("/proc/self/fd").list();
+    for (String name : open == null ? new String[0] : open) {
+      int fd = Integer.parseInt(name);
+      if (!kept.contains(fd)) {
+        highest = Math.max(highest, fd);
+      }
+    }
+    for (int fd = FileAction.FIRST_AFTER_STANDARD; fd <= highest + SPARE_DESCRIPTORS; fd++) {
+      if (!kept.contains(fd)) {
         Libc.posix_spawn_file_actions_addclose(actions, fd);
       }
     }

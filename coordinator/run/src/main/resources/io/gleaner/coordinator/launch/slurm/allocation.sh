@@ -74,6 +74,8 @@ if [[ -f $folder/addresses ]]; then
   GLEANER_LEDGER=${GLEANER_LEDGER/@/@$first,}
   GLEANER_BROKER=$GLEANER_LEDGER
 fi
+# The worker gives its commands the saved value back (see CallerEnvironment).
+export GLEANER_SAVED_GLEANER_TERMINATION_LOG=${GLEANER_TERMINATION_LOG+=$GLEANER_TERMINATION_LOG}
 export GLEANER_BROKER GLEANER_LEDGER GLEANER_TERMINATION_LOG=$files.message
 
 # Slurm sets this variable from version 23.02 on.
