@@ -268,8 +268,8 @@ public final class JobBuilder {
   }
 
   /**
-   * Gives each running command GPUs of its own, through {@code CUDA_VISIBLE_DEVICES} and {@code
-   * ROCR_VISIBLE_DEVICES}.
+   * Gives each running command GPUs of its own, through {@code CUDA_VISIBLE_DEVICES}, and {@code
+   * ROCR_VISIBLE_DEVICES} unless they are NVIDIA's.
    *
    * @param count a whole number, or a fraction such as 0.5 to let two commands share each GPU
    * @return this builder
@@ -522,9 +522,11 @@ public final class JobBuilder {
             : SlotPlan.ofWorkers(parallelism, description.handler());
     SlotPlan plan =
         JobException.translating(
-            () ->
-                ResourceBudget.fit(
-                    wanted, parallelismGiven, countsItems, description.handler(), env, onNotice));
+            () -> {
+              ProcessBudget.requireRoom(/* inProcess= */ false);
+              return ResourceBudget.fit(
+                  wanted, parallelismGiven, countsItems, description.handler(), env, onNotice);
+            });
     if (handler == null) {
       plan = ProcessBudget.fit(plan, onNotice);
     }

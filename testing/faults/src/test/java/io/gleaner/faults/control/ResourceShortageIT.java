@@ -43,6 +43,19 @@ class ResourceShortageIT extends ShellLines {
     assertThat(lines("err")).anyMatch(said -> said.contains("processes (ulimit -u)"));
   }
 
+  @Test
+  void aProcessLimitWithoutRoomForOneItemIsRefused() {
+    assumeNotRoot();
+    String line =
+        """
+        threads=$(grep -ls "^Uid:.$(id -u)\\b" /proc/[0-9]*/task/*/status | wc -l)
+        prlimit --nproc=$((threads + 45)) gleaner run -- echo ::: a >out 2>err
+        """;
+
+    assertThat(exit(shell(line))).as("%s", lines("err")).isEqualTo(2);
+    assertThat(lines("err")).anyMatch(said -> said.contains("(ulimit -u) leaves too little room"));
+  }
+
   /** The first item lowers a soft limit of its worker, which is restored once the second waits. */
   private void runWhileTheWorkersLimitIs(String resource, int limit) {
     write(

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.launch.process;
 
 import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.process.ProcessLimit;
 import java.util.function.Consumer;
 
@@ -15,7 +16,33 @@ public final class ProcessBudget {
   /** Room for the threads of a worker's JVM and for its guard. */
   private static final int PER_WORKER = 40;
 
+  /** The threads by which a worker with a JVM of its own exceeds one inside this JVM. */
+  private static final int OWN_JVM = 20;
+
   private ProcessBudget() {}
+
+  /**
+   * Throws a configuration error if there is no room to run even one item. Commands would then fail
+   * when they fork, and the run itself could hang for lack of a thread.
+   *
+   * @param inProcess whether the only worker runs inside this JVM
+   */
+  public static void requireRoom(boolean inProcess) {
+    int needed = RESERVED + ProcessLimit.PER_COMMAND + (inProcess ? 0 : OWN_JVM);
+    requireRoom(needed, ProcessLimit.roomOfUser(needed), ProcessLimit.roomOfControlGroup());
+  }
+
+  static void requireRoom(int needed, long byUser, long byGroup) {
+    long missing = needed - Math.min(byUser, byGroup);
+    GleanerException.refuseIf(
+        missing > 0,
+        "The limit on processes %s leaves too little room to run an item. It also counts threads. Raise it by at least %s, or end other programs."
+            .formatted(limitName(byUser, byGroup), missing));
+  }
+
+  private static String limitName(long byUser, long byGroup) {
+    return byUser <= byGroup ? "(ulimit -u)" : "of this container or service (pids.max)";
+  }
 
   /** Returns the plan if it fits, or else warns and returns the largest one that does. */
   public static SlotPlan fit(SlotPlan wanted, Consumer<String> warning) {
@@ -29,10 +56,7 @@ public final class ProcessBudget {
     if (plan.slots() < wanted.slots() && !wanted.onDemand()) {
       warning.accept(
           "running only %s items at once instead of %s, because of the limit on processes %s. Raise it to run more."
-              .formatted(
-                  plan.slots(),
-                  wanted.slots(),
-                  byUser <= byGroup ? "(ulimit -u)" : "of this container or service (pids.max)"));
+              .formatted(plan.slots(), wanted.slots(), limitName(byUser, byGroup)));
     }
     return plan;
   }

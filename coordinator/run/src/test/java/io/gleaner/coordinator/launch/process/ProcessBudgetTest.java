@@ -1,12 +1,24 @@
 package io.gleaner.coordinator.launch.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.coordinator.launch.SlotPlan;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ProcessBudgetTest {
+  @Test
+  void aRunWithoutRoomForOneItemIsRefusedWithTheLimitToRaise() {
+    ProcessBudget.requireRoom(52, 52, Long.MAX_VALUE);
+
+    assertThatThrownBy(() -> ProcessBudget.requireRoom(52, 45, 100))
+        .hasMessageContainingAll("ulimit -u", "by at least 7");
+    assertThatThrownBy(() -> ProcessBudget.requireRoom(52, Long.MAX_VALUE, 51))
+        .hasMessageContainingAll("pids.max", "by at least 1,");
+  }
+
   @ParameterizedTest(name = "{0}")
   @CsvSource({
     "no limit, 2, 100, 9223372036854775807, 2, 100",

@@ -48,8 +48,10 @@ public final class LocalOptions implements BackendOptions {
             wanted, parallelismGiven, countsItems, job.handler(), env, common.context::say);
     SlotPlan plan =
         job.handler().classpath() == null ? ProcessBudget.fit(fitted, common.context::say) : fitted;
+    boolean inProcess = countsItems && plan.workers() == 1;
+    ProcessBudget.requireRoom(inProcess);
     Function<OpenJob, StartedWorker.Starter> usual =
-        countsItems && plan.workers() == 1
+        inProcess
             ? InProcessWorker.program(job.handler().withConcurrency(plan.slots()), job.command())
             : separate(env);
     // An item may have killed the previous run, and would kill this one too if it ran in-process.
