@@ -3,6 +3,7 @@ package io.gleaner.worker.handler.posix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -23,7 +24,7 @@ class FileActionTest {
               .toList();
       List<FileAction> actions = FileAction.keepingOnly(kept);
 
-      TreeMap<Integer, Integer> files = apply(actions);
+      Map<Integer, Integer> files = apply(actions);
 
       assertThat(files.keySet())
           .containsExactlyElementsOf(Stream.concat(Stream.of(0, 1, 2), kept.stream()).toList())
@@ -33,7 +34,7 @@ class FileActionTest {
   }
 
   /** Returns the file behind each descriptor of a process that had file N open as descriptor N. */
-  private static TreeMap<Integer, Integer> apply(List<FileAction> actions) {
+  private static Map<Integer, Integer> apply(List<FileAction> actions) {
     TreeMap<Integer, Integer> files = new TreeMap<>();
     IntStream.range(0, 300).forEach(number -> files.put(number, number));
     for (FileAction action : actions) {

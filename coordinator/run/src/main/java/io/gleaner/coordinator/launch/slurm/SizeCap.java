@@ -53,7 +53,7 @@ final class SizeCap {
     if (limit == null || outage || !scheduler.halvingEases(limit, slots)) {
       return false;
     }
-    lower(slots, message, /* forGood= */ true);
+    lower(slots, limit.clauseIn(message), /* forGood= */ true);
     return true;
   }
 
@@ -86,7 +86,7 @@ final class SizeCap {
     int half = slots / 2;
     if (half < slots()) {
       notices.accept(
-          "Slurm does not admit an allocation for %s items at once (%s). Asking for allocations for %s instead."
+          "Slurm does not admit an allocation that runs %s items at once (%s). The next ones run at most %s."
               .formatted(slots, reason, half));
     }
     provisional = Math.min(provisional, half);

@@ -33,4 +33,12 @@ enum SizeLimit {
   static Optional<SizeLimit> namedIn(String text) {
     return Stream.of(values()).filter(limit -> limit.wording.matcher(text).find()).findFirst();
   }
+
+  /** Returns the clause of such a text that names this limit, without sbatch's other words. */
+  String clauseIn(String text) {
+    return Stream.of(text.split("[:;] ", -1))
+        .filter(wording.asPredicate())
+        .findFirst()
+        .orElse(text);
+  }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the command as sshd does, in each of the shells that are installed. */
@@ -39,9 +40,10 @@ class LoginCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"tcsh", "fish"})
-  void otherShellsRunTheirSetupWithoutTheBourneShellsScripts(String shell) throws Exception {
-    assertThat(loaded(shell, "", "setenv LOADED 'a b'")).isEqualTo("a b");
+  @CsvSource({"tcsh, setenv", "fish, set -gx"})
+  void otherShellsRunTheirSetupWithoutTheBourneShellsScripts(String shell, String export)
+      throws Exception {
+    assertThat(loaded(shell, "", export + " LOADED 'a b'")).isEqualTo("a b");
   }
 
   /** Returns the variables LOADED and OTHER as the final /bin/sh sees them. */
