@@ -46,6 +46,9 @@ final class SshProcess {
       Pattern.compile(
           "\\s*|(debug\\d:|Warning: Permanently added|Connection closed by UNKNOWN|kex_exchange_identification: Connection closed|Disconnected from|stdio forwarding failed|Killed by signal).*");
 
+  /** Begins a report whose first paragraph explains the failure. The others are general advice. */
+  private static final String LMOD_ERROR = "Lmod has detected the following error:";
+
   private static final int MAX_LINE_BYTES = 16 * 1024;
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -188,18 +191,31 @@ final class SshProcess {
   private void readErrors() {
     InputStream errors = process.getErrorStream();
     boolean loggedIn = false;
+    boolean explained = false;
     for (String line = readLine(errors); line != null; line = readLine(errors)) {
       String text = line.strip();
       if (text.endsWith(HostAgent.STEP_MARK)) {
         loggedIn = true;
+        explained = false;
         lastError = "";
-      } else if (!UNINFORMATIVE.matcher(text).matches()) {
+      } else if (loggedIn && text.contains(LMOD_ERROR)) {
+        explained = true;
+        lastError = readParagraph(text, errors);
+      } else if (!explained && !UNINFORMATIVE.matcher(text).matches()) {
         lastError = text;
         if (!loggedIn) {
           errorListener.accept(text);
         }
       }
     }
+  }
+
+  private static String readParagraph(String firstLine, InputStream in) {
+    StringBuilder paragraph = new StringBuilder(firstLine);
+    for (String line = readLine(in); line != null && !line.isBlank(); line = readLine(in)) {
+      paragraph.append(' ').append(line.strip());
+    }
+    return paragraph.toString();
   }
 
   /** Reads a line and not a byte more. Returns null at the end, and cuts off a very long line. */

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,14 @@ class LoginsTest {
   @ValueSource(strings = {ERRORS_FIRST, ERRORS_LAST, MERGED})
   void whatWasPrintedBeforeTheLoginExplainsNothing(String delivery) throws Exception {
     assertThat(lastWords(delivery, "false")).isEmpty();
+  }
+
+  @Test
+  void lmodsReasonIsPreferredToTheAdviceThatFollowsIt() throws Exception {
+    String setup =
+        "printf 'Lmod has detected the following error: unknown:\\nfoo\\n\\nAdvice\\n' >&2; false";
+
+    assertThat(lastWords(ERRORS_FIRST, setup)).endsWith("error: unknown: foo");
   }
 
   private String lastWords(String delivery, String setup) throws Exception {
