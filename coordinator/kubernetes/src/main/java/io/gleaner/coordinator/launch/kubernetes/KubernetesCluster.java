@@ -76,7 +76,9 @@ record KubernetesCluster(
   boolean submit(ClusterJob job, Consumer<String> notices) {
     Job existing = api.insist(() -> named(job).get());
     boolean same =
-        existing != null && same(requireManagedByGleaner(existing), JobResources.of(job));
+        existing != null
+            && same(requireManagedByGleaner(existing), JobResources.of(job))
+            && !isRefused(job);
     Job wanted = same && existing != null ? existing : admission().workers(job, notices);
     if (existing != null && !same) {
       deleteEarlier(job);
@@ -87,6 +89,11 @@ record KubernetesCluster(
     var secret = client.resource(JobResources.secret(job, owner)).fieldManager(Labels.GLEANER);
     api.insist(() -> secret.forceConflicts().serverSideApply());
     return !same;
+  }
+
+  /** Returns true if the existing Job can create no pod. A newly fitted one may be admitted. */
+  private boolean isRefused(ClusterJob job) {
+    return api.insist(() -> look(job)).problems().stream().anyMatch(WorkerProblem::fatal);
   }
 
   /** Deletes the Job that an earlier run has left behind, if any, and waits until it is gone. */

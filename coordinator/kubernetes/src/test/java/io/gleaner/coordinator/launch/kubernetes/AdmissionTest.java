@@ -76,6 +76,16 @@ class AdmissionTest {
   }
 
   @Test
+  void aJobWhosePodsAreRefusedIsFittedAnewWhenItIsSubmittedAgain() {
+    assertThat(cluster.submit(JOB)).isTrue();
+    api.setQuota("{\"limits.cpu\": \"2\"}");
+    api.show(List.of(), List.of("{\"message\": \"failed quota: q: must specify limits.cpu\"}"));
+
+    assertThat(cluster.submit(JOB)).isTrue();
+    assertThat(Serialization.asJson(requireNonNull(api.job()))).contains("\"cpu\":\"500m\"");
+  }
+
+  @Test
   void aUserWhoMayNotListTheLimitsGetsThePodsOfEarlierReleases() {
     api.fail("GET limitranges", 1, 403, "Forbidden", "limitranges is forbidden");
 
