@@ -136,10 +136,10 @@ public record WorkQueueContext(
       ResourceLockFile.open().close();
       mounts.add(new Mount(ResourceLockFile.path().toString(), Mount.Type.WRITABLE));
     } catch (IOException e) {
-      throw GleanerException.configuration(
-          "The workers of %s cannot use %s (%s). Delete that file."
-              .formatted(job.name(), ResourceLockFile.path(), e.getMessage()),
-          e);
+      GleanerException.refuseIf(
+          job.spec().handler().resources().isStated(),
+          "The workers of %s cannot share this machine's resources through %s (%s). Delete that file."
+              .formatted(job.name(), ResourceLockFile.path(), e.getMessage()));
     }
     return mounts;
   }
