@@ -10,6 +10,14 @@ import java.util.Objects;
 
 /** Renews leases with heartbeats, and stops handlers whose lease is running out. */
 final class Leases {
+  /** A worker without a lease waits this many round trips between heartbeats, if that is longer. */
+  private static final int IDLE_ROUND_TRIPS = 32;
+
+  private static final long MAX_IDLE_PAUSE_MILLIS = 60_000;
+
+  /** The due time of a heartbeat that no pause may delay. */
+  static final long AT_ONCE = Long.MIN_VALUE / 2;
+
   /**
    * Returns how long before its lease expires a handler is killed. The margin allows for clock
    * drift and for the time that killing takes.
@@ -76,6 +84,7 @@ final class Leases {
     WorkerState state = draft.state;
     boolean mayPause =
         draft.now < state.heartbeatsPausedUntil
+            && state.renewDue != AT_ONCE
             && draft.working()
             && !state.regaining
             && draft.items.values().stream().noneMatch(InFlightItem::held);
@@ -116,6 +125,11 @@ final class Leases {
 
   static void renewed(
       WorkerDraft draft, LedgerRequest.Renew request, LedgerReply.Renewed reply, long sentAt) {
+    // The shorter of two round trips is used, so that a single stall causes no pause.
+    long roundTrip = Math.min(draft.now - sentAt, draft.state.heartbeatMillis);
+    draft.state.heartbeatMillis = draft.now - sentAt;
+    draft.state.heartbeatsPausedUntil =
+        sentAt + Math.min(IDLE_ROUND_TRIPS * roundTrip, MAX_IDLE_PAUSE_MILLIS);
     boolean listedReturnedGrant = false;
     for (int i = 0; i < request.held().size(); i++) {
       LedgerRequest.Held held = request.held().get(i);

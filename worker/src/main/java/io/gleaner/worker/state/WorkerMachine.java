@@ -112,8 +112,7 @@ public record WorkerMachine(WorkerSettings settings) {
       Acknowledgements.broken(draft);
     } else if (event instanceof WorkerEvent.JobChanged) {
       draft.state.turnAt = 0;
-      draft.state.heartbeatsPausedUntil = 0;
-      draft.state.renewDue = Math.min(draft.state.renewDue, draft.now);
+      draft.state.renewDue = Leases.AT_ONCE;
       WaitingItems.wakeFinders(draft);
     } else if (event instanceof WorkerEvent.Freed freed) {
       WaitingItems.freed(draft, freed.index());
@@ -124,7 +123,6 @@ public record WorkerMachine(WorkerSettings settings) {
       draft.state.renewDue = draft.now;
     } else if (event instanceof WorkerEvent.ClaimsPaused paused) {
       draft.state.claimsPausedUntil = paused.until();
-      draft.state.heartbeatsPausedUntil = paused.until();
     } else if (event instanceof WorkerEvent.Resized resized) {
       Resizing.resize(draft, resized.slots());
     } else if (event instanceof WorkerEvent.Limited limited) {

@@ -89,6 +89,9 @@ public final class WorkerState implements Cloneable {
   /** The ledger is overloaded, so no heartbeat is sent before this time unless a lease needs it. */
   long heartbeatsPausedUntil;
 
+  /** How long the ledger took to answer the last heartbeat. */
+  long heartbeatMillis;
+
   /**
    * The time at which running handlers are stopped, or {@link #NEVER} if the worker is not
    * stopping.

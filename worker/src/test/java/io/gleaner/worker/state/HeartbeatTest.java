@@ -6,6 +6,7 @@ import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -22,14 +23,17 @@ class HeartbeatTest extends MachineCase {
   @Test
   void anOverloadedLedgerGetsHeartbeatsOnlyFromAWorkerWithALease() {
     register();
+    for (int slow = 0; slow < 2; slow++) {
+      now += 6_000;
+      step(new WorkerEvent.Tick());
+      LedgerReply renewed = new LedgerReply.Renewed(List.of(), List.of(), ACTIVE);
+      step(new WorkerEvent.Answered(only(LedgerRequest.Renew.class), renewed, now - 1_000));
+    }
+    now += 6_000;
     step(delivered(0, 1));
-    LedgerRequest.Exchange claim = exchange();
-    step(new WorkerEvent.ClaimsPaused(60_000));
-    now = 6_000;
-    step(new WorkerEvent.Tick());
     assertThat(sent(LedgerRequest.Renew.class)).isEmpty();
 
-    answer(claim, granted(7));
+    step(new WorkerEvent.Answered(exchange(), granted(7), now));
     assertThat(only(LedgerRequest.Renew.class).held()).hasSize(1);
   }
 
