@@ -2,7 +2,7 @@ from support import examples, script
 
 
 def test_the_local_examples_work_as_printed() -> None:
-    source = "".join(block for block in examples("docs/python.md") if "ssh=" not in block)
+    source = "".join(block for block in examples("docs/guides/python.md") if "ssh=" not in block)
     lines = script(source).splitlines()
     assert lines[:3] == ["10", "20", "30"]
     assert sorted(lines[3:6]) == [f"{{'rate': {n}, 'epochs': 10}} {n}0" for n in (1, 2, 3)]

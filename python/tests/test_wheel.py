@@ -100,7 +100,7 @@ def hosts(kind: str) -> Iterator[Callable[[str], str]]:
 
 
 def write_sweep(option: str) -> None:
-    [example] = [it for it in "".join(examples("docs/python.md")).splitlines() if option in it]
+    [example] = [it for it in "".join(examples("docs/guides/python.md")).splitlines() if option in it]
     write("sweep.py", SWEEP.format(example=example.replace("lab", "host")))
     write("model.py", MODEL)
 
@@ -117,7 +117,7 @@ def run_with_crash(shell: Callable[[str], str], line: str, victim: str, *others:
 
 @pytest.mark.hosts
 def test_the_first_example_runs_on_a_host_without_java(wheel: str) -> None:
-    write("first.py", examples("docs/python.md")[0])
+    write("first.py", examples("docs/guides/python.md")[0])
     with hosts("hosts") as shell:
         shell(f"scp {wheel} first.py host1:; ssh host1 '! java -version && python3 {VENV} *.whl'")
         assert shell("ssh host1 venv/bin/python first.py") == "10\n20\n30\n"

@@ -40,7 +40,7 @@ final class LedgerUpgrade {
    */
   private static final Duration MAX_HEARTBEAT_WAIT = Duration.ofSeconds(20);
 
-  private static final String SEE_DOCS = " See docs/compatibility.md.";
+  private static final String SEE_DOCS = " See docs/reference/compatibility.md.";
 
   private final SessionKeeper keeper;
   private final String job;

@@ -108,7 +108,7 @@ record RedisErrors(String where) {
           configuration(
               "does not permit this user to do what the ledger needs ("
                   + refused.getMessage()
-                  + "): grant the user the commands, keys and channels that docs/security.md lists",
+                  + "): grant the user the commands, keys and channels that docs/guides/security.md lists",
               refused);
       case "DENIED" ->
           configuration(
@@ -118,7 +118,7 @@ record RedisErrors(String where) {
           configuration(
               "has a Job of this name that another version of Gleaner has opened since this"
                   + " command started: run the command again, and use one version for the whole"
-                  + " Job (see docs/compatibility.md).",
+                  + " Job (see docs/reference/compatibility.md).",
               refused);
       case "NOSCRIPT" ->
           transientError("no longer has Gleaner's scripts loaded (SCRIPT FLUSH)", refused);
@@ -140,7 +140,7 @@ record RedisErrors(String where) {
       return configuration(
           "cannot keep a ledger: it forbids a command in Lua scripts, as Redis Enterprise, Redis"
               + " Cloud and Azure Managed Redis do with INFO. Without INFO a failover that loses"
-              + " writes would go unnoticed. Use another Redis or Valkey (docs/servers.md)",
+              + " writes would go unnoticed. Use another Redis or Valkey (docs/guides/servers.md)",
           refused);
     }
     Matcher unknown = UNKNOWN_COMMAND.matcher(message);
@@ -175,13 +175,13 @@ record RedisErrors(String where) {
               + ", so Gleaner cannot tell when a write has reached a replica. Use another"
               + " server, or, if"
               + " this one makes every write durable before it answers, end its URI with"
-              + " ?durability=appendonly (docs/servers.md)";
+              + " ?durability=appendonly (docs/guides/servers.md)";
       case "WAITAOF" ->
           lack
               + ", so Gleaner cannot tell when a write has reached its disk. Use another"
               + " server, or, if"
-              + " this one has replicas, end its URI with ?durability=replicas:1 (docs/servers.md)";
-      default -> lack + ". Use a Redis or Valkey that has the commands in docs/security.md";
+              + " this one has replicas, end its URI with ?durability=replicas:1 (docs/guides/servers.md)";
+      default -> lack + ". Use a Redis or Valkey that has the commands in docs/guides/security.md";
     };
   }
 

@@ -100,7 +100,7 @@ class RedisLedgerLimitsTest extends OwnRedis {
             .distinct()
             .toList();
     assertThat(commands).contains("+setbit", "+hset");
-    for (String file : List.of("docs/security.md", "compose/make-secrets")) {
+    for (String file : List.of("docs/guides/security.md", "compose/make-secrets")) {
       assertThat(Files.readString(Path.of("..", file)).split("[\\s\"]+"))
           .as(file)
           .containsAll(commands);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class RestrictedRedisTest {
   @Test
   void theDocumentedUserWorksInANumberedDatabase() throws IOException {
-    String page = Files.readString(Path.of("../docs/security.md"));
+    String page = Files.readString(Path.of("../docs/guides/security.md"));
     int start = page.indexOf("ACL SETUSER gleaner on");
     String command = page.substring(start, page.indexOf("```", start)).replaceAll("\\s+", " ");
     try (InstalledRedis redis = InstalledRedis.start()) {

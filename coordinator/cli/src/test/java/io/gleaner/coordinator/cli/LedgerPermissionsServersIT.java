@@ -96,7 +96,7 @@ class LedgerPermissionsServersIT {
     assertThat(code).as("%s", said()).isEqualTo(2);
     assertThat(said())
         .startsWith("gleaner: ")
-        .contains("does not permit", "docs/security.md")
+        .contains("does not permit", "docs/guides/security.md")
         .doesNotContain("\tat ")
         .doesNotContain("secret-word");
   }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** The options in the reference are made from what the commands say of themselves. */
 class ReferenceTest {
-  private static final Path REFERENCE = Path.of("../../docs/commands.md");
+  private static final Path REFERENCE = Path.of("../../docs/reference/commands.md");
   private static final String BEGINNING = "<!-- Made by ReferenceTest. -->\n";
 
   @Test

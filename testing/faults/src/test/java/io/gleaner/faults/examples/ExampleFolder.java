@@ -88,10 +88,10 @@ final class ExampleFolder implements AutoCloseable {
     write("sims.txt", "0.1 1\n0.5 2\n");
     write("tasks.jsonl", "{\"task\":1}\n{\"task\":2}\n");
     Path docs = ROOT.resolve("docs");
-    write("upper.py", Example.file(docs.resolve("stream-handlers.md"), "python", "upper()"));
-    write("Shout.java", Example.file(docs.resolve("java-handlers.md"), "java", "class Shout"));
-    write("nightly.yaml", Example.file(docs.resolve("recipes.md"), "yaml", "# nightly.yaml"));
-    write("thumbs.yaml", Example.file(docs.resolve("manifests.md"), "yaml", "# thumbs.yaml"));
+    write("upper.py", Example.file(docs.resolve("guides/handlers.md"), "python", "upper()"));
+    write("Shout.java", Example.file(docs.resolve("guides/java-handlers.md"), "java", "class Shout"));
+    write("nightly.yaml", Example.file(docs.resolve("getting-started/recipes.md"), "yaml", "# nightly.yaml"));
+    write("thumbs.yaml", Example.file(docs.resolve("guides/manifests.md"), "yaml", "# thumbs.yaml"));
     copy("docs/examples/pi.yaml", "pi.yaml");
     copy("docs/examples/hello-v1.yaml", "hello.yaml");
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -69,10 +70,8 @@ class ExamplesE2E {
     try (ExampleFolder place = new ExampleFolder(folder, FUNCTIONS, BEFORE)) {
       List<List<Example>> blocks =
           new ArrayList<>(Example.ofPage(ExampleFolder.ROOT.resolve("README.md")));
-      try (Stream<Path> pages = Files.list(ExampleFolder.ROOT.resolve("docs"))) {
-        for (Path page : pages.filter(file -> file.toString().endsWith(".md")).sorted().toList()) {
-          blocks.addAll(Example.ofPage(page));
-        }
+      for (Path page : pages()) {
+        blocks.addAll(Example.ofPage(page));
       }
       // First the one that starts a coordinator: the others use its servers.
       blocks.sort((one, other) -> Boolean.compare(isFirst(other), isFirst(one)));
@@ -81,6 +80,21 @@ class ExamplesE2E {
     }
     assertThat(wrong).isEmpty();
     assertThat(seen).as("examples that were run").hasSizeGreaterThan(70);
+  }
+
+  /**
+   * Returns the pages for users, ordered by file name whatever their folder. The order matters,
+   * because all examples share one set of files and Jobs.
+   */
+  private static List<Path> pages() throws IOException {
+    Path docs = ExampleFolder.ROOT.resolve("docs");
+    try (Stream<Path> files = Files.walk(docs)) {
+      return files
+          .filter(file -> file.toString().endsWith(".md"))
+          .filter(file -> !file.startsWith(docs.resolve("internals")))
+          .sorted(Comparator.comparing(Path::getFileName))
+          .toList();
+    }
   }
 
   private static boolean isFirst(List<Example> block) {

@@ -3,6 +3,7 @@ package io.gleaner.faults.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ class LinksTest {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```.*?^```$");
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
   private static final Pattern SOURCE = Pattern.compile("`([A-Z]\\w+|\\w+\\.lua)`");
+  private static final Pattern PAGE_PATH = Pattern.compile("\\bdocs/[a-z/-]+\\.md");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
   @Test
@@ -33,6 +35,34 @@ class LinksTest {
       }
     }
     assertThat(broken).isEmpty();
+  }
+
+  @Test
+  void every_page_that_a_message_or_comment_names_exists() throws IOException {
+    List<Path> sources = new ArrayList<>();
+    for (Path module : modules()) {
+      try (Stream<Path> files = Files.walk(module.resolve("src/main"))) {
+        files.filter(Files::isRegularFile).forEach(sources::add);
+      }
+    }
+    List<String> named = new ArrayList<>();
+    for (Path source : sources) {
+      // Latin-1 can decode any file, including binary resources.
+      String text = Files.readString(source, StandardCharsets.ISO_8859_1);
+      PAGE_PATH.matcher(text).results().map(MatchResult::group).forEach(named::add);
+    }
+    assertThat(named).isNotEmpty().allMatch(page -> Files.exists(ExampleFolder.ROOT.resolve(page)));
+  }
+
+  /** Returns the folders of the modules that make up the program. */
+  private static List<Path> modules() throws IOException {
+    List<Path> modules = new ArrayList<>();
+    modules.add(ExampleFolder.ROOT.resolve("common"));
+    modules.add(ExampleFolder.ROOT.resolve("worker"));
+    try (Stream<Path> folders = Files.list(ExampleFolder.ROOT.resolve("coordinator"))) {
+      folders.filter(folder -> Files.isDirectory(folder.resolve("src/main"))).forEach(modules::add);
+    }
+    return modules;
   }
 
   @Test
@@ -54,6 +84,7 @@ class LinksTest {
   private static List<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>();
     pages.add(ExampleFolder.ROOT.resolve("README.md"));
+    pages.add(ExampleFolder.ROOT.resolve("CHANGELOG.md"));
     pages.add(ExampleFolder.ROOT.resolve("CONTRIBUTING.md"));
     try (Stream<Path> docs = Files.walk(ExampleFolder.ROOT.resolve("docs"))) {
       docs.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
@@ -78,7 +109,7 @@ class LinksTest {
   @Test
   void the_java_api_page_shows_the_code_of_the_example_project() throws IOException {
     Path docs = ExampleFolder.ROOT.resolve("docs");
-    Path page = docs.resolve("java-api.md");
+    Path page = docs.resolve("guides/java-api.md");
 
     assertThat(Example.file(page, "java", "class Checksums"))
         .isEqualTo(

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A release, made, installed, used and removed by the lines of docs/install.md. */
+/** A release, made, installed, used and removed by the lines of docs/getting-started/install.md. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ReleaseE2E {
   private static final Path RELEASE = ExampleFolder.ROOT.resolve("packaging/distribution/target");
@@ -109,7 +109,7 @@ class ReleaseE2E {
   }
 
   private static List<String> block(int index) throws IOException {
-    Path page = ExampleFolder.ROOT.resolve("docs/install.md");
+    Path page = ExampleFolder.ROOT.resolve("docs/getting-started/install.md");
     return Example.ofPage(page).get(index).stream().map(Example::line).toList();
   }
 

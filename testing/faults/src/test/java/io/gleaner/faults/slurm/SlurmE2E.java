@@ -51,7 +51,7 @@ class SlurmE2E {
 
   @Test
   void theExamplesOfTheManualRun() throws IOException {
-    String page = Files.readString(Path.of("../../docs/slurm.md"));
+    String page = Files.readString(Path.of("../../docs/guides/slurm.md"));
     List<String> examples =
         Pattern.compile("(?ms)^```sh\n(.*?)^```$")
             .matcher(page)

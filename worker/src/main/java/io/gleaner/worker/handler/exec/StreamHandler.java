@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one program running per slot and sends it items as JSON Lines (see
- * docs/stream-handlers.md). If the program exits, times out or writes an invalid reply, the attempt
+ * docs/guides/handlers.md). If the program exits, times out or writes an invalid reply, the attempt
  * fails, the program's process group is killed, and the next item starts a new process. If no
  * process has ever replied and the program repeatedly exits without reading its input, the handler
  * reports a {@link #defect}.

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the requests and parses the replies of the stream protocol, which has one JSON object per
- * line (see docs/stream-handlers.md). Unknown fields in a reply are ignored.
+ * line (see docs/guides/handlers.md). Unknown fields in a reply are ignored.
  */
 final class StreamLines {
   private static final int MAX_ERROR_LENGTH = 4096;

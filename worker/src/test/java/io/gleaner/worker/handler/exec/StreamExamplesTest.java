@@ -17,10 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The programs of docs/stream-handlers.md, as they stand there. */
+/** The programs of docs/guides/handlers.md, as they stand there. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StreamExamplesTest {
-  private static final Path PAGE = Path.of("../docs/stream-handlers.md");
+  private static final Path PAGE = Path.of("../docs/guides/handlers.md");
 
   @TempDir Path folder;
 

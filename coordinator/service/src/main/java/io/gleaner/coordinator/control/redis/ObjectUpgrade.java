@@ -70,7 +70,7 @@ final class ObjectUpgrade {
           throw GleanerException.configuration(
               ("The applied objects are still in use by an older version of Gleaner: its coordinator is"
                       + " %s. Nothing was changed. Stop it, start gleaner coordinator of this version,"
-                      + " and try again. See docs/compatibility.md.")
+                      + " and try again. See docs/reference/compatibility.md.")
                   .formatted(other.holder()));
         }
         leadLeft = other.waitMillis();

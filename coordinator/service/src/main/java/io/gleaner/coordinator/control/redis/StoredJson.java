@@ -99,7 +99,7 @@ final class StoredJson {
       return MAPPER.readValue(text, type);
     } catch (JsonProcessingException e) {
       throw GleanerException.configuration(
-          "An applied object was stored by a newer version of Gleaner, or is damaged, and this version cannot read it. Upgrade Gleaner; see docs/compatibility.md.",
+          "An applied object was stored by a newer version of Gleaner, or is damaged, and this version cannot read it. Upgrade Gleaner; see docs/reference/compatibility.md.",
           e);
     }
   }
