@@ -26,7 +26,7 @@ class WorkerMetricsTest {
             "gleaner_worker_items_failed_total{worker=\"w\\\"1\"} 2.0");
     List<String> names =
         Pattern.compile("gleaner_worker_[a-z_]+")
-            .matcher(Files.readString(Path.of("../docs/guides/metrics.md")))
+            .matcher(Files.readString(Path.of("../docs/guides/watching.md")))
             .results()
             .map(MatchResult::group)
             .toList();

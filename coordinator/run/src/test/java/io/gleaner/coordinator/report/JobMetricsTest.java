@@ -65,7 +65,7 @@ class JobMetricsTest {
     Set<String> known = names(metrics.text(List.of(job(1, 0, 0, 0))));
     // Missing until the Job is sealed.
     known.add("gleaner_job_items");
-    Set<String> told = names(Files.readString(DOCS.resolve("guides/metrics.md")));
+    Set<String> told = names(Files.readString(DOCS.resolve("guides/watching.md")));
     assertThat(told.stream().filter(name -> name.startsWith("gleaner_job_")))
         .containsExactlyInAnyOrderElementsOf(known);
     for (String file : List.of("grafana.json", "alerts.yaml")) {
