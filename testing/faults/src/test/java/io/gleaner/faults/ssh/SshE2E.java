@@ -61,6 +61,8 @@ class SshE2E {
       here.write("files.txt", "photos/a b.png\n");
       here.write("ids.txt", "1\n2\n3\n");
       here.write("hosts.txt", "host2\n");
+      here.write("texts/1.txt", "one line\n");
+      here.write("texts.list", "texts/1.txt\n");
       here.write("thumbnail", "#!/bin/sh\ncat \"$1\" >\"$2\"\n");
 
       List<String> examples = examples();
@@ -73,6 +75,7 @@ class SshE2E {
       assertThat(here.text("err")).containsOnlyOnce("files that they leave there are deleted");
       assertThat(examples).hasSizeGreaterThan(2);
       assertThat(here.text("photos/a b.jpg")).isEqualTo("a");
+      assertThat(here.sh("gzip -dc texts/1.txt.gz")).isEqualTo("one line");
       assertNothingIsLeft(hosts, THREE);
     }
   }
@@ -80,7 +83,8 @@ class SshE2E {
   private static List<String> examples() throws IOException {
     String pages =
         Files.readString(Path.of("../../README.md"))
-            + Files.readString(Path.of("../../docs/guides/ssh.md"));
+            + Files.readString(Path.of("../../docs/guides/ssh.md"))
+            + Files.readString(Path.of("../../docs/getting-started/tutorial.md"));
     return Pattern.compile("(?ms)^```sh\n(.*?)^```$")
         .matcher(pages)
         .results()
