@@ -100,7 +100,8 @@ def hosts(kind: str) -> Iterator[Callable[[str], str]]:
 
 
 def write_sweep(option: str) -> None:
-    [example] = [it for it in "".join(examples("docs/guides/python.md")).splitlines() if option in it]
+    lines = "".join(examples("docs/guides/python.md")).splitlines()
+    [example] = [it for it in lines if option in it]
     write("sweep.py", SWEEP.format(example=example.replace("lab", "host")))
     write("model.py", MODEL)
 

@@ -109,7 +109,9 @@ class BrokerTroubleServersIT {
         .doesNotContain("internal error");
   }
 
-  /** The patterns of docs/guides/security.md and compose/make-secrets, whole and with one left out. */
+  /**
+   * The patterns of docs/guides/security.md and compose/make-secrets, whole and with one left out.
+   */
   @ParameterizedTest(name = "configure {0}, write {1}, read {2}")
   @CsvSource({
     "^gleaner\\., ^amq\\.default$, ^gleaner\\., 0",

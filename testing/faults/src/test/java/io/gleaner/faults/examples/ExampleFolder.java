@@ -90,8 +90,11 @@ final class ExampleFolder implements AutoCloseable {
     Path docs = ROOT.resolve("docs");
     write("upper.py", Example.file(docs.resolve("guides/handlers.md"), "python", "upper()"));
     write("Shout.java", Example.file(docs.resolve("guides/handlers.md"), "java", "class Shout"));
-    write("nightly.yaml", Example.file(docs.resolve("getting-started/recipes.md"), "yaml", "# nightly.yaml"));
-    write("thumbs.yaml", Example.file(docs.resolve("guides/manifests.md"), "yaml", "# thumbs.yaml"));
+    write(
+        "nightly.yaml",
+        Example.file(docs.resolve("getting-started/recipes.md"), "yaml", "# nightly.yaml"));
+    write(
+        "thumbs.yaml", Example.file(docs.resolve("guides/manifests.md"), "yaml", "# thumbs.yaml"));
     copy("docs/examples/pi.yaml", "pi.yaml");
     copy("docs/examples/hello-v1.yaml", "hello.yaml");
   }
