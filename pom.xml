@@ -71,7 +71,6 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
-    <jmh.version>1.37</jmh.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
 
@@ -502,11 +501,6 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>org.testcontainers</groupId>

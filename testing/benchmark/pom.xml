@@ -29,27 +29,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- Only for the handlers. -->
-      <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-worker</artifactId>
-      <version>${project.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-common</artifactId>
-      <version>${project.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.rabbitmq</groupId>
-      <artifactId>amqp-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -58,18 +37,6 @@
       <artifactId>gleaner-common</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- What the simulated worker's ledger is made of. -->
-      <groupId>org.pcollections</groupId>
-      <artifactId>pcollections</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Its annotations; testing/bench fetches what makes code from them (testing/benchmark/jmh). -->
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

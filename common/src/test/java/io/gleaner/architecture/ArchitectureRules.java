@@ -57,13 +57,8 @@ public final class ArchitectureRules {
     Stream.of(
             // The harness believes no class of ours, and empties queues by itself.
             driverOnlyIn(
-                "com.rabbitmq..",
-                "io.gleaner.queue.amqp..",
-                "io.gleaner.faults.servers..",
-                // Looks at queues from outside, for all contenders in the same way.
-                "io.gleaner.benchmark.watch.."),
-            driverOnlyIn(
-                "io.lettuce..", "io.gleaner.ledger.redis..", "io.gleaner.benchmark.watch.."),
+                "com.rabbitmq..", "io.gleaner.queue.amqp..", "io.gleaner.faults.servers.."),
+            driverOnlyIn("io.lettuce..", "io.gleaner.ledger.redis.."),
             noDriverIn("java.util.logging..", "slf4j is the one logger"),
             noClasses()
                 .that()

@@ -16,10 +16,8 @@ class BenchmarkArchitectureTest {
   }
 
   @Test
-  void onlyHandlersAndTheSimulationKnowAnythingOfTheProgramThatIsMeasured() {
+  void theBenchmarkUsesNoClassOfTheProgramThatItMeasures() {
     ArchRuleDefinition.noClasses()
-        .that()
-        .resideOutsideOfPackages("io.gleaner.benchmark.handler", "io.gleaner.benchmark.simulation")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(

@@ -2,13 +2,13 @@ package io.gleaner.benchmark.cli;
 
 import picocli.CommandLine;
 
-/** The program of the benchmark. */
+/** The entry point of {@code testing/bench}. */
 public final class BenchmarkMain {
   private BenchmarkMain() {}
 
   /** Runs the command line and exits with its code. */
   public static void main(String[] arguments) {
-    // Interrupted in the middle of a race: nothing that was started for it stays.
+    // If the benchmark is interrupted, kill the programs that it has started.
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(

@@ -1,4 +1,4 @@
-/** The command that measures. */
+/** The command line of {@code testing/bench}. */
 @NullMarked
 package io.gleaner.benchmark.cli;
 

@@ -1,58 +1,42 @@
 package io.gleaner.benchmark.contender;
 
-import io.gleaner.benchmark.measure.Column;
-import io.gleaner.benchmark.measure.Goal;
-import io.gleaner.benchmark.measure.Sample;
 import io.gleaner.benchmark.process.InstalledPrograms;
-import io.gleaner.benchmark.process.Running;
 import java.util.List;
+import java.util.Optional;
 
-/** Programs that pass the large outputs of four items, one item at a time, into a pipe. */
+/** The workload that passes the large outputs of four items, one item at a time, into a pipe. */
 final class LargeOutputs {
   private static final int ITEMS = 4;
-  private static final double NANOS = 1e9;
-  private static final double MEGA = 1e6;
+  private static final int BYTES_PER_MEGABYTE = 1_000_000;
 
   private final Site site;
   private final long bytesEach;
 
   LargeOutputs(Site site) {
     this.site = site;
-    this.bytesEach = site.some(1_000_000_000);
+    this.bytesEach = site.size(1_000_000_000);
   }
 
-  List<Contender> all() {
+  Workload workload() {
     String print = "head -c " + bytesEach;
     String items = " /dev/zero".repeat(ITEMS);
-    String gleaner = "env -u GLEANER_BROKER -u GLEANER_LEDGER \"$0\" run -p 1 -- ";
-    String plain = "for i in%s; do %s $i | cat >output; sync output; cat output; rm output; done";
-    return List.of(
-        piped("Gleaner, run -p 1", "env", gleaner + print + " :::" + items),
-        piped("write to a file, sync it and read it back", "sync", plain.formatted(items, print))
-            .goal(Column.THROUGHPUT, Goal.Kind.RATIO_AT_LEAST, 0.7),
+    Script gleaner = piped("\"$GLEANER_PROGRAM\" run -p 1 -- " + print + " :::" + items);
+    Script plain =
         piped(
-            "parallel -j1, which does not sync",
-            "parallel",
-            "parallel -j1 --tmpdir . " + print + " :::" + items));
+            "for i in%s; do %s $i | cat >output; sync output; cat output; rm output; done"
+                .formatted(items, print));
+    Script parallel = piped("parallel -j1 --tmpdir . " + print + " :::" + items);
+    return Workload.of(
+        ITEMS,
+        "× " + bytesEach / BYTES_PER_MEGABYTE + " MB",
+        site.gleaners(Optional.empty(), each -> gleaner.time(site, each)),
+        site.peer("a shell loop that writes, syncs and reads a file", Optional.empty(), plain),
+        site.peer(
+            "GNU parallel, which does not sync", InstalledPrograms.missing("parallel"), parallel));
   }
 
-  private Contender piped(String name, String program, String line) {
-    long bytes = ITEMS * bytesEach;
-    List<String> command =
-        List.of("sh", "-c", "{ " + line + "; } | wc -c", site.gleaner().toString());
-    return new Contender(
-        name,
-        InstalledPrograms.missing(program),
-        () -> {
-          long began = System.nanoTime();
-          try (Running running = site.start("output", command)) {
-            running.await();
-            double seconds = (System.nanoTime() - began) / NANOS;
-            if (running.output().lines().noneMatch(it -> it.strip().equals(Long.toString(bytes)))) {
-              throw running.failed("it did not print " + bytes + " bytes");
-            }
-            return Sample.of(Column.THROUGHPUT, bytes / MEGA / seconds);
-          }
-        });
+  private Script piped(String line) {
+    List<String> byteCount = List.of(Long.toString(ITEMS * bytesEach));
+    return new Script("{ " + line + "; } | wc -c", Script.NO_INPUT, byteCount);
   }
 }

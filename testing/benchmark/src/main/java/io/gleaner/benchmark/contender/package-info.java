@@ -1,4 +1,4 @@
-/** Who is measured, one adapter a file. */
+/** The workloads, and how Gleaner and its peers are run on them. */
 @NullMarked
 package io.gleaner.benchmark.contender;
 

@@ -1,29 +1,29 @@
 package io.gleaner.benchmark.measure;
 
 /**
- * What else the machine did.
+ * The CPU time that other programs used during a measurement.
  *
- * @param othersPart the part of all processors' time that went to programs which are not measured
+ * @param otherSeconds the CPU time of programs that are not part of the benchmark
+ * @param availableSeconds the elapsed time multiplied by the number of processors
  */
-public record MachineLoad(double othersPart) {
-  /** More than this and somebody else is at work. */
-  private static final double QUIET = 0.05;
+public record MachineLoad(double otherSeconds, double availableSeconds) {
+  public static final MachineLoad NONE = new MachineLoad(0, 0);
 
-  /**
-   * Between two moments.
-   *
-   * @param busySeconds of all processors
-   * @param ownSeconds of them, what was measured and what measured it
-   * @param seconds between the moments
-   * @param processors how many there are
-   */
-  public static MachineLoad of(
-      double busySeconds, double ownSeconds, double seconds, int processors) {
-    return new MachineLoad(Math.max(0, busySeconds - ownSeconds) / (seconds * processors));
+  private static final double MAX_QUIET_SHARE = 0.05;
+
+  /** Returns the load over this period and another one. */
+  public MachineLoad plus(MachineLoad other) {
+    return new MachineLoad(
+        otherSeconds + other.otherSeconds, availableSeconds + other.availableSeconds);
   }
 
-  /** Whether the machine was left alone. */
+  /** Returns the share of the available CPU time that other programs used, from 0 to 1. */
+  public double share() {
+    return otherSeconds > 0 ? otherSeconds / availableSeconds : 0;
+  }
+
+  /** Returns true if other programs used too little CPU time to distort the figures. */
   public boolean quiet() {
-    return othersPart <= QUIET;
+    return share() <= MAX_QUIET_SHARE;
   }
 }

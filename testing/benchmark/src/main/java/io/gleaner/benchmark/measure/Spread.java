@@ -4,14 +4,12 @@ import java.util.Arrays;
 import java.util.Collection;
 
 /**
- * A few repetitions of one figure.
+ * The range and the median of repeated measurements.
  *
- * @param low the lowest
- * @param median the middle one, or the mean of the two in the middle
- * @param high the highest
+ * @param median the middle value, or the mean of the two middle values
  */
 public record Spread(double low, double median, double high) {
-  /** Of at least one figure. */
+  /** Summarizes one or more figures. */
   public static Spread of(Collection<Double> figures) {
     double[] sorted = figures.stream().mapToDouble(Double::doubleValue).sorted().toArray();
     if (sorted.length == 0) {

@@ -1,4 +1,4 @@
-/** What is measured, and what follows from figures. Pure. */
+/** The measures, and the statistics of their figures. This package does no I/O. */
 @NullMarked
 package io.gleaner.benchmark.measure;
 

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Programs that are installed. */
+/** Checks which programs are installed, and asks them short questions. */
 public final class InstalledPrograms {
   private InstalledPrograms() {}
 
-  /** Why a program cannot be measured; nothing if it is on the path. */
+  /** Returns a message if the program is not on the PATH. */
   public static Optional<String> missing(String name) {
     String path = System.getenv().getOrDefault("PATH", "");
     for (String folder : path.split(File.pathSeparator, -1)) {
@@ -23,21 +23,14 @@ public final class InstalledPrograms {
     return Optional.of(name + " is not installed");
   }
 
-  /** Why what was to be fetched cannot be measured; nothing if its folder is there. */
-  public static Optional<String> missingFolder(Path folder) {
-    return Files.isDirectory(folder)
-        ? Optional.empty()
-        : Optional.of(folder.getFileName() + " was not fetched");
-  }
-
-  /** Why a module of Python's cannot be used; nothing if it can be imported. */
+  /** Returns a message if this Python cannot import the module. */
   public static Optional<String> missingModule(String python, String module) {
     return output(List.of(python, "-c", "import " + module + "; print('there')")).contains("there")
         ? Optional.empty()
         : Optional.of(python + " has no module " + module);
   }
 
-  /** All that a short program prints; its error where it cannot be started. */
+  /** Returns what a program prints, or the error if it cannot be started. */
   public static String output(List<String> command) {
     try {
       Process process =

@@ -2,66 +2,52 @@ package io.gleaner.benchmark.process;
 
 import io.gleaner.benchmark.measure.MachineLoad;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.stream.IntStream;
 
-/** How busy the machine is with something else, from a moment on. */
+/** Measures how much CPU time other programs have used since the clock was created. */
 public final class MachineClock {
-  private static final double TICKS = 100;
-  private static final double NANOS = 1e9;
+  /** USER_HZ, which is 100 on every Linux that Java runs on. */
+  private static final double TICKS_PER_SECOND = 100;
 
-  private final List<Long> servers;
+  private static final double NANOS_PER_SECOND = 1e9;
+
+  /** The index of utime among the fields after the name. It precedes stime, cutime and cstime. */
+  private static final int UTIME = 11;
+
   private final long began = System.nanoTime();
-  private final double busy;
-  private final double own;
+  private final double otherSecondsAtStart;
 
-  private MachineClock(List<Long> servers) {
-    this.servers = servers;
-    this.busy = busySeconds(firstLine());
-    this.own = ownSeconds();
+  public MachineClock() throws IOException {
+    otherSecondsAtStart = otherSeconds();
   }
 
-  /**
-   * From now on.
-   *
-   * @param servers processes that belong to what is measured, beside this one and its children
-   */
-  public static MachineClock start(List<Long> servers) {
-    return new MachineClock(servers);
+  /** Returns the load so far. A child process counts as another program until it has ended. */
+  public MachineLoad load() throws IOException {
+    double elapsed = (System.nanoTime() - began) / NANOS_PER_SECOND;
+    return new MachineLoad(
+        otherSeconds() - otherSecondsAtStart, elapsed * Runtime.getRuntime().availableProcessors());
   }
 
-  /** What it was busy with until now; programs that were started here must have ended. */
-  public MachineLoad load() {
-    return MachineLoad.of(
-        busySeconds(firstLine()) - busy,
-        ownSeconds() - own,
-        (System.nanoTime() - began) / NANOS,
-        Runtime.getRuntime().availableProcessors());
+  private static double otherSeconds() throws IOException {
+    return busySeconds(Files.readAllLines(Path.of("/proc/stat")).get(0))
+        - processSeconds(Files.readString(Path.of("/proc/self/stat")));
   }
 
-  private double ownSeconds() {
-    return ProcStat.cpuSeconds(ProcessHandle.current().pid())
-        + servers.stream().mapToDouble(ProcStat::cpuSeconds).sum();
-  }
-
-  /** The first line of /proc/stat: user, nice, system, idle, iowait, irq, softirq, steal. */
+  /** Sums user, nice, system, irq, softirq and steal in the first line of /proc/stat. */
   static double busySeconds(String line) {
-    String[] fields = line.strip().split(" +", -1);
-    double ticks = 0;
-    for (int field = 1; field <= 8 && field < fields.length; field++) {
-      boolean idle = field == 4 || field == 5;
-      ticks += idle ? 0 : Double.parseDouble(fields[field]);
-    }
-    return ticks / TICKS;
+    return seconds(line.strip().split(" +", -1), IntStream.of(1, 2, 3, 6, 7, 8));
   }
 
-  private static String firstLine() {
-    try {
-      return Files.readString(Path.of("/proc/stat")).lines().findFirst().orElse("");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Returns the CPU time of a process and its ended children, given its /proc/PID/stat. */
+  static double processSeconds(String stat) {
+    // The name is in parentheses, and may itself contain spaces and parentheses.
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    return seconds(fields, IntStream.range(UTIME, UTIME + 4));
+  }
+
+  private static double seconds(String[] fields, IntStream indexes) {
+    return indexes.mapToLong(index -> Long.parseLong(fields[index])).sum() / TICKS_PER_SECOND;
   }
 }

@@ -10,54 +10,39 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A program that was started. Closing it ends it, with all that it has started. */
+/** A started program. Closing it stops the program and its descendants. */
 public final class Running implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 3_600;
   private static final long GRACE_SECONDS = 20;
   private static final int TAIL = 2_000;
 
   private final Process process;
-  private final List<String> command;
   private final Path log;
 
-  private Running(Process process, List<String> command, Path log) {
+  private Running(Process process, Path log) {
     this.process = process;
-    this.command = command;
     this.log = log;
   }
 
   /**
-   * Starts a program.
+   * Starts a program. The variables that name servers are removed from its environment, so that
+   * Gleaner uses its embedded server.
    *
-   * @param input its standard input; an empty one if it does not exist
-   * @param folder where it runs
-   * @param log the file in it where its output and errors go
+   * @param input the file for the standard input
+   * @param folder the working directory, which also gets a log of the output and errors
    */
   public static Running start(
-      List<String> command, Map<String, String> environment, Path input, Path folder, String log) {
-    ProcessBuilder builder = new ProcessBuilder(command);
+      List<String> command, Map<String, String> environment, Path input, Path folder)
+      throws IOException {
+    Path log = folder.resolve("program.log");
+    ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
+    builder.environment().keySet().removeIf(name -> name.matches("GLEANER_(BROKER|LEDGER).*"));
     builder.environment().putAll(environment);
-    builder.redirectErrorStream(true).redirectOutput(folder.resolve(log).toFile());
-    builder.redirectInput(Files.exists(input) ? input.toFile() : Path.of("/dev/null").toFile());
-    builder.directory(folder.toFile());
-    try {
-      return new Running(builder.start(), command, folder.resolve(log));
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot start " + command.get(0), e);
-    }
+    builder.redirectInput(input.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
+    return new Running(builder.start(), log);
   }
 
-  /** Its process id. */
-  public long pid() {
-    return process.pid();
-  }
-
-  /** Whether it still runs. */
-  public boolean alive() {
-    return process.isAlive();
-  }
-
-  /** What it has printed so far. */
+  /** Returns what the program has printed so far. */
   public String output() {
     try {
       return Files.readString(log);
@@ -67,9 +52,9 @@ public final class Running implements AutoCloseable {
   }
 
   /**
-   * Waits for its end.
+   * Waits for the program's exit.
    *
-   * @throws IllegalStateException if it does not end, or with anything but 0
+   * @throws IllegalStateException if the program does not end, or its exit code is not 0
    */
   public void await() throws InterruptedException {
     boolean ended = process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -83,11 +68,11 @@ public final class Running implements AutoCloseable {
     return process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** A failure of this program, with the end of its log. */
+  /** Returns an exception whose message has the reason and the end of the program's log. */
   public IllegalStateException failed(String why) {
     String text = output();
     String tail = text.substring(Math.max(0, text.length() - TAIL));
-    return new IllegalStateException(command.get(0) + ": " + why + "\n" + tail);
+    return new IllegalStateException(why + "\n" + tail);
   }
 
   @Override

@@ -1,4 +1,4 @@
-/** Processes: starting them, and what /proc says of them. */
+/** Starts the measured programs, and reads the load of the machine from /proc. */
 @NullMarked
 package io.gleaner.benchmark.process;
 

@@ -1,32 +1,18 @@
 package io.gleaner.benchmark.report;
 
-import io.gleaner.benchmark.measure.Column;
-import io.gleaner.benchmark.measure.Goal;
-import io.gleaner.benchmark.measure.Sample;
-import io.gleaner.benchmark.measure.Spread;
+import io.gleaner.benchmark.measure.Timing;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of one contender.
+ * The results of one contender on one workload.
  *
- * @param name with its settings
- * @param goals what is wanted
- * @param samples its repetitions, in their order
- * @param absent why it did not take part, or not to the end
- * @param work what it ran, if the race has several kinds of work; otherwise empty
+ * @param timings the time of each repetition, in order
+ * @param absent why the contender was skipped or how it failed, or null if it ran
  */
-public record Entry(
-    String name, List<Goal> goals, List<Sample> samples, @Nullable String absent, String work) {
-  Entry(String name, List<Goal> goals, List<Sample> samples, @Nullable String absent) {
-    this(name, goals, samples, absent, "");
-  }
-
-  /** A figure over its repetitions; nothing if it has none. */
-  Optional<Spread> spread(Column column) {
-    List<Double> figures =
-        samples.stream().filter(each -> each.has(column)).map(each -> each.figure(column)).toList();
-    return figures.isEmpty() ? Optional.empty() : Optional.of(Spread.of(figures));
+public record Entry(String name, List<Timing> timings, @Nullable String absent) {
+  /** Returns true if a run was stopped at its time limit, so that the times are lower bounds. */
+  boolean stopped() {
+    return timings.stream().anyMatch(Timing::stopped);
   }
 }

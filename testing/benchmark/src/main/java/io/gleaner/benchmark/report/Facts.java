@@ -11,16 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Machine, versions and date. */
+/** Describes the conditions of a measurement: the date, the machine and the versions. */
 public final class Facts {
   private Facts() {}
 
   /**
-   * As they are now.
+   * Returns the current conditions, one line each.
    *
-   * @param commit what was measured, and how much of it
-   * @param versions of the servers and the peers
-   * @param load what else the machine did
+   * @param commit the measured commit and the command that measured it
+   * @param versions the versions of the server and the peers
+   * @param load the CPU time that other programs used meanwhile
    */
   public static List<String> now(String commit, String versions, MachineLoad load)
       throws IOException {
@@ -45,10 +45,8 @@ public final class Facts {
       facts.add(
           String.format(
               Locale.ROOT,
-              "**The machine was not quiet**: other programs took %.0f %% of the processors. The"
-                  + " figures are for seeing that every measure works, and no goal is judged by"
-                  + " them.",
-              load.othersPart() * 100));
+              "Other programs used %.0f %% of the CPU time, so the times may be too high",
+              load.share() * 100));
     }
     return facts;
   }

@@ -1,4 +1,4 @@
-/** The report. */
+/** Turns the results into a Markdown page. */
 @NullMarked
 package io.gleaner.benchmark.report;
 

@@ -3,8 +3,9 @@ package io.gleaner.benchmark.contender;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.benchmark.measure.Column;
 import io.gleaner.benchmark.measure.Measure;
+import io.gleaner.benchmark.measure.Timing;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,50 +20,44 @@ class ContendersTest {
 
   @ParameterizedTest
   @EnumSource
-  void othersAreComparedWithTheFirstAndItWithNobody(Measure measure) throws Exception {
-    List<Contender> contenders = Contenders.of(measure, site("--quick"));
-    assertThat(contenders).extracting(Contender::work, Contender::name).doesNotHaveDuplicates();
-    assertThat(contenders.get(0).goals()).noneMatch(goal -> goal.kind().ratio());
-    assertThat(contenders).anyMatch(each -> !each.goals().isEmpty() || measure.curve());
+  void everyWorkloadComparesGleanerWithTheOtherVersionFirst(Measure measure) throws Exception {
+    List<Workload> workloads = Contenders.of(measure, site());
+
+    assertThat(workloads).extracting(Workload::description).isNotEmpty().doesNotHaveDuplicates();
+    for (Workload workload : workloads) {
+      assertThat(workload.contenders().get(0).name()).isEqualTo("Gleaner");
+      assertThat(workload.contenders().get(1).name()).startsWith("Gleaner ");
+    }
   }
 
   @Test
-  void aHundredMillionItemsRunOnce() throws Exception {
-    assertThat(Contenders.of(Measure.ITEMS, site("--largest=100000000")))
-        .filteredOn(each -> each.most() == 1)
-        .extracting(Contender::name)
-        .containsExactly("100,000,000 items");
-    assertThat(Contenders.of(Measure.ITEMS, site("--largest=10000000")))
-        .noneMatch(each -> each.most() == 1);
-  }
-
-  @Test
-  void aWholeRunCountsOnlyIfItSucceedsWithEveryResultOnce() throws Exception {
-    Site site = site("--quick");
-    WholeRuns runs = new WholeRuns(site);
-    WholeRuns.Input input = new WholeRuns.Input(2, site.numbers(2), List.of("1", "0"));
+  void aRunCountsOnlyIfItSucceedsWithEveryResultOnce() throws Exception {
     Duration limit = Duration.ofMinutes(1);
 
-    assertThat(runs.time("cat", input, limit).has(Column.SECONDS)).isTrue();
-    assertThatThrownBy(() -> runs.time("sed 1d", input, limit))
-        .hasMessageContaining("results are wrong");
-    assertThatThrownBy(() -> runs.time("sed 1p", input, limit))
-        .hasMessageContaining("results are wrong");
-    assertThatThrownBy(() -> runs.time("(cat; exit 3)", input, limit))
-        .hasMessageContaining("exit code 3");
-    assertThat(runs.time("exec tail -f /dev/null", input, Duration.ZERO).figures())
-        .containsOnlyKeys(Column.RATE, Column.STOPPED_AFTER);
+    assertThat(time("cat", limit).stopped()).isFalse();
+    assertThatThrownBy(() -> time("sed 1d", limit)).hasMessageContaining("results are wrong");
+    assertThatThrownBy(() -> time("sed 1p", limit)).hasMessageContaining("results are wrong");
+    assertThatThrownBy(() -> time("(cat; exit 3)", limit)).hasMessageContaining("exit code 3");
   }
 
-  private Site site(String option) {
+  @Test
+  void aRunIsStoppedAtItsTimeLimit() throws Exception {
+    assertThat(time("exec tail -f /dev/null", Duration.ZERO).stopped()).isTrue();
+  }
+
+  private Timing time(String line, Duration limit) throws Exception {
+    Site site = site();
+    Path input = Files.writeString(folder.resolve("input"), "0\n1\n");
+    return new Script(line, input, List.of("1", "0")).timeUpTo(limit, site, site.current());
+  }
+
+  private Site site() {
     return CommandLine.populateCommand(
         new Site(),
-        option,
+        "--quick",
+        "--python=false",
+        "--against=" + folder,
         "--root=" + folder,
-        "--folder=" + folder,
-        "--broker=amqp://localhost",
-        "--ledger=redis://localhost",
-        "--broker-pid=1",
-        "--ledger-pid=1");
+        "--folder=" + folder);
   }
 }

@@ -1,0 +1,19 @@
+package io.gleaner.benchmark.contender;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * One kind of work, and the programs that are timed on it.
+ *
+ * @param contenders Gleaner, followed by the programs that it is compared with
+ */
+public record Workload(String description, List<Contender> contenders) {
+  /** Returns a workload whose description begins with its number of items. */
+  static Workload of(int items, String what, Stream<Contender> gleaners, Contender... peers) {
+    return new Workload(
+        String.format(Locale.ROOT, "%,d %s", items, what),
+        Stream.concat(gleaners, Stream.of(peers)).toList());
+  }
+}
