@@ -1,7 +1,7 @@
 """Installs the package as users do. GLEANER_TEST_RELEASE names the release for the wheel.
 
-The tests on hosts need root, the scripts in GLEANER_TEST_HOST_SCRIPTS, and Debian's python3-venv
-and python3-cloudpickle.
+The tests on hosts need root, ssh in GLEANER_TEST_BACKENDS, and Debian's python3-venv and
+python3-cloudpickle.
 """
 
 from __future__ import annotations
@@ -22,7 +22,8 @@ from gleaner import _program
 
 pytestmark = pytest.mark.wheel
 
-SCRIPTS = os.environ.get("GLEANER_TEST_HOST_SCRIPTS", "")
+RIGS = ROOT / "testing/rigs"
+BACKENDS = os.environ.get("GLEANER_TEST_BACKENDS", "").split(",")
 VENV = "-m venv --system-site-packages venv && venv/bin/pip install -q --no-index"
 
 # The victim's items hang until it crashes, and the others wait for that. Item 0 is a large one.
@@ -87,16 +88,16 @@ def test_the_package_alone_says_how_to_get_the_program_and_finds_it_on_the_path(
 @contextlib.contextmanager
 def hosts(kind: str) -> Iterator[Callable[[str], str]]:
     """Starts the SSH hosts or the Slurm cluster, and yields a shell whose ssh reaches them."""
-    if not SCRIPTS:
-        pytest.skip("GLEANER_TEST_HOST_SCRIPTS is not set")
-    output(f"{SCRIPTS}/{kind}", "up")
-    prelude = f'PATH=$PATH:{SCRIPTS}; eval "$({kind} env)"; unset PYTHONPATH GLEANER_PROGRAM; '
+    if "ssh" not in BACKENDS:
+        pytest.skip("GLEANER_TEST_BACKENDS does not list ssh")
+    output(f"{RIGS}/{kind}", "up")
+    prelude = f'PATH=$PATH:{RIGS}; eval "$({kind} env)"; unset PYTHONPATH GLEANER_PROGRAM; '
     try:
         yield lambda line: output("bash", "-ec", prelude + line)
     finally:
-        output(f"{SCRIPTS}/{kind}", "down")
-        if kind == "slurm" and "GLEANER_TEST_SLURM" in os.environ:
-            output(f"{SCRIPTS}/slurm", "up")  # Other tests expect the cluster of .ci/slurm.
+        output(f"{RIGS}/{kind}", "down")
+        if kind == "slurm" and "slurm" in BACKENDS:
+            output(f"{RIGS}/slurm", "up")  # Other tests expect the cluster of .ci/slurm.
 
 
 def write_sweep(option: str) -> None:

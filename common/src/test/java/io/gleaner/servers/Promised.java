@@ -3,7 +3,7 @@ package io.gleaner.servers;
 import java.util.Arrays;
 import org.junit.jupiter.api.Assumptions;
 
-/** What the build promises its tests: GLEANER_TEST_BACKENDS, a list of words. */
+/** The backends that the build promises its tests, in the list GLEANER_TEST_BACKENDS. */
 public final class Promised {
   private static final String BACKENDS = "GLEANER_TEST_BACKENDS";
 
@@ -11,10 +11,20 @@ public final class Promised {
 
   /** Skips the test, or fails it if the build has promised this backend. */
   public static void missing(String backend, String why) {
-    String promised = System.getenv().getOrDefault(BACKENDS, "");
-    if (Arrays.asList(promised.split(",", -1)).contains(backend)) {
+    if (includes(backend)) {
       throw new AssertionError(BACKENDS + " promises " + backend + ", but " + why);
     }
     Assumptions.abort("skipped: " + why);
+  }
+
+  /** Skips the test unless the build has promised this backend, which is never used unasked. */
+  public static void orSkip(String backend) {
+    Assumptions.assumeTrue(
+        includes(backend), "skipped: run this test with testing/backends " + backend);
+  }
+
+  private static boolean includes(String backend) {
+    String promised = System.getenv().getOrDefault(BACKENDS, "");
+    return Arrays.asList(promised.split(",", -1)).contains(backend);
   }
 }

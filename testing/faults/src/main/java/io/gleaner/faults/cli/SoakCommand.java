@@ -74,8 +74,8 @@ final class SoakCommand implements Callable<Integer> {
       return 2;
     }
     if (ssh && SshHosts.missing().isPresent()) {
-      System.err.println("soak: skipped, because " + SshHosts.missing().orElseThrow());
-      return 0;
+      System.err.println("soak: " + SshHosts.missing().orElseThrow());
+      return 2;
     }
     Path folder = general.folder();
     List<RunOutcome> outcomes = new ArrayList<>();

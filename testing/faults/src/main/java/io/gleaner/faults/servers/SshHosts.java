@@ -4,33 +4,28 @@ import io.gleaner.faults.process.Command;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * SSH hosts in namespaces of this machine, made by the scripts in {@code
- * $GLEANER_TEST_HOST_SCRIPTS}. They are nodes of the test cluster for Slurm, because only those
- * share a folder with this machine, which the journal needs.
+ * SSH hosts in namespaces of this machine, made by the {@link Rigs}. They are the nodes of the
+ * Slurm cluster, because only those share a folder with this machine, which the journal needs.
  */
 public final class SshHosts implements AutoCloseable {
   /** The hosts' names, with which the ids of their workers begin. */
   public static final List<String> NAMES = List.of("node1", "node2", "node3");
 
-  private static final String VARIABLE = "GLEANER_TEST_HOST_SCRIPTS";
-  private static final String SCRIPTS = System.getenv().getOrDefault(VARIABLE, "");
-
-  /** Returns why there can be no hosts, if that is so. */
+  /** Returns why this machine cannot run the hosts, or nothing if it can. */
   public static Optional<String> missing() {
-    return !SCRIPTS.isEmpty() && Files.isExecutable(Path.of(SCRIPTS, "slurm"))
+    return Command.quietly(List.of(Rigs.HOSTS, "check"))
         ? Optional.empty()
-        : Optional.of(VARIABLE + " does not name a folder with the scripts hosts and slurm");
+        : Optional.of("the test hosts need root on Debian, and the right to create namespaces");
   }
 
   /** Starts the hosts. */
   public void start() {
-    Command.output(List.of(SCRIPTS + "/slurm", "up"));
+    Command.output(List.of(Rigs.SLURM, "up"));
   }
 
   /** Returns a PATH whose ssh logs in to the hosts. */
@@ -71,22 +66,22 @@ public final class SshHosts implements AutoCloseable {
   public List<String> processes() {
     String list = "ps -u tester -o args= | sed -e /^sshd:/d -e \"s/^/$(hostname): /\"";
     return NAMES.stream()
-        .map(host -> Command.output(List.of(SCRIPTS + "/hosts", "root", host, "sh", "-c", list)))
+        .map(host -> Command.output(List.of(Rigs.HOSTS, "root", host, "sh", "-c", list)))
         .flatMap(String::lines)
         .toList();
   }
 
   @Override
   public void close() {
-    Command.output(List.of(SCRIPTS + "/slurm", "down"));
+    Command.output(List.of(Rigs.SLURM, "down"));
   }
 
   private static void control(String action, String host) {
-    Command.output(List.of(SCRIPTS + "/hosts", action, host));
+    Command.output(List.of(Rigs.HOSTS, action, host));
   }
 
   private static String shell(String line) {
     String script = "variables=$(\"$0\" env) && eval \"$variables\" && " + line;
-    return Command.output(List.of("sh", "-c", script, SCRIPTS + "/slurm")).strip();
+    return Command.output(List.of("sh", "-c", script, Rigs.SLURM)).strip();
   }
 }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The assembled program on a real Slurm, whose default partition has a limit of two minutes. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("slurm")
 @ExtendWith(ExclusiveHosts.class)
 class SlurmE2E {
   /** Notes its Slurm job and node in the file "started", and then waits for the file "go". */

@@ -2,9 +2,10 @@ package io.gleaner.faults.slurm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.faults.process.Command;
+import io.gleaner.faults.servers.Rigs;
+import io.gleaner.servers.Promised;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,7 +20,6 @@ import java.util.concurrent.Callable;
  * on the login host. The cluster has three nodes with 4 CPUs each, and node3 has two GPUs.
  */
 final class TestCluster {
-  private static final String SCRIPTS = System.getenv().getOrDefault("GLEANER_TEST_SLURM", "");
   private static final Duration PATIENCE = Duration.ofMinutes(8);
 
   private final Path program;
@@ -32,8 +32,7 @@ final class TestCluster {
 
   /** Copies the assembled program to the folder that the cluster shares, and returns the copy. */
   static Path install() throws IOException {
-    assumeTrue(
-        !SCRIPTS.isEmpty(), "GLEANER_TEST_SLURM is not set: run the tests through .ci/slurm");
+    Promised.orSkip("slurm");
     Path home = Path.of(System.getProperty("gleaner.program")).toRealPath().resolve("../..");
     return Path.of(
         here(
@@ -54,15 +53,15 @@ final class TestCluster {
             List.of(
                 "bash",
                 "-c",
-                "set -e; env=$(\"$0/slurm\" env); eval \"$env\"; " + script,
-                SCRIPTS));
+                "set -e; env=$(\"$0\" env); eval \"$env\"; " + script,
+                Rigs.SLURM));
     command.addAll(List.of(arguments));
     return Command.output(command);
   }
 
   /** Runs the script that crashes and heals hosts, and runs commands on them as root. */
   static void hosts(String... arguments) {
-    String unused = here("\"$0/hosts\" \"$@\"", arguments);
+    String unused = here("\"${0%/*}/hosts\" \"$@\"", arguments);
   }
 
   /** Runs a bash script that must succeed, and returns all that it printed. */

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The assembled program with real ssh and sshd. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("ssh")
 @ExtendWith(ExclusiveHosts.class)
 class SshE2E {
   private static final List<String> THREE = List.of("host1", "host2", "host3");

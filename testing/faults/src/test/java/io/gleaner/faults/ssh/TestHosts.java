@@ -1,7 +1,7 @@
 package io.gleaner.faults.ssh;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import io.gleaner.faults.servers.Rigs;
+import io.gleaner.servers.Promised;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -9,38 +9,34 @@ import java.util.List;
  * SSH hosts on this machine, each with its own network, processes, files and sshd. They are named
  * host1, host2 and so on, and only those with even numbers have Java.
  *
- * <p>The script {@code hosts} in the folder {@code $GLEANER_TEST_HOST_SCRIPTS} makes them.
+ * <p>The script {@code testing/rigs/hosts} creates them.
  */
 final class TestHosts implements AutoCloseable {
   final Workspace here;
-  private final String script;
 
-  private TestHosts(Workspace here, String script) {
+  private TestHosts(Workspace here) {
     this.here = here;
-    this.script = script;
   }
 
-  /** Starts new hosts, or skips the test if there is no script for that. */
+  /** Starts new hosts, or skips the test unless the build asks for the backend ssh. */
   static TestHosts start(int count, Path folder) {
-    String scripts = System.getenv().getOrDefault("GLEANER_TEST_HOST_SCRIPTS", "");
-    assumeTrue(!scripts.isEmpty(), "GLEANER_TEST_HOST_SCRIPTS is not set");
-    TestHosts hosts =
-        new TestHosts(new Workspace(folder, folder.resolve("bin")), scripts + "/hosts");
+    Promised.orSkip("ssh");
+    TestHosts hosts = new TestHosts(new Workspace(folder, folder.resolve("bin")));
     hosts.control("down");
     hosts.control("up " + count);
     hosts.here.sh(
-        "mkdir bin; (eval \"$(%s env)\"; cp \"$(command -v ssh)\" bin)".formatted(hosts.script));
+        "mkdir bin; (eval \"$(%s env)\"; cp \"$(command -v ssh)\" bin)".formatted(Rigs.HOSTS));
     return hosts;
   }
 
   /** Calls the script, as in {@code cut host1}, {@code crash host1} or {@code heal host1}. */
   void control(String arguments) {
-    here.sh(script + " " + arguments);
+    here.sh(Rigs.HOSTS + " " + arguments);
   }
 
   /** Runs a line as root on a host, and returns what it prints. */
   String asRoot(String host, String line) {
-    return here.sh("%s root %s sh -c '%s'".formatted(script, host, line.replace("'", "'\\''")));
+    return here.sh("%s root %s sh -c '%s'".formatted(Rigs.HOSTS, host, line.replace("'", "'\\''")));
   }
 
   /** Adds a line to the configuration of a host's sshd. */
@@ -49,7 +45,7 @@ final class TestHosts implements AutoCloseable {
         host,
         "echo '%s' >>/etc/ssh/sshd_config.d/test.conf; kill -HUP $(cat /run/sshd.pid)"
             .formatted(line));
-    here.sh("until %s root %s ss -Hltn | grep -q :22; do sleep 0.1; done".formatted(script, host));
+    here.sh("until %s root %s ss -Hltn | grep -q :22; do sleep 0.1; done".formatted(Rigs.HOSTS, host));
   }
 
   /** Lists the user's processes on a host, apart from sshd, which ends when it sees fit. */
