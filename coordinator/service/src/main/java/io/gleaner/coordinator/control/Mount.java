@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A path of this machine, and how a worker's program is to see it.
+ * A path of this machine, and how it appears to a worker's program.
  *
  * @param path an absolute path without a trailing slash
  */
@@ -18,9 +18,12 @@ public record Mount(String path, Type type) {
     /** An empty folder that belongs to one worker hides the machine's folder. */
     EMPTY_DIR,
     READ_ONLY,
-    /** The path stays writable even inside a read-only one. */
+    /** The path stays writable even if it is inside a read-only path. */
     WRITABLE,
-    /** The path is not hidden by an emptyDir, as is also true of read-only and writable ones. */
+    /**
+     * The path is not hidden by an emptyDir above it. Read-only and writable paths are not hidden
+     * either.
+     */
     VISIBLE
   }
 
@@ -33,9 +36,9 @@ public record Mount(String path, Type type) {
   }
 
   /**
-   * Reads an entry of {@code volumeMounts}. Returns empty unless it is a hostPath at its own path
-   * or an emptyDir at a temporary directory, which are the mounts whose path also exists where
-   * nothing can be mounted.
+   * Reads an entry of {@code volumeMounts}. Returns empty unless it mounts a hostPath at its own
+   * path, or an emptyDir at a temporary directory. Only those paths also exist on a machine that
+   * allows no mounts.
    */
   public static Optional<Mount> of(JsonNode pod, JsonNode mount) {
     if (mount.has("subPath") || mount.has("subPathExpr")) {
@@ -57,7 +60,7 @@ public record Mount(String path, Type type) {
     return Optional.empty();
   }
 
-  /** Returns true if the program is to see something else at this path than the machine has. */
+  /** Returns true if the mount changes what the program sees, and so needs a mount namespace. */
   public boolean needsIsolation() {
     return type == Type.EMPTY_DIR || type == Type.READ_ONLY;
   }

@@ -25,7 +25,6 @@ public final class Tables {
 
   private Tables() {}
 
-  /** Lists Jobs. */
   public static Table jobs(List<StoredObject> jobs, Instant now) {
     return Table.of(
         jobs.stream().map(JobView::new).toList(),
@@ -54,7 +53,6 @@ public final class Tables {
         new Column<>("CONTAINERS", view -> container(view.job(), "name")));
   }
 
-  /** Lists CronJobs. */
   public static Table cronJobs(List<StoredObject> cronJobs, Instant now) {
     return Table.of(
         cronJobs,
@@ -72,7 +70,6 @@ public final class Tables {
         new Column<>("SELECTOR", job -> NONE));
   }
 
-  /** Lists ConfigMaps. */
   public static Table configMaps(List<StoredObject> configMaps, Instant now) {
     return Table.of(
         configMaps,

@@ -155,7 +155,8 @@ public final class ManifestReader {
     ObjectNode document = JsonNodeFactory.instance.objectNode();
     document.put("apiVersion", kind.apiVersions().get(0)).put("kind", kind.text());
     ObjectNode metadata = document.putObject("metadata");
-    // Like kubectl, always store annotations. Other metadata than labels and names is dropped.
+    // Like kubectl, always store annotations. Of the other metadata, keep only the labels, the name
+    // and the namespace.
     metadata.putObject("annotations");
     metadata.setAll(sent.deepCopy().retain("annotations", "labels"));
     metadata.put("name", name);

@@ -6,17 +6,17 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.NullMarked;
 
-/** Trees of JSON for tests. */
+/** Parses JSON for tests. */
 @NullMarked
 public final class Json {
   private Json() {}
 
-  /** The object that a text is. */
+  /** Parses a JSON object. */
   public static ObjectNode of(String text) {
     return (ObjectNode) value(text);
   }
 
-  /** Whatever a text is. */
+  /** Parses any JSON value. */
   public static JsonNode value(String text) {
     try {
       return new ObjectMapper().readTree(text);

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** All stores in memory; several handles, as several processes would have them, share one. */
+/**
+ * An in-memory object store and worker store. Several coordinators can share one instance, as they
+ * would share one Redis.
+ */
 @NullMarked
 public final class MemoryStore implements ObjectStore, WorkerStore {
   private final Map<String, StoredObject> objects = new TreeMap<>();
@@ -94,7 +97,7 @@ public final class MemoryStore implements ObjectStore, WorkerStore {
     return new LeadReply.Leading(token);
   }
 
-  /** As if the leader had been dead for long enough. */
+  /** Ends the current leader's term, as if the leader had died and its time had run out. */
   public synchronized void expireLead() {
     leadEndsNanos = System.nanoTime();
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What every store keeps. Each test has an empty one. */
+/** The tests that every store must pass. Each test starts with an empty store. */
 @NullMarked
 @Timeout(30)
 public abstract class StoreContract {
@@ -24,10 +24,10 @@ public abstract class StoreContract {
   private static final Duration LONG = Duration.ofMinutes(10);
   private static final ObjectKey PI = new ObjectKey(Kind.JOB, "pi");
 
-  /** The empty store. */
+  /** Returns the store under test. */
   protected abstract ObjectStore objects();
 
-  /** The same store. */
+  /** Returns the store of {@link #objects}, as a {@link WorkerStore}. */
   protected abstract WorkerStore workers();
 
   @Test

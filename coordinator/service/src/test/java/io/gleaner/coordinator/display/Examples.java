@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Objects and workers as a store has them, at fixed times. */
+/** Sample objects and workers with fixed timestamps. */
 @NullMarked
 final class Examples {
   static final Instant NOW = Instant.parse("2026-03-02T10:30:00Z");

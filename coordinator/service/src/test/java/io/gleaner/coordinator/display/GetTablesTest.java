@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
-/** What is shown, to the letter. */
+/** Compares tables, trees and descriptions with their exact expected text. */
 @NullMarked
 class GetTablesTest {
   @Test

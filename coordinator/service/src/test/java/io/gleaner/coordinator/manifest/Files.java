@@ -8,10 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
-/** Files for tests: of the resources, and made up. */
+/** Provides manifests for tests, from resources or by changing a valid Job. */
 @NullMarked
 final class Files {
-  /** A Job without a mistake; tests put one in. */
+  /** A valid Job, into which tests insert mistakes. */
   static final String JOB =
       """
       apiVersion: batch/v1
@@ -41,7 +41,7 @@ final class Files {
     return new ManifestReader().read("f.yaml", text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The Job with another text in one place. */
+  /** Returns {@link #JOB} with {@code old} replaced by {@code wanted}. */
   static String with(String old, String wanted) {
     if (!JOB.contains(old)) {
       throw new IllegalArgumentException(old);

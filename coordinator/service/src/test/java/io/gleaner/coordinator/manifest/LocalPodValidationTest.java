@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @NullMarked
 class LocalPodValidationTest {
-  /** A field that a newer schema brings is not ignored before somebody has looked at it. */
+  /** Fails when a newer schema adds a field, so that someone decides whether it may be ignored. */
   @ParameterizedTest
   @CsvSource({"ObjectMeta, 10", "PodSpec, 33", "Container, 10"})
   void every_field_of_a_template_has_a_meaning(String object, int ignored) throws IOException {

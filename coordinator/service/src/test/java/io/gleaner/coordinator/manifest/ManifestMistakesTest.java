@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every kind of mistake: a message with file, line, column and field, and nothing to apply. */
+/**
+ * Tests that each kind of mistake rejects the manifest with a message that names the file, line,
+ * column and field.
+ */
 @NullMarked
 class ManifestMistakesTest {
   @ParameterizedTest(name = "{2}")

@@ -11,11 +11,15 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Starts count as attempts. A later start never has a smaller number than an earlier one, unless
- * its item was put back. It has the same number only in two cases. The earlier one killed its
- * worker while that had it in a batch, which happens to an item once. Or the earlier one was given
- * back or lost with a batch, and for that there must be a fault near it. A backup has a number of
- * its own: where both were given back the next one may be smaller by one.
+ * Checks that every start of an item counts as an attempt.
+ *
+ * <p>A later start never has a lower attempt number than an earlier one, unless the item was
+ * retried as a dead letter. The number may repeat in two cases. Either the earlier start killed its
+ * worker while the item was part of a batch, which is forgiven once per item. Or the earlier start
+ * was released or lost with a batch, which requires a fault at about that time.
+ *
+ * <p>A backup attempt has its own number. If both an attempt and its backup were released, the next
+ * number may therefore be lower by one.
  */
 final class AttemptsCount implements Invariant {
   @Override
@@ -71,8 +75,8 @@ final class AttemptsCount implements Invariant {
   }
 
   /**
-   * Whether something that ends a worker, or cuts it off, was there from a while before the first
-   * start to the second: a fault, or another item that killed the worker.
+   * Returns true if a worker may have been stopped or cut off between two leases before the first
+   * start and the second start, by a fault or by an item that killed it.
    */
   private static boolean faultNear(Evidence evidence, JournalEvent first, JournalEvent second) {
     long from = first.millis() - 2 * evidence.leaseMillis();
@@ -87,7 +91,7 @@ final class AttemptsCount implements Invariant {
         }
         case SUICIDE, KILLED, ASKED, FROZEN, THAWED, GONE, EXIT -> near |= event.millis() >= from;
         case START, TICK, LEFT, END, BEGAN, CANCEL, CANCELLED, SCALE, OVER -> {
-          // Nothing that ends a handler.
+          // These events stop no handler.
         }
       }
     }

@@ -9,15 +9,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Every exit code has its reason: 0 a complete Job, 75 a request to stop, a signal's code that
- * signal, 1 a fault before it had run anything, 3 a Job that has failed, by items that never
- * succeed. Nothing here is a reason for 2, but of a retry that comes before the Job is quiescent. A
- * coordinator that ends by itself, with a fault or a verdict, asks the workers that it launched to
- * stop first. Those that work do as asked, or know the verdict too; one that is still starting ends
- * by that signal, or as asked, before it has heard of the Job.
+ * Checks that every exit code has a cause.
+ *
+ * <p>Code 0 needs a complete Job, 3 a Job that failed because of items that never succeed, 75 a
+ * request to stop, and a signal's code that signal. Code 1 needs a fault before the process ran any
+ * item. Code 2 is allowed only for a retry that came before the Job was quiescent.
+ *
+ * <p>A coordinator that exits by itself first asks the workers that it launched to stop. A running
+ * worker then exits with 75 or with the Job's verdict. A worker that is still starting may instead
+ * die of the signal.
  */
 final class DoubtIsNeverSuccess implements Invariant {
-  /** A launched worker's id has the process id of its coordinator: {@code host-1234-1-a0f3}. */
+  /**
+   * Extracts the coordinator's pid from the id of a worker that it launched, such as {@code
+   * host-1234-1-a0f3}.
+   */
   private static final Pattern LAUNCHER = Pattern.compile(".*-(\\d+)-\\d+-[0-9a-f]+");
 
   @Override
@@ -65,14 +71,19 @@ final class DoubtIsNeverSuccess implements Invariant {
     return exit.worker().startsWith(JournalEvent.RETRY);
   }
 
-  /** Whether the Job may have failed then, to be opened again later. */
+  /**
+   * Returns true if the Job may have been failed at this exit, because a later retry reopened it.
+   */
   private static boolean failedForATime(Evidence evidence, JournalEvent exit) {
     return evidence.fates().failsForATime()
         && evidence.ends().stream()
             .anyMatch(end -> isRetry(end) && end.detail().equals("0") && end.line() > exit.line());
   }
 
-  /** Whether the coordinator that launched a worker ended with such a code. */
+  /**
+   * Returns true if the coordinator that launched the worker exited with a code that matches the
+   * pattern.
+   */
   private static boolean launcherEnds(Evidence evidence, JournalEvent exit, String codes) {
     Matcher launched = LAUNCHER.matcher(exit.worker());
     return exit.kind() == EventKind.GONE
@@ -88,7 +99,10 @@ final class DoubtIsNeverSuccess implements Invariant {
         .anyMatch(e -> e.line() < exit.line() && e.worker().equals(exit.worker()));
   }
 
-  /** Whether it was past its beginning: from then on it recovers when the servers do. */
+  /**
+   * Returns true if the worker had started an item. From then on it must survive an outage of the
+   * servers.
+   */
   private static boolean hadStarted(Evidence evidence, JournalEvent exit) {
     return before(evidence, exit, EventKind.START);
   }

@@ -4,9 +4,12 @@ import io.gleaner.faults.evidence.EventKind;
 import io.gleaner.faults.evidence.Evidence;
 import io.gleaner.faults.evidence.JournalEvent;
 
-/** When workers were frozen, or had just been thawed: nobody can reach them then. */
+/**
+ * Finds the periods in which a worker was frozen or had just been thawed, and so could not stop its
+ * handlers.
+ */
 final class Freezes {
-  /** What a thawed worker has to stop its handlers. */
+  /** How long a thawed worker may take to stop its handlers. */
   static final long AFTER_THE_THAW_MILLIS = 1_000;
 
   private final Evidence evidence;
@@ -15,7 +18,7 @@ final class Freezes {
     this.evidence = evidence;
   }
 
-  /** Whether a worker could not be reached at this event. */
+  /** Returns true if the worker was frozen, or had just been thawed, at the time of the event. */
   boolean excuse(String worker, JournalEvent event) {
     boolean excused = false;
     for (JournalEvent other : evidence.events()) {

@@ -3,11 +3,11 @@ package io.gleaner.faults.check;
 import io.gleaner.faults.evidence.Evidence;
 import java.util.List;
 
-/** One invariant of the design, looked for in what was recorded of a run. Pure. */
+/** A property that must hold for every run. It is checked on the recorded evidence, without I/O. */
 public interface Invariant {
-  /** As the design names it. */
+  /** Returns the invariant's name for reports. */
   String name();
 
-  /** A sentence for each violation. */
+  /** Returns one sentence for each violation. */
   List<String> violations(Evidence evidence);
 }

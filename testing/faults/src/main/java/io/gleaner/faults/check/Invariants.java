@@ -4,7 +4,7 @@ import io.gleaner.faults.evidence.Evidence;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All that is checked after each run. */
+/** The invariants that are checked after each run. */
 public final class Invariants {
   private static final List<Invariant> ALL =
       List.of(
@@ -24,12 +24,11 @@ public final class Invariants {
 
   private Invariants() {}
 
-  /** All of them. */
   public static List<Invariant> all() {
     return ALL;
   }
 
-  /** Every violation, with the name of its invariant. */
+  /** Checks all invariants and returns their violations. */
   public static List<Violation> check(Evidence evidence) {
     List<Violation> found = new ArrayList<>();
     for (Invariant invariant : ALL) {

@@ -6,11 +6,11 @@ import io.gleaner.faults.evidence.JournalEvent;
 import java.util.List;
 
 /**
- * The Job comes to its right verdict, and all its workers end with it, within a bound after the
- * last fault is over.
+ * Checks that the Job reaches the expected verdict and all its workers exit, within a time limit
+ * after the last fault has healed.
  */
 final class LiveEnd implements Invariant {
-  /** What the harness writes when it did not have to give up. */
+  /** The detail of the OVER event if the run ended before the harness gave up. */
   static final String IN_TIME = "ended";
 
   @Override

@@ -6,10 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * At the end every item has exactly one outcome in the ledger. It is "done", for the items are made
- * so that none runs out of attempts by faults, but for those whose handlers never succeed: each of
- * these is a dead letter, unless it was mended and put back. An item that a fault has cancelled may
- * have either outcome.
+ * Checks that every item has exactly one outcome in the ledger at the end.
+ *
+ * <p>Faults alone never use up an item's attempts, so the outcome must be "done". An item whose
+ * handler always fails must be a dead letter instead, unless it was repaired and retried. An item
+ * that a fault has cancelled may have either outcome.
  */
 final class NoLoss implements Invariant {
   @Override

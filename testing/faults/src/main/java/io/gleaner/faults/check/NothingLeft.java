@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When an attempt starts, no process of an earlier attempt is left, whatever became of its worker;
- * of a frozen worker's, when the thawed worker has had a second. Also, no superseded attempt
- * starts. Where items have backups two attempts may live at once, the newest ones.
+ * Checks that no process of an earlier attempt is left when an item's next attempt starts, and that
+ * no superseded attempt starts or continues. A frozen worker is excused until a second after it is
+ * thawed. If the Job starts backup attempts, the two newest attempts may run at once.
  */
 final class NothingLeft implements Invariant {
   @Override
@@ -57,7 +57,7 @@ final class NothingLeft implements Invariant {
     return found;
   }
 
-  /** The newest starts of an item, as many as may run at once. */
+  /** The newest starts of one item, limited to the number that may run at once. */
   private static final class Attempts {
     private final int most;
     private final TreeMap<Long, JournalEvent> newest = new TreeMap<>();
@@ -73,7 +73,7 @@ final class NothingLeft implements Invariant {
       }
     }
 
-    /** The attempt that leaves no place for this one, or null. */
+    /** Returns the start that supersedes the attempt with this token, or null if there is none. */
     @Nullable JournalEvent supersededBy(long token) {
       return newest.size() == most && token < newest.firstKey()
           ? newest.firstEntry().getValue()

@@ -11,11 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An item becomes terminal once, and once more only if it was a dead letter that was put back: one
- * result each, of an attempt that the journal knows from start to end and that was not superseded
- * before its end. A commit comes after its handler's end, and a handler starts after its grant: so
- * if a newer attempt's start is before the winner's end, the winner was committed although it was
- * superseded. Where items have backups it takes two newer ones.
+ * Checks that each item is committed once, and a second time only if it was retried as a dead
+ * letter. The committed attempt must have run to its end in the journal without being superseded.
+ *
+ * <p>A commit follows its handler's end, and a handler starts after its grant. So if a newer
+ * attempt started before the committed one ended, a superseded attempt was committed. If the Job
+ * starts backup attempts, it takes two newer attempts to supersede one.
  */
 final class OneCommit implements Invariant {
   @Override
@@ -38,7 +39,7 @@ final class OneCommit implements Invariant {
         failure(evidence, result, found);
       }
     }
-    // One that failed may be put back and succeed.
+    // After a retry, an item may have both a failure and a success.
     if (!evidence.fates().retried()) {
       done.stream()
           .filter(failed::contains)

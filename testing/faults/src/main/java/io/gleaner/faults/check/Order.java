@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What was shown is durable: after all restarts, results and ledger say the same of every item, and
- * the ledger's count says the same as its bits.
+ * Checks that every result that was shown is durable. After all restarts, the results and the
+ * ledger must agree on every item, and the ledger's counter must match its bitmap.
  */
 final class Order implements Invariant {
   @Override
@@ -49,7 +49,10 @@ final class Order implements Invariant {
     return found;
   }
 
-  /** Each dead letter has its result, and each failed result its dead letter or its retry. */
+  /**
+   * Checks that each dead letter has a failed result, and that each failed result is a dead letter
+   * unless the Job was retried.
+   */
   private static void deadLetters(Evidence evidence, List<String> found) {
     Set<Integer> failed =
         evidence.results().stream()

@@ -45,7 +45,7 @@ final class RestartKeepsWork implements Invariant {
     return found;
   }
 
-  /** Returns, for each attempt, its end or else the last line that it wrote. */
+  /** Returns each attempt's END event or, if it has none, the last line that it wrote. */
   private static List<JournalEvent> lastSignsOfLife(Evidence evidence) {
     Map<List<Long>, JournalEvent> last = new HashMap<>();
     for (JournalEvent event : evidence.events()) {

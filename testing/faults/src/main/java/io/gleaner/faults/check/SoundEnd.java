@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Nobody exits with a verdict before the Job has it: every winning handler came to its end before
- * the first exit 0 or 3 of its generation, and after an exit 0 the ledger says complete.
+ * Checks that no process exits with a verdict too early. Every committed attempt must have ended
+ * before the first exit with 0 or 3 of its generation, and after an exit with 0 the ledger must be
+ * complete.
  */
 final class SoundEnd implements Invariant {
   @Override

@@ -4,12 +4,12 @@ import io.gleaner.faults.evidence.Evidence;
 import java.util.List;
 
 /**
- * An item of a dead worker runs elsewhere within a second if the launcher saw it die, and within a
- * lease and a heartbeat if nobody did or if it is frozen. Judged where other workers were idle
- * meanwhile (where not, the item waits its turn in the queue) and no other fault was in the way.
+ * Checks how soon a lost worker's item runs elsewhere: within a second if the launcher saw the
+ * worker die, and otherwise within a lease plus a heartbeat. A takeover is judged only if no other
+ * fault interfered and another worker was idle, because otherwise the item just waits in the queue.
  */
 final class TakenOverInTime implements Invariant {
-  /** For so long another worker must have been idle: else the item only waits its turn. */
+  /** A late takeover is a violation only if another worker was idle for longer than this. */
   private static final long IDLE_MILLIS = 1_000;
 
   @Override

@@ -1,28 +1,28 @@
 package io.gleaner.faults.check;
 
 /**
- * How long an item waited for its next attempt after its worker was gone.
+ * The wait of an item between the loss of its worker and its next attempt.
  *
- * @param way how the worker went
- * @param index the item
- * @param millis from then to the next attempt's start
- * @param idleMillis how much of that at the end another worker had a slot free and nothing else was
- *     started: as long as others are, the item only waits its turn in the queue
- * @param alone whether no other fault was there meanwhile
+ * @param way how the worker was lost
+ * @param index the item's index
+ * @param millis the time from the loss to the start of the next attempt
+ * @param idleMillis the final part of that time, in which another worker had a free slot and
+ *     started no other item
+ * @param alone whether no other fault interfered
  */
 public record Takeover(Way way, int index, long millis, long idleMillis, boolean alone) {
-  /** How a worker goes. */
+  /** How a worker was lost. */
   public enum Way {
-    /** Killed, and its launcher saw it. */
+    /** The worker was killed, and its launcher noticed. */
     WATCHED,
-    /** Killed, and nobody saw it. */
+    /** The worker was killed, and no launcher could notice. */
     UNWATCHED,
-    /** Frozen for longer than the lease. */
+    /** The worker was frozen for longer than the lease. */
     FROZEN;
 
     private static final long WATCHED_MILLIS = 1_000;
 
-    /** How long the item may wait for its next attempt while another worker is idle. */
+    /** Returns how long the item may wait for its next attempt while another worker is idle. */
     public long boundMillis(long leaseMillis) {
       return this == WATCHED ? WATCHED_MILLIS : leaseMillis + leaseMillis / 3;
     }

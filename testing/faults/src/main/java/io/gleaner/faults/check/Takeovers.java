@@ -24,7 +24,6 @@ public final class Takeovers {
     this.events = evidence.events();
   }
 
-  /** All takeovers of a run. */
   public static List<Takeover> of(Evidence evidence) {
     return new Takeovers(evidence).find();
   }
@@ -69,7 +68,9 @@ public final class Takeovers {
     };
   }
 
-  /** The items, with their tokens, whose handlers a worker has begun and not ended. */
+  /**
+   * Returns the index and token of each item that the event's worker was running at that moment.
+   */
   private Map<Integer, Long> runningAt(JournalEvent moment) {
     Map<Integer, Long> running = new HashMap<>();
     for (JournalEvent event : events.subList(0, moment.line())) {
@@ -81,7 +82,7 @@ public final class Takeovers {
         }
       }
     }
-    // What another worker has started since is not this one's any more.
+    // Leave out the items that have been started again since.
     for (JournalEvent event : events.subList(0, moment.line())) {
       Long token = running.get(event.index());
       if (event.kind() == EventKind.START && token != null && event.token() > token) {
@@ -97,7 +98,7 @@ public final class Takeovers {
             .filter(e -> e.line() > gone.line() && e.kind() == EventKind.START)
             .filter(e -> e.index() == index && e.token() > token)
             .findFirst();
-    // The frozen worker may go on by itself, if it was thawed in time.
+    // A frozen worker that is thawed in time may continue the item itself.
     if (start.isEmpty() || start.get().worker().equals(gone.worker())) {
       return Optional.empty();
     }
@@ -111,7 +112,10 @@ public final class Takeovers {
             alone(gone, start.get())));
   }
 
-  /** The last start of another item instead of this one; the beginning, if there is none. */
+  /**
+   * Returns the last start on another worker between the two events, or {@code from} if there is
+   * none.
+   */
   private JournalEvent lastOtherStart(JournalEvent from, JournalEvent until) {
     return events.subList(from.line(), until.line()).stream()
         .filter(e -> e.kind() == EventKind.START && !e.worker().equals(from.worker()))
@@ -119,8 +123,8 @@ public final class Takeovers {
   }
 
   /**
-   * The first moment from the last other start on at which another worker had less to do than it
-   * can: what was free before may have been taken by that start.
+   * Returns the first time, from the event {@code last} on, at which another worker had a free
+   * slot. A slot that was free earlier may have been taken by that start.
    */
   private long freeSlot(JournalEvent gone, JournalEvent last, JournalEvent until) {
     WorkerActivity workers = new WorkerActivity(evidence.concurrency());
@@ -133,7 +137,10 @@ public final class Takeovers {
     return until.millis();
   }
 
-  /** A Redis that has restarted grants nothing for a lease time, and workers connect again. */
+  /**
+   * Returns how long a healed fault can still delay items. A restarted Redis grants nothing for one
+   * lease, and the workers must reconnect.
+   */
   private long aftermath(JournalEvent healed) {
     return healed.detail().equals(JournalEvent.SERVERS)
         ? 2 * evidence.leaseMillis()
@@ -141,8 +148,8 @@ public final class Takeovers {
   }
 
   /**
-   * Whether the only fault of these moments is the one that took the worker. Of an item that may
-   * have a backup nobody can tell from outside whether it was taken over or went on.
+   * Returns true if nothing but the loss of the worker can have delayed the item. With backup
+   * attempts it is always false, because the journal cannot tell a takeover from a backup.
    */
   private boolean alone(JournalEvent gone, JournalEvent start) {
     if (evidence.speculates()) {
@@ -172,8 +179,8 @@ public final class Takeovers {
   }
 
   /**
-   * Whether the item's message may have been taken out of the queue, while it ran or since: then it
-   * comes back by an audit, which waits until all else is done.
+   * Returns true if a fault may have removed the item's message from the queue. Only the audit
+   * brings such an item back, after all other items are done.
    */
   private boolean tookMessages(JournalEvent gone, JournalEvent start) {
     long began =
@@ -199,7 +206,10 @@ public final class Takeovers {
             > 1;
   }
 
-  /** Whether the item had failed before: its next attempt waits for a delay, or for a retry. */
+  /**
+   * Returns true if the item had failed before, so that its next attempt waits for a back-off delay
+   * or a retry.
+   */
   private boolean delayed(JournalEvent gone, JournalEvent start) {
     return evidence.fates().doomed().contains(start.index())
         && events.stream()

@@ -4,16 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What must not be.
+ * One violation of an invariant.
  *
- * @param invariant which one is broken
- * @param sentence what was seen
+ * @param invariant the invariant's name
+ * @param sentence what was observed
  */
 public record Violation(String invariant, String sentence) {
-  /** One broken invariant can be seen in hundreds of lines of a journal. */
+  /**
+   * Limits the violations reported for one invariant, since one defect can show in hundreds of
+   * journal lines.
+   */
   private static final int MOST_OF_ONE = 5;
 
-  /** The first few of these sentences, and how many more there are. */
+  /** Returns violations for the first few sentences, and one more that counts the rest. */
   public static List<Violation> of(String invariant, List<String> sentences) {
     List<Violation> some = new ArrayList<>();
     sentences.stream().limit(MOST_OF_ONE).forEach(s -> some.add(new Violation(invariant, s)));

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Each item that is done has its file, as the attempt has written it whose result counts: its token
- * at the beginning of the work, and once more at the end. Beside them nothing is left.
+ * Checks that each finished item has the output file of its committed attempt, and that no other
+ * file is left. A handler writes its token to the file when it starts and again when it ends.
  */
 final class WholeFiles implements Invariant {
   @Override

@@ -6,7 +6,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What the workers do, event by event. A worker is known from its first handler on. */
+/**
+ * Tracks which items each worker is running, event by event. A worker is known from its first start
+ * of an item.
+ */
 final class WorkerActivity {
   private final int concurrency;
   private final Map<String, Set<Integer>> running = new HashMap<>();
@@ -20,7 +23,7 @@ final class WorkerActivity {
   void see(JournalEvent event) {
     switch (event.kind()) {
       case START -> {
-        // Whoever ran it before was stopped, without another word.
+        // An earlier attempt of this item was stopped without writing an END event.
         running.values().forEach(items -> items.remove(event.index()));
         running.computeIfAbsent(event.worker(), w -> new HashSet<>()).add(event.index());
       }
@@ -30,12 +33,15 @@ final class WorkerActivity {
       case FROZEN -> frozen.add(event.worker());
       case THAWED -> frozen.remove(event.worker());
       case TICK, LEFT, FAULT, HEALED, OVER, CANCEL, CANCELLED, SCALE -> {
-        // Nothing begins or ends.
+        // These events start and end no item.
       }
     }
   }
 
-  /** The workers that a coordinator has launched go with it; the journal does not say which. */
+  /**
+   * Forgets a process. The workers that a coordinator launched end with it. The journal does not
+   * list them, so all workers without a BEGAN event are forgotten.
+   */
   private void gone(String process) {
     running.remove(process);
     if (process.startsWith(JournalEvent.COORDINATOR)) {
@@ -43,7 +49,7 @@ final class WorkerActivity {
     }
   }
 
-  /** Whether another worker than this one could run one more item. */
+  /** Returns true if any worker but the given one has a free slot. */
   boolean free(String but) {
     return running.entrySet().stream()
         .anyMatch(

@@ -1,4 +1,4 @@
-/** The invariants of the design, each a pure function of what was recorded. */
+/** The invariants of a run. Each is a pure function of the recorded evidence. */
 @NullMarked
 package io.gleaner.faults.check;
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Behaves like people at terminals for a given time, checks each session, and writes a report. */
+/** Simulates users at terminals for a given time, checks each session, and writes a report. */
 @Command(
     name = "soak --person",
     mixinStandardHelpOptions = true,

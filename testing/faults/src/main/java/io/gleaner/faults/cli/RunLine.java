@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** What a person sees of a run. */
+/** Formats the progress line that the soak prints after each run. */
 final class RunLine {
   private RunLine() {}
 
@@ -27,7 +27,7 @@ final class RunLine {
         outcome.folder());
   }
 
-  /** What was seen, and below it what must not be, and where to look. */
+  /** Returns the summary, followed by any violations and the folder that has their evidence. */
   static String with(String seen, List<Violation> violations, Path evidence) {
     StringBuilder text = new StringBuilder(seen);
     for (Violation violation : violations) {

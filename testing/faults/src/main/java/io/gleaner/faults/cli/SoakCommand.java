@@ -33,10 +33,12 @@ import picocli.CommandLine.Option;
       "Exit codes: 0 no violation, 1 a violation or an error, 2 usage."
     })
 final class SoakCommand implements Callable<Integer> {
-  /** After so many runs in a row that could not be judged the servers are past helping. */
+  /**
+   * The soak gives up after this many consecutive runs that could not be judged, because the
+   * servers are then assumed to be broken.
+   */
   private static final int HOPELESS = 3;
 
-  /** Where the servers come from. */
   enum BackendKind {
     NATIVE,
     CONTAINERS
@@ -83,7 +85,7 @@ final class SoakCommand implements Callable<Integer> {
         kind == BackendKind.NATIVE
             ? NativeBackend.create(fsync)
             : ContainerBackend.create(rabbitImage, redisImage, fsync);
-    // Ctrl-C and SIGTERM leave nothing behind either: a run's own processes end by their stage.
+    // On Ctrl-C or SIGTERM, the hook waits until the current run has stopped its processes.
     SoakStop interruption = new SoakStop();
     Runtime.getRuntime().addShutdownHook(interruption.hook());
     try (backend;
@@ -124,7 +126,7 @@ final class SoakCommand implements Callable<Integer> {
     return outcomes.stream().allMatch(outcome -> outcome.violations().isEmpty()) ? 0 : 1;
   }
 
-  /** One run that cannot be judged must not end the soak. */
+  /** Performs one run. An error becomes a failed outcome, so that the soak continues. */
   private static RunOutcome judged(Soak soak, int run) {
     try {
       return soak.run(run);

@@ -11,7 +11,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds out what a report says of the machine and the servers. */
+/** Collects the report's facts about the machine, the servers and the program. */
 final class SoakFactsFinder {
   private final SoakFacts facts;
 
@@ -34,7 +34,10 @@ final class SoakFactsFinder {
             leaseMillis);
   }
 
-  /** Of the checkout that the program was built in, with a mark if it has changes. */
+  /**
+   * Returns the commit of the checkout that contains the program, marked if there are uncommitted
+   * changes.
+   */
   private static String commit(Path gleaner) {
     String folder = String.valueOf(gleaner.toAbsolutePath().getParent());
     try {

@@ -4,11 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
 
-/** The program of the fault harness. */
+/** The entry point of {@code testing/soak}. */
 public final class SoakMain {
   private SoakMain() {}
 
-  /** Runs the command line and exits with its code. */
   public static void main(String[] arguments) {
     List<String> words = new ArrayList<>(List.of(arguments));
     boolean person = words.remove("--person");

@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What every soak is told: how long, which runs, and where what it finds is kept. */
+/** The options that all soaks share: the duration, the runs, and where reports and evidence go. */
 final class SoakOptions {
   @Option(names = "--minutes", description = "No run begins after so many minutes.")
   private int minutes = 60;
@@ -32,12 +32,12 @@ final class SoakOptions {
 
   private long until;
 
-  /** The time begins to run. */
+  /** Starts the clock for {@code --minutes}. */
   void begin() {
     until = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
   }
 
-  /** Whether a run of this number is still wanted. */
+  /** Returns true if the limits on time and runs allow this run to start. */
   boolean beginsWith(int run) {
     return System.nanoTime() - until < 0 && run - firstRun < runs;
   }
@@ -58,14 +58,14 @@ final class SoakOptions {
     return gleaner.toAbsolutePath();
   }
 
-  /** Where runs have their folders. */
+  /** Creates and returns the parent folder of the runs' folders. */
   Path folder() throws IOException {
     return keep != null
         ? Files.createDirectories(keep).toAbsolutePath()
         : Files.createTempDirectory("gleaner-faults-runs");
   }
 
-  /** Writes the report, if one is wanted. */
+  /** Writes the report if {@code --report} was given. */
   void report(String page) throws IOException {
     if (report != null) {
       Files.writeString(report, page);

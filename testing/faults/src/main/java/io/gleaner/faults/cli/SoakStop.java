@@ -3,14 +3,14 @@ package io.gleaner.faults.cli;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A signal to the harness: asks the work to stop, and waits until it has cleaned up. The thread is
- * not interrupted, for cleaning up means waiting for processes.
+ * Handles a signal to the harness: asks the soak to stop, and waits until it has cleaned up. The
+ * main thread is not interrupted, because it must wait for processes while it cleans up.
  */
 final class SoakStop {
   private final CountDownLatch over = new CountDownLatch(1);
   private volatile boolean asked;
 
-  /** What the Java machine runs as it ends. */
+  /** Returns the thread to register as a shutdown hook. */
   Thread hook() {
     return new Thread(
         () -> {
@@ -24,12 +24,12 @@ final class SoakStop {
         "clean up");
   }
 
-  /** Whether the work is to stop. */
+  /** Returns true if the soak has been asked to stop. */
   boolean asked() {
     return asked;
   }
 
-  /** All is cleaned up. */
+  /** Reports that the cleanup is finished, which lets the JVM exit. */
   void over() {
     over.countDown();
   }

@@ -1,4 +1,4 @@
-/** The program of the harness. */
+/** The command line of {@code testing/soak}. */
 @NullMarked
 package io.gleaner.faults.cli;
 

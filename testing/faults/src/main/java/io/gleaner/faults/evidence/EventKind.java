@@ -1,41 +1,46 @@
 package io.gleaner.faults.evidence;
 
-/** What a line of the journal tells. */
+/** The kinds of lines in the journal. */
 public enum EventKind {
-  /** A handler has begun (written by the handler). */
+  /** A handler has started. The handler writes this line. */
   START,
-  /** A process of a handler lives (written by its child, many times a second). */
+  /** A handler's child process is alive. The child writes this line many times a second. */
   TICK,
-  /** A handler found a living process of an earlier attempt as it began; detail: its token. */
+  /** A starting handler found a live process of an earlier attempt, whose token is the detail. */
   LEFT,
   /** A handler is about to kill its own worker. */
   SUICIDE,
-  /** A handler has done its work and ends now; detail: its exit code. */
+  /** A handler is about to exit. The detail is its exit code. */
   END,
-  /** The harness started a process; worker: its id. */
+  /** The harness has started a process, whose id is in the worker field. */
   BEGAN,
-  /** A process that the harness started has ended; detail: its exit code. */
+  /** A process that the harness started has exited. The detail is its exit code. */
   EXIT,
-  /** A worker that a coordinator launched has ended; detail: its exit code, if the log has it. */
+  /**
+   * A worker that a coordinator launched has exited. The detail is its exit code, if its log has
+   * one.
+   */
   GONE,
-  /** A worker was killed by a fault. */
+  /** A fault has killed a worker or a coordinator. */
   KILLED,
-  /** A worker was asked to stop by a fault. */
+  /** A fault has sent SIGTERM to a worker. */
   ASKED,
-  /** A worker was frozen by a fault; detail: {@code all} with its handlers too. */
+  /** A fault has frozen a worker. The detail is {@code all} if its handlers are frozen too. */
   FROZEN,
-  /** It was thawed. */
+  /** A frozen worker has been thawed. */
   THAWED,
   /** {@code gleaner cancel} is about to be run for an item. */
   CANCEL,
-  /** That command has succeeded; detail: the ledger's latest fencing token afterwards. */
+  /**
+   * {@code gleaner cancel} has succeeded. The detail is the ledger's latest fencing token after it.
+   */
   CANCELLED,
-  /** {@code gleaner scale} is about to be run; detail: the number of workers. */
+  /** {@code gleaner scale} is about to be run. The detail is the number of workers. */
   SCALE,
-  /** A fault was injected; index: its number, detail: its kind. */
+  /** A fault is being injected. The index is its number, and the detail is its name. */
   FAULT,
-  /** A fault is over; index: its number. */
+  /** A fault is over. The index is its number. */
   HEALED,
-  /** All of the run is over as far as the harness waited for it. */
+  /** The harness has stopped waiting. The detail says whether the run ended in time. */
   OVER
 }

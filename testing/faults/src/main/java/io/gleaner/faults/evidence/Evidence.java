@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * All that was recorded of one run.
+ * Everything that was recorded about one run.
  *
- * @param items how many items the Job was given
+ * @param items the number of items of the Job
  * @param leaseMillis the Job's lease
  * @param concurrency how many items a worker runs at once
- * @param speculates whether an item that runs may be started once more elsewhere
- * @param boundMillis how long the Job may take to end once the last fault is over
- * @param fates what is to become of items that never succeed
+ * @param speculates whether a running item may get a backup attempt on another worker
+ * @param boundMillis how long the Job may take to end after the last fault has healed
+ * @param fates the expected outcome of items that always fail
  * @param events the journal
- * @param results the lines of the results, of all coordinators
- * @param files the files that items have written, and all else beside them, with what is in them
- * @param ledger what the ledger says at the end
- * @param left processes of handlers that live although every worker has ended
+ * @param results the results that all coordinators have written
+ * @param files the name and content of everything in the items' output folder
+ * @param ledger the ledger's state at the end
+ * @param left the handlers' processes that are still alive after every worker has exited
  */
 public record Evidence(
     int items,
@@ -33,7 +33,6 @@ public record Evidence(
     Map<String, String> files,
     LedgerEnd ledger,
     List<String> left) {
-  /** Keeps the lists from being changed. */
   public Evidence {
     events = List.copyOf(events);
     results = List.copyOf(results);
@@ -41,7 +40,7 @@ public record Evidence(
     left = List.copyOf(left);
   }
 
-  /** The events of a kind, in order. */
+  /** Returns the events of one kind, in order. */
   public List<JournalEvent> of(EventKind kind) {
     return events.stream().filter(event -> event.kind() == kind).toList();
   }
@@ -52,7 +51,7 @@ public record Evidence(
         .anyMatch(event -> event.kind() == EventKind.CANCEL && event.index() == index);
   }
 
-  /** The ends of all processes, with the exit codes that are known. */
+  /** Returns the exits of all processes whose exit code is known. */
   public List<JournalEvent> ends() {
     return events.stream()
         .filter(event -> event.kind() == EventKind.EXIT || event.kind() == EventKind.GONE)
@@ -60,19 +59,19 @@ public record Evidence(
         .toList();
   }
 
-  /** Whether the ledger has the verdict that the Job must come to. */
+  /** Returns true if the ledger has the expected verdict. */
   public boolean decided() {
     return ledger.phase().equals(fates.phase());
   }
 
-  /** The first end with exit code 0 of a process that speaks of the Job's end, if any. */
+  /** Returns the first exit with code 0 of a worker or a coordinator. */
   public Optional<JournalEvent> firstSuccess() {
     return verdicts().filter(event -> event.detail().equals("0")).findFirst();
   }
 
   /**
-   * The first end with a verdict in each generation of the Job. While a retry is asked for, the Job
-   * may be open again at any moment: of that time nothing is known.
+   * Returns the first exit with a verdict in each generation of the Job. Exits during a retry are
+   * left out, because the Job may be reopened at any moment of it.
    */
   public List<Verdict> firstVerdicts() {
     List<Verdict> first = new ArrayList<>();
@@ -85,7 +84,7 @@ public record Evidence(
     return first;
   }
 
-  /** How many retries of dead letters succeeded. */
+  /** Returns the number of successful retries of dead letters. */
   public int retries() {
     return (int) retrySpans().stream().filter(span -> span.until() < Integer.MAX_VALUE).count();
   }
@@ -97,7 +96,7 @@ public record Evidence(
         .map(exit -> new Verdict(exit, until));
   }
 
-  /** From the first call of each retry to the one that succeeded. */
+  /** Returns the journal lines of each retry, from its first call to the call that succeeded. */
   private List<Span> retrySpans() {
     List<Span> spans = new ArrayList<>();
     int from = -1;
@@ -125,10 +124,9 @@ public record Evidence(
   }
 
   /**
-   * An end with a verdict.
+   * A process exit that reports the Job's verdict, with code 0 or 3.
    *
-   * @param exit the process' end
-   * @param until the line from which on the Job may be open again
+   * @param until the journal line from which the Job may have been reopened
    */
   public record Verdict(JournalEvent exit, int until) {}
 

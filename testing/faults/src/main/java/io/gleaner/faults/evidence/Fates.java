@@ -3,42 +3,41 @@ package io.gleaner.faults.evidence;
 import java.util.Set;
 
 /**
- * What is to become of the items whose handlers never succeed.
+ * The expected outcome of items whose handlers always fail.
  *
- * @param doomed these items
- * @param tolerated whether the Job allows for as many failed items
- * @param retried whether their handlers are mended on the way, and they are put back
+ * @param doomed the indexes of those items
+ * @param tolerated whether the Job tolerates that many failed items
+ * @param retried whether the handlers are repaired during the run, and the items retried
  */
 public record Fates(Set<Integer> doomed, boolean tolerated, boolean retried) {
-  /** Every item succeeds in the end. */
+  /** The expectation that every item succeeds in the end. */
   public static final Fates NONE = new Fates(Set.of(), false, false);
 
-  /** Keeps the set from being changed. */
   public Fates {
     doomed = Set.copyOf(doomed);
   }
 
-  /** The dead letters that must be left at the end. */
+  /** Returns the dead letters that must remain at the end. */
   public Set<Integer> dead() {
     return retried ? Set.of() : doomed;
   }
 
-  /** Whether the Job's last verdict must be that it failed. */
+  /** Returns true if the Job must end as failed. */
   public boolean fails() {
     return !dead().isEmpty() && !tolerated;
   }
 
-  /** Whether the Job may have failed for a time. */
+  /** Returns true if the Job may fail before a retry reopens it. */
   public boolean failsForATime() {
     return retried && !doomed.isEmpty() && !tolerated;
   }
 
-  /** The phase that the ledger must have at the end. */
+  /** Returns the phase that the ledger must have at the end. */
   public String phase() {
     return fails() ? "FAILED" : "COMPLETE";
   }
 
-  /** The exit code that every process must end with at last. */
+  /** Returns the exit code with which every process must finally end. */
   public int exitCode() {
     return fails() ? 3 : 0;
   }

@@ -1,18 +1,17 @@
 package io.gleaner.faults.evidence;
 
 /**
- * A line of the journal. All lines of a run are appended to one file, so their order is the order
- * in which they happened.
+ * One line of the journal. All processes of a run append to one file, so the lines are in the order
+ * of the events.
  *
- * @param line which line it is, from 0
+ * @param line the line's number, from 0
  * @param millis the machine's uptime
- * @param kind what it tells
- * @param worker the worker or other process that it is about, or {@code -}
- * @param index the item, or the number of the fault; −1 where there is none
- * @param attempt the attempt, or 0
+ * @param worker the worker or other process that the line is about, or {@code -}
+ * @param index the item's index or the fault's number, or -1 if there is neither
+ * @param attempt the attempt's number, or 0
  * @param token the fencing token, or 0
- * @param pid the process, or 0
- * @param detail a word that depends on the kind, or {@code -}
+ * @param pid the process id, or 0
+ * @param detail a word whose meaning depends on the kind, or {@code -}
  */
 public record JournalEvent(
     int line,
@@ -24,27 +23,27 @@ public record JournalEvent(
     long token,
     long pid,
     String detail) {
-  /** The detail of a {@link EventKind#HEALED} fault that all parties felt. */
+  /** The detail of a {@link EventKind#HEALED} event whose fault may have affected all processes. */
   public static final String SERVERS = "servers";
 
-  /** The detail of a {@link EventKind#HEALED} fault that took messages away. */
+  /** The detail of a {@link EventKind#HEALED} event whose fault removed messages from the queue. */
   public static final String QUEUE = "queue";
 
   /** The detail of a worker that was {@link EventKind#KILLED} by the crash of its host. */
   public static final String WITH_HOST = "host";
 
-  /** What the names of coordinators begin with. */
+  /** The prefix of the ids of coordinators. */
   public static final String COORDINATOR = "run";
 
-  /** What the names of processes begin with that put dead letters back. */
+  /** The prefix of the ids of {@code gleaner retry} processes. */
   public static final String RETRY = "retry";
 
   private static final int WORDS = 8;
 
   /**
-   * Reads a line.
+   * Parses a line of the journal.
    *
-   * @throws IllegalArgumentException if it is none of the journal's
+   * @throws IllegalArgumentException if the line is malformed
    */
   public static JournalEvent parse(int number, String line) {
     String[] words = line.split(" ", -1);
@@ -63,18 +62,18 @@ public record JournalEvent(
         words[7]);
   }
 
-  /** The journal's line. */
+  /** Formats the event as a line of the journal. */
   public String text() {
     return "%d.%03d %s %s %d %d %d %d %s"
         .formatted(millis / 1000, millis % 1000, kind, worker, index, attempt, token, pid, detail);
   }
 
-  /** The same event with another detail. */
+  /** Returns a copy with the given detail. */
   public JournalEvent withDetail(String other) {
     return new JournalEvent(line, millis, kind, worker, index, attempt, token, pid, other);
   }
 
-  /** Whether a handler or a child of it wrote this. */
+  /** Returns true if a handler or its child process wrote this line. */
   public boolean byHandler() {
     return switch (kind) {
       case START, TICK, LEFT, SUICIDE, END -> true;

@@ -3,15 +3,15 @@ package io.gleaner.faults.evidence;
 import java.util.Set;
 
 /**
- * What the ledger says when a run is over, read without Gleaner.
+ * The ledger's state at the end of a run, read without Gleaner's code.
  *
- * @param phase the Job's phase, or empty if the ledger has no such Job
- * @param uid its uid
- * @param total what it was sealed with, or −1
- * @param counted the number of items done, as counted
- * @param done the items whose bit is set
+ * @param phase the Job's phase, or an empty string if the ledger has no such Job
+ * @param uid the Job's uid
+ * @param total the number of items with which the Job was sealed, or -1
+ * @param counted the ledger's counter of items that are done
+ * @param done the items whose bit is set in the ledger's bitmap
  * @param dead the dead letters
- * @param leases how many leases are left
+ * @param leases the number of remaining leases
  */
 public record LedgerEnd(
     String phase,
@@ -21,13 +21,11 @@ public record LedgerEnd(
     Set<Integer> done,
     Set<Integer> dead,
     long leases) {
-  /** Keeps the sets from being changed. */
   public LedgerEnd {
     done = Set.copyOf(done);
     dead = Set.copyOf(dead);
   }
 
-  /** Whether the Job is complete. */
   public boolean complete() {
     return phase.equals("COMPLETE");
   }

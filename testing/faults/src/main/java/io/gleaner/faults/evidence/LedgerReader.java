@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reads what the ledger says of a Job, straight from Redis. */
+/** Reads a Job's ledger directly from Redis. */
 public final class LedgerReader {
   private LedgerReader() {}
 
-  /** Reads a Job's end from the Redis at a port of loopback. */
+  /** Reads a Job's state from the Redis at this loopback port. */
   public static LedgerEnd read(int port, String secret, String job) {
     String prefix = "gleaner:{" + job + "}:";
     try (RespClient redis = new RespClient(port, secret)) {
@@ -40,7 +40,7 @@ public final class LedgerReader {
     }
   }
 
-  /** Redis counts bits from the highest of the first byte. */
+  /** Returns the positions of the set bits. Redis counts from the highest bit of the first byte. */
   static Set<Integer> bits(String bitmap) {
     Set<Integer> set = new HashSet<>();
     for (int i = 0; i < bitmap.length() * 8; i++) {

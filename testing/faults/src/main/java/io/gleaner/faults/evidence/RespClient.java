@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Redis' protocol, as much as reading a few keys takes. Not Gleaner's own client: what is checked
- * must not check itself.
+ * A minimal Redis client for reading a few keys. The harness avoids Gleaner's own client, so that a
+ * defect in it cannot hide itself.
  */
 final class RespClient implements AutoCloseable {
   private static final int MILLIS = 10_000;
@@ -29,7 +29,10 @@ final class RespClient implements AutoCloseable {
     ask("AUTH", secret);
   }
 
-  /** The answer's values as Latin-1 text, which keeps bytes; a missing value is empty. */
+  /**
+   * Sends a command and returns the reply's values as Latin-1 text, which preserves every byte. A
+   * missing value is an empty string.
+   */
   List<String> ask(String... words) throws IOException {
     StringBuilder request = new StringBuilder("*" + words.length + "\r\n");
     for (String word : words) {

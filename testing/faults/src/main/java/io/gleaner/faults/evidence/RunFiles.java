@@ -16,12 +16,12 @@ import java.util.Map;
 public final class RunFiles {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** How often the handler of a wordy item prints its token: handler.sh. */
+  /** How often handler.sh prints its token for an item of the flavour "wordy". */
   private static final int WORDY_LINES = 100_001;
 
   private RunFiles() {}
 
-  /** The journal. A last line that a kill has torn is not one. */
+  /** Parses the journal. */
   public static List<JournalEvent> journal(Path file) {
     List<JournalEvent> events = new ArrayList<>();
     for (String line : lines(file)) {
@@ -31,8 +31,8 @@ public final class RunFiles {
   }
 
   /**
-   * The results that count, so without failures that a newer result of the item follows; none if
-   * there is no file.
+   * Returns the results, without the failures that were retried later. Returns an empty list if the
+   * file does not exist.
    */
   public static List<Result> results(Path file) {
     List<Result> results = new ArrayList<>();
@@ -64,8 +64,8 @@ public final class RunFiles {
   }
 
   /**
-   * Returns the line that a wordy handler has repeated, or an empty string if the output is not
-   * whole or has a part of another attempt's.
+   * Returns the line that a wordy handler has repeated, or an empty string if the output is
+   * incomplete or mixed with another attempt's.
    */
   private static String repeatedLine(Path output) {
     List<String> lines = Files.exists(output) ? lines(output) : List.of();
@@ -73,7 +73,10 @@ public final class RunFiles {
     return whole ? lines.get(0) : "";
   }
 
-  /** What is in a folder: the text of each file, nothing of a folder; nothing if there is none. */
+  /**
+   * Returns the text of each file in a folder, by name. A subfolder has an empty text, and a
+   * missing folder has no entries.
+   */
   public static Map<String, String> contents(Path folder) {
     Map<String, String> contents = new HashMap<>();
     if (Files.exists(folder)) {

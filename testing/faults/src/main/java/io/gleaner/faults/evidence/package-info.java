@@ -1,4 +1,4 @@
-/** What was recorded of a run: the journal, the results, the ledger. */
+/** The records of a run: the journal, the results and the ledger. */
 @NullMarked
 package io.gleaner.faults.evidence;
 

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** A user cancels one item: a running one, or any, which may be waiting, in a chunk or finished. */
+/**
+ * A user cancels either a running item or any item, which may be waiting, in a chunk or finished.
+ */
 record CancelItem(boolean running) implements Fault {
   @Override
   public String name() {

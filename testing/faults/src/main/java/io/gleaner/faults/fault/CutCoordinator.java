@@ -5,7 +5,7 @@ import io.gleaner.faults.proxy.Wires;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** The coordinators, with all workers that they launched, are cut off from both servers. */
+/** Cuts the coordinators, and all workers that they launched, off from both servers. */
 record CutCoordinator(Flow flow, Span span) implements Fault {
   @Override
   public String name() {

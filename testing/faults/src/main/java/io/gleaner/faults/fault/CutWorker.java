@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** The connections of one worker are reset, or held up while they stay open. */
+/** Resets the connections of one worker, or blocks their traffic while they stay open. */
 record CutWorker(Cut cut, Flow flow, Span span) implements Fault {
-  /** Which connections. */
+  /** The server or servers that the worker is cut off from. */
   enum Cut {
     RABBITMQ,
     REDIS,

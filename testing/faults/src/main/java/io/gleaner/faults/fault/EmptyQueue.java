@@ -5,8 +5,8 @@ import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 
 /**
- * Somebody purges the Job's queue, or deletes it. What it took away, a coordinator that leads must
- * miss and publish again.
+ * Purges or deletes the Job's queue. The leading coordinator must notice the missing items and
+ * publish them again.
  */
 record EmptyQueue(boolean delete) implements Fault {
   @Override
@@ -27,7 +27,8 @@ record EmptyQueue(boolean delete) implements Fault {
   @Override
   public Optional<Injection> inject(FaultSite site, RandomGenerator random) {
     OptionalInt taken = delete ? site.queue().delete() : site.queue().purge();
-    // A queue that has nothing ready loses nothing by a purge; deleted, it loses what workers hold.
+    // Purging a queue without ready messages has no effect. Deleting it still drops the messages
+    // that workers hold.
     return taken.isPresent() && (delete || taken.getAsInt() > 0)
         ? Optional.of(Injection.moment(taken.getAsInt() + " ready messages"))
         : Optional.empty();

@@ -4,7 +4,7 @@ import io.gleaner.faults.servers.Server;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** A server is stopped, cleanly or by {@code kill -9}, and started again on its data. */
+/** Stops a server, cleanly or with {@code kill -9}, and restarts it with its data. */
 record EndServer(boolean broker, boolean kill) implements Fault {
   @Override
   public String name() {
@@ -13,7 +13,7 @@ record EndServer(boolean broker, boolean kill) implements Fault {
 
   @Override
   public Span span() {
-    // Redis is back at once after a clean stop, so that running items are expected to survive.
+    // After a clean stop Redis is restarted at once, so running items are expected to survive.
     return broker || kill ? Span.SHORT : Span.MOMENT;
   }
 

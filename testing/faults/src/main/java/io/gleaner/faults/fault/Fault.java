@@ -6,31 +6,29 @@ import java.util.random.RandomGenerator;
 
 /** A kind of fault. */
 public interface Fault {
-  /** Its name in reports. */
   String name();
 
-  /** How long it lasts. */
   Span span();
 
   /**
-   * Injects it.
+   * Injects the fault.
    *
-   * @param random chooses among targets
-   * @return empty if there is nothing that it could hit now
+   * @param random chooses the target
+   * @return empty if there is no possible target at the moment
    */
   Optional<Injection> inject(FaultSite site, RandomGenerator random);
 
-  /** Whether it needs the servers for itself: no other fault is there at the same time. */
+  /** Returns true if no other fault may be active at the same time. */
   default boolean exclusive() {
     return false;
   }
 
-  /** Whether it takes messages away for good: their items come back only by an audit. */
+  /** Returns true if the fault deletes messages, whose items only the audit brings back. */
   default boolean takesMessages() {
     return false;
   }
 
-  /** One of several, if there are any. */
+  /** Returns a random candidate, or empty if there is none. */
   static <T> Optional<T> choose(List<T> candidates, RandomGenerator random) {
     return candidates.isEmpty()
         ? Optional.empty()

@@ -6,38 +6,37 @@ import io.gleaner.faults.servers.Backend;
 import io.gleaner.faults.servers.ItemQueue;
 import java.util.List;
 
-/** Where faults are injected: the servers and processes of a Job that runs. */
+/** The servers and processes of a running Job, into which faults are injected. */
 public interface FaultSite {
-  /** The servers. */
   Backend backend();
 
-  /** Workers that were started by hand and live. */
+  /** Returns the live workers that the harness started itself. */
   List<Target> lone();
 
-  /** Workers that a coordinator launched and that live. */
+  /** Returns the live workers that a coordinator launched. */
   List<Target> launched();
 
   /** Returns the live launched workers that have started an item, after waiting a while for one. */
   List<Target> awaitWorking();
 
-  /** Coordinators that live. */
+  /** Returns the live coordinators. */
   List<Target> coordinators();
 
-  /** The ways of each worker started by hand; they outlive it. */
+  /** Returns the proxies of each worker that the harness started. They survive its restarts. */
   List<Wires> loneWires();
 
-  /** The ways of the coordinators and of all workers that they launch. */
+  /** Returns the proxies that the coordinators share with all workers that they launch. */
   Wires coordinatorWires();
 
   /** Starts one more coordinator of the same Job. */
   Target secondCoordinator();
 
-  /** The queue of the Job's items. */
+  /** Returns the queue of the Job's items. */
   ItemQueue queue();
 
-  /** Gives commands to the Job, as its user. */
+  /** Returns the commands that a user can run on the Job. */
   JobUser user();
 
-  /** Tells the journal. */
+  /** Appends an event to the journal. */
   void note(EventKind kind, String worker, String detail);
 }

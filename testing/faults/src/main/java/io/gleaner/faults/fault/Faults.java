@@ -6,10 +6,10 @@ import io.gleaner.faults.servers.SshHosts;
 import java.util.List;
 
 /**
- * All kinds of fault that the harness injects itself. More are in the items: handlers that fail or
- * kill their own worker, the first time or every time.
+ * The kinds of fault that the harness injects. Further faults come from the items, whose handlers
+ * may fail or kill their own worker, either once or every time.
  *
- * <p>A new kind goes to the end, and still changes the schedule of every seed.
+ * <p>Add a new kind at the end. Even there it changes the schedule of every seed.
  */
 public final class Faults {
   private static final List<Fault> ALL =
@@ -48,7 +48,7 @@ public final class Faults {
 
   private Faults() {}
 
-  /** All of them, in an order that stays. */
+  /** Returns the faults for Jobs on this machine, in a fixed order. */
   public static List<Fault> all() {
     return ALL;
   }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * SIGSTOP of a worker, and SIGCONT: of the worker alone, or of its guard and its handlers too, as
- * when its machine is paused.
+ * Freezes a worker with SIGSTOP and thaws it with SIGCONT. If {@code all} is true, its guard and
+ * handlers are frozen too, as when a machine is paused.
  */
 record FreezeWorker(boolean all, Span span) implements Fault {
   @Override
@@ -32,7 +32,7 @@ record FreezeWorker(boolean all, Span span) implements Fault {
     Signal.STOP.send(target.pid());
     List<Long> frozen = new ArrayList<>(List.of(target.pid()));
     if (all) {
-      // Nothing new can start now.
+      // The worker is frozen, so it cannot start a process that this list would miss.
       List<Long> others =
           ProcFs.pids().stream()
               .filter(

@@ -3,11 +3,11 @@ package io.gleaner.faults.fault;
 /**
  * A fault that has been injected.
  *
- * @param target what it has hit
- * @param heal ends it
+ * @param target the name of what the fault has hit
+ * @param heal ends the fault
  */
 public record Injection(String target, Runnable heal) {
-  /** A fault that is over as soon as it has happened. */
+  /** Returns an injection that needs no healing. */
   static Injection moment(String target) {
     return new Injection(target, () -> {});
   }

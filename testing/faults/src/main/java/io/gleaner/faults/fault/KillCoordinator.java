@@ -5,7 +5,7 @@ import io.gleaner.faults.process.Signal;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** {@code kill -9} of a coordinator; the run starts another with the same command. */
+/** Kills a coordinator with {@code kill -9}. The harness then runs the same command again. */
 record KillCoordinator() implements Fault {
   @Override
   public String name() {

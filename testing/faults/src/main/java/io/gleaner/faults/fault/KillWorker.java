@@ -5,7 +5,10 @@ import io.gleaner.faults.process.Signal;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** {@code kill -9} of a worker: of one whose launcher sees it, or of one that nobody watches. */
+/**
+ * Kills a worker with {@code kill -9}: either one whose launcher notices, or one that has no
+ * launcher.
+ */
 record KillWorker(boolean launched) implements Fault {
   @Override
   public String name() {

@@ -20,7 +20,10 @@ record LoseHost(SshHosts hosts, boolean crashes, Span span) implements Fault {
     };
   }
 
-  /** The injection may wait for a worker, and no other fault could be healed meanwhile. */
+  /**
+   * Returns true, because the injection may wait for a worker, and no other fault could be healed
+   * meanwhile.
+   */
   @Override
   public boolean exclusive() {
     return true;

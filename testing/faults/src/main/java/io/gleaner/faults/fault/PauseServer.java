@@ -4,7 +4,7 @@ import io.gleaner.faults.servers.Server;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** A server is frozen for longer than the lease. */
+/** Freezes a server for longer than the lease. */
 record PauseServer(boolean broker) implements Fault {
   @Override
   public String name() {

@@ -3,7 +3,7 @@ package io.gleaner.faults.fault;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** A user gives the run more or fewer workers, and later as many as before. */
+/** A user raises or lowers the run's number of workers, and later restores it. */
 record ScaleRun(int by) implements Fault {
   @Override
   public String name() {

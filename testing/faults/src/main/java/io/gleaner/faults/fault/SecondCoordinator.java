@@ -3,7 +3,7 @@ package io.gleaner.faults.fault;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** The same command is given a second time while the first still runs. */
+/** Runs the coordinator's command a second time while the first is still running. */
 record SecondCoordinator() implements Fault {
   @Override
   public String name() {
@@ -17,7 +17,7 @@ record SecondCoordinator() implements Fault {
 
   @Override
   public Optional<Injection> inject(FaultSite site, RandomGenerator random) {
-    // One that waits for the lead is enough.
+    // One standby coordinator is enough.
     return site.coordinators().size() == 1
         ? Optional.of(Injection.moment(site.secondCoordinator().id()))
         : Optional.empty();

@@ -1,14 +1,14 @@
 package io.gleaner.faults.fault;
 
-/** How long a fault lasts, in leases. */
+/** The range of a fault's duration, measured in leases. */
 public enum Span {
-  /** It has happened, and that is all. */
+  /** The fault is healed immediately. */
   MOMENT(0, 0),
-  /** Shorter than a lease. */
+  /** The fault is shorter than a lease. */
   SHORT(0.3, 0.8),
-  /** Longer than a lease. */
+  /** The fault is longer than a lease. */
   LONG(1.4, 2.2),
-  /** With the default lease, longer than an SSH connection may be silent. */
+  /** With the default lease, the fault is longer than an SSH connection may be silent. */
   VERY_LONG(8, 10);
 
   private final double least;
@@ -19,7 +19,9 @@ public enum Span {
     this.most = most;
   }
 
-  /** A duration of this kind; {@code where} from 0 to 1 says which. */
+  /**
+   * Returns a duration in this range, from the shortest ({@code where} is 0) to the longest (1).
+   */
   public long millis(long leaseMillis, double where) {
     return Math.round(leaseMillis * (least + (most - least) * where));
   }

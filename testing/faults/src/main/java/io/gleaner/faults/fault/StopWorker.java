@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** SIGTERM of a worker. */
+/** Sends SIGTERM to a worker. */
 record StopWorker() implements Fault {
   @Override
   public String name() {

@@ -1,4 +1,4 @@
-/** The kinds of fault, one a file. */
+/** The kinds of fault, one in each file. */
 @NullMarked
 package io.gleaner.faults.fault;
 

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Types line after line, as a plan says, until the Job is complete or has failed. */
+/**
+ * A simulated user, who types command lines according to a plan until the Job is complete or has
+ * failed.
+ */
 final class Person implements AutoCloseable {
   private static final Duration WINDING_UP = Duration.ofSeconds(10);
   private static final Duration RETRYING = Duration.ofSeconds(30);
@@ -44,7 +47,7 @@ final class Person implements AutoCloseable {
         folder.path(), terminals++, Map.of("XDG_STATE_HOME", folder.state().toString()));
   }
 
-  /** Works until nothing is left to do. */
+  /** Types lines until the plan is finished, and returns the record of the session. */
   Session work() {
     long jobBegan = -1;
     Optional<Next> next = Optional.of(new Next(plan.line(false), true));
@@ -72,9 +75,10 @@ final class Person implements AutoCloseable {
     return new Session(plan, acts, refusals, left, folder.jobs());
   }
 
-  /** Some troubles are typed. */
+  /** Returns the line with its output piped to {@code head}, if the trouble is a closed pipe. */
   private String suffering(String line, Trouble trouble) {
-    // What a reader was shown is not shown elsewhere with the next version of a list.
+    // With a growing list, results that went to head would not be printed again for the longer
+    // list.
     boolean piped =
         !plan.growing() && plan.output() != Output.TERMINAL && plan.output() != Output.RESULTS;
     return trouble.kind() == Trouble.Kind.CLOSED_PIPE && piped
@@ -84,7 +88,7 @@ final class Person implements AutoCloseable {
         : line;
   }
 
-  /** What a person does after this. */
+  /** Returns the line that the user types after this one, or empty if the session is over. */
   private Optional<Next> next(Act act) {
     if (act.exited(3) && plan.fate() == Fate.BAD && !mended) {
       mended = true;
@@ -95,7 +99,7 @@ final class Person implements AutoCloseable {
       return Optional.of(new Next(plan.line(true), false));
     }
     if (act.line().endsWith(NOWHERE)) {
-      // Whoever has looked at the first lines wants all of them now.
+      // After looking at the first lines with head, the user wants the whole output.
       return Optional.of(new Next(plan.line(true), !plan.named()));
     }
     if (act.exited(0) || act.exited(3)) {
@@ -115,7 +119,7 @@ final class Person implements AutoCloseable {
 
   private void retry() {
     String line = "gleaner retry " + Plan.JOB;
-    // It is refused for a while where a worker was killed.
+    // If a worker was killed, the retry is refused for a while.
     if (!Polling.until(RETRYING, () -> succeeds(line))) {
       refusals.add("refused for " + RETRYING.toSeconds() + " s: " + line);
     }
@@ -127,7 +131,7 @@ final class Person implements AutoCloseable {
         && terminal.last().orElseThrow().codes().equals(List.of(0));
   }
 
-  /** Closes the terminal, ends what is left, and keeps what the screens have shown. */
+  /** Saves the transcript of the screens, closes the terminal and kills any remaining processes. */
   @Override
   public void close() {
     folder.write("screen", transcript + terminal.screen().transcript());
@@ -137,9 +141,9 @@ final class Person implements AutoCloseable {
   }
 
   /**
-   * What is typed next.
+   * The next line to type.
    *
-   * @param anew whether it begins a new Job
+   * @param anew whether the line starts a new Job
    */
   private record Next(String line, boolean anew) {}
 }

@@ -11,14 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Many sessions of one seed.
+ * Runs the simulated user sessions of one seed.
  *
- * @param gleaner the program
- * @param seed makes the plans
- * @param folder where sessions keep their files
+ * @param gleaner the program under test
+ * @param seed determines the plans
+ * @param folder the parent of the sessions' folders
  */
 public record PersonSoak(Path gleaner, long seed, Path folder) {
-  /** One session, from an empty folder to the check of what it left. For any thread. */
+  /** Runs one session in a new folder and checks it. Any thread may call this. */
   public SessionOutcome run(int number) {
     long began = ProcFs.uptimeMillis();
     Path path = folder.resolve("session-" + number);
@@ -43,7 +43,7 @@ public record PersonSoak(Path gleaner, long seed, Path folder) {
     }
   }
 
-  /** For a person who looks at the evidence. */
+  /** Describes the session for someone who investigates a violation. */
   private static String told(Session session, List<Violation> violations) {
     StringBuilder text = new StringBuilder();
     violations.forEach(one -> text.append(one).append('\n'));

@@ -24,11 +24,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The folder in which a person works: items, the command for them, its journal, the output, and
- * Gleaner's state folder.
+ * The working folder of one session. It holds the items, the command that runs for them, that
+ * command's journal, the output and Gleaner's state folder.
  *
- * @param path the folder
- * @param small whether the state folder is a disk of its own, which can be filled
+ * @param small whether the state folder is a small file system of its own, which can be filled
  */
 record SessionFolder(Path path, boolean small) {
   private static final Pattern RESULT = Pattern.compile("result (\\d{4})");
@@ -60,7 +59,7 @@ record SessionFolder(Path path, boolean small) {
                 List.of("mount", "-t", "tmpfs", "-o", DISK, "gleaner-session", state)));
   }
 
-  /** Writes the list as it is when a line is typed, from 0. */
+  /** Writes the list of items for the typed line with this number, counted from 0. */
   void list(Plan plan, int line) {
     write("items", String.join("\n", plan.lines().subList(0, plan.listed(line))) + "\n");
   }
@@ -69,7 +68,7 @@ record SessionFolder(Path path, boolean small) {
     return path.resolve("state");
   }
 
-  /** Leaves no room in the state folder; false if that cannot be done here. */
+  /** Fills the state folder's file system. Returns false if it has none of its own. */
   boolean fill() {
     if (small) {
       Command.quietly(List.of("dd", "if=/dev/zero", "of=" + state().resolve("ballast"), "bs=64k"));
@@ -77,17 +76,17 @@ record SessionFolder(Path path, boolean small) {
     return small;
   }
 
-  /** Makes room again. */
+  /** Frees the space that {@link #fill} has used. */
   void free() {
     Command.quietly(List.of("rm", "-f", state().resolve("ballast").toString()));
   }
 
-  /** What made items fail is mended. */
+  /** Removes the cause that makes the bad items fail. */
   void mend() {
     write("mended", "");
   }
 
-  /** The numbers of items that have succeeded since a time of the machine's uptime. */
+  /** Returns the numbers of the items that have succeeded since the given uptime. */
   Set<String> doneSince(long millis) {
     Set<String> done = new TreeSet<>();
     for (String line : text("journal").lines().toList()) {
@@ -101,7 +100,7 @@ record SessionFolder(Path path, boolean small) {
     return done;
   }
 
-  /** The results that the output file has now. */
+  /** Returns the results that are in the output file now. */
   List<ResultLine> written(Output output) {
     List<ResultLine> lines = new ArrayList<>();
     for (String line : text("out").lines().toList()) {
@@ -124,12 +123,12 @@ record SessionFolder(Path path, boolean small) {
     }
   }
 
-  /** The numbers of the items whose results are in a text, as often as they are. */
+  /** Returns the item number of each result in a text, including duplicates. */
   static List<String> results(String text) {
     return RESULT.matcher(text).results().map(found -> found.group(1)).toList();
   }
 
-  /** The Jobs that have a folder. */
+  /** Returns the names of the Jobs that have a state folder. */
   List<String> jobs() {
     Path jobs = state().resolve("gleaner/jobs");
     if (!Files.isDirectory(jobs)) {
@@ -160,7 +159,7 @@ record SessionFolder(Path path, boolean small) {
     }
   }
 
-  /** Keeps all as it is, or nothing. */
+  /** Unmounts the state folder, and deletes the session's files unless {@code keep} is true. */
   void close(boolean keep) {
     if (small) {
       if (keep) {

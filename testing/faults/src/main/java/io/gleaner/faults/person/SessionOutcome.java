@@ -7,14 +7,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What has come of one session.
+ * The outcome of one session.
  *
- * @param number which one of the soak, from 0
- * @param plan what the person wanted to do
- * @param acts what was typed
- * @param millis how long it took
- * @param violations what must not be
- * @param folder the evidence; kept if there are violations
+ * @param number the session's number in the soak, from 0
+ * @param plan what the user intended to do
+ * @param acts the lines that were typed
+ * @param millis the session's duration
+ * @param folder the evidence, which is kept only if there are violations
  */
 public record SessionOutcome(
     int number, Plan plan, List<Act> acts, long millis, List<Violation> violations, Path folder) {}

@@ -20,9 +20,9 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
-/** A line with {@code gleaner run} in it, from the key to the prompt, and the trouble it meets. */
+/** Types one {@code gleaner run} line, injects its trouble, and waits for the prompt. */
 final class TypedLine {
-  /** Far more than any session needs, also where others leave it hardly any processor time. */
+  /** This is far longer than any session needs, even on an overloaded machine. */
   static final Duration PATIENCE = Duration.ofMinutes(10);
 
   private static final Duration LAST_WORDS = Duration.ofSeconds(2);
@@ -33,7 +33,7 @@ final class TypedLine {
   private static final String WORKER = "io.gleaner.worker.cli.WorkerMain";
   private static final Pattern ANSWER = Pattern.compile("(?i)stopping|interrupted");
 
-  /** What a run says of itself, and the command that goes on with it. */
+  /** Matches an interrupted run's message and the resume command that it prints. */
   private static final Pattern PRINTED =
       Pattern.compile("(interrupted[^\\r\\n]*): (\\S*gleaner run [^\\r\\n]*)");
 
@@ -56,15 +56,15 @@ final class TypedLine {
   }
 
   /**
-   * Types it and waits for its end.
+   * Types the line and waits for its end.
    *
-   * @param jobBegan when the Job's first line was typed, or -1 if that is this one
+   * @param jobBegan when the Job's first line was typed, or -1 if this is that line
    */
   Act run(long jobBegan) {
     terminal.type(line);
     long began = marked().began();
     long since = jobBegan < 0 ? began : jobBegan;
-    // What is typed with the line happens at its own moment.
+    // A closed pipe is part of the line itself, so there is nothing to inject.
     boolean struck =
         trouble.kind() == Trouble.Kind.CLOSED_PIPE
             ? line.contains("| head ")
@@ -93,7 +93,7 @@ final class TypedLine {
         folder.doneSince(since));
   }
 
-  /** Waits for the trouble's moment; false if the command is over before. */
+  /** Waits until the trouble is due. Returns false if the command ends first. */
   private boolean comes(long began, long since) {
     return switch (trouble.moment()) {
       case STARTING -> before(() -> ProcFs.uptimeMillis() >= began + trouble.amount());
@@ -160,7 +160,7 @@ final class TypedLine {
     return true;
   }
 
-  /** To one process whose main class this is; false if there is none. */
+  /** Sends a signal to one process with this main class. Returns false if there is none. */
   private boolean send(Signal signal, String main) {
     Optional<Long> found =
         running().stream().filter(pid -> ProcFs.commandLine(pid).contains(main)).findFirst();
@@ -173,7 +173,7 @@ final class TypedLine {
     terminal.control('c');
   }
 
-  /** When it was over, or -1 if its processes had to be killed. */
+  /** Waits for the command's end and returns its time, or -1 if its processes had to be killed. */
   private long awaitEnd() {
     boolean ended =
         Polling.until(
@@ -185,7 +185,7 @@ final class TypedLine {
     if (ended) {
       return closed ? ProcFs.uptimeMillis() : marked().ended();
     }
-    // The threads of Java machines are the evidence.
+    // Make the JVMs print thread dumps as evidence.
     Signal.QUIT.send(
         running().stream().filter(pid -> ProcFs.commandLine(pid).contains("-cp")).toList());
     Polling.until(LAST_WORDS, () -> running().isEmpty());
@@ -213,7 +213,10 @@ final class TypedLine {
         .map(said -> new Act.Resume(said.group(2), said.group(1).contains("same input")));
   }
 
-  /** What gleaner exited with: the shell names all parts of a pipeline, or only one. */
+  /**
+   * Returns Gleaner's exit code, or empty if the shell did not report one for each part of the
+   * pipeline.
+   */
   private OptionalInt code() {
     if (closed) {
       return OptionalInt.empty();
@@ -225,7 +228,7 @@ final class TypedLine {
     return parts == codes.size() ? OptionalInt.of(codes.get(place)) : OptionalInt.empty();
   }
 
-  /** A Ctrl-C, and how long processes have waited for a processor since. */
+  /** The time of a Ctrl-C, and how long the processes have waited for a CPU since then. */
   private record Pressed(long at, Queueing queueing) {
     Act.Interrupt seen(Screen screen, long ended) {
       return new Act.Interrupt(at, screen.firstSince(at, ANSWER).orElse(ended), queueing.millis());

@@ -1,4 +1,4 @@
-/** A person at a terminal who runs Gleaner as people do, and looks at what has come of it. */
+/** Simulates a user who runs Gleaner at a terminal, and records what happens. */
 @NullMarked
 package io.gleaner.faults.person;
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Short commands of the system, run to their end. */
+/** Runs short system commands and waits for their end. */
 public final class Command {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -29,7 +29,7 @@ public final class Command {
     return result.text();
   }
 
-  /** Runs a command whose failure does not matter; true if it succeeded. */
+  /** Runs a command, discards its output, and returns true if it succeeded. */
   public static boolean quietly(List<String> command) {
     return run(command).code() == 0;
   }

@@ -3,13 +3,13 @@ package io.gleaner.faults.process;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Waits for a condition of another process, which can only be asked again and again. */
+/** Waits for conditions in other processes, which can only be polled. */
 public final class Polling {
   private static final long STEP_MILLIS = 20;
 
   private Polling() {}
 
-  /** Whether the condition has become true in time; false too when the thread is interrupted. */
+  /** Waits for a condition. Returns false if the time runs out or the thread is interrupted. */
   public static boolean until(Duration patience, BooleanSupplier condition) {
     long deadline = System.nanoTime() + patience.toNanos();
     while (!condition.getAsBoolean()) {
@@ -21,9 +21,9 @@ public final class Polling {
   }
 
   /**
-   * Waits for a condition that must come true.
+   * Waits for a condition, and throws if the time runs out.
    *
-   * @param what names it in the error
+   * @param what describes the condition in the error message
    */
   public static void require(Duration patience, String what, BooleanSupplier condition) {
     if (!until(patience, condition)) {
@@ -32,7 +32,7 @@ public final class Polling {
     }
   }
 
-  /** The schedule's own pacing; false if the thread was interrupted. */
+  /** Sleeps, and returns false if the thread was interrupted. */
   public static boolean pause(long millis) {
     try {
       Thread.sleep(millis);

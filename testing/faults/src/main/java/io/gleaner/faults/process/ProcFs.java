@@ -11,19 +11,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What /proc says. A process that ends while it is looked at is not there. */
+/** Reads /proc. A process that ends while it is being read counts as absent. */
 public final class ProcFs {
   private static final Path PROC = Path.of("/proc");
 
   private ProcFs() {}
 
-  /** Whether this system has what the harness needs. */
+  /** Returns true if this system has the /proc files that the harness needs. */
   public static boolean available() {
     return Files.isReadable(PROC.resolve("uptime"))
         && Files.isReadable(PROC.resolve("self/environ"));
   }
 
-  /** The machine's uptime in milliseconds: the clock that handlers read too. */
+  /** Returns the machine's uptime in milliseconds. The handlers use the same clock. */
   public static long uptimeMillis() {
     try {
       String text = Files.readString(PROC.resolve("uptime"));
@@ -33,7 +33,7 @@ public final class ProcFs {
     }
   }
 
-  /** The machine's load, averaged over the last minute. */
+  /** Returns the machine's load average over the last minute. */
   public static double load() {
     try {
       String text = Files.readString(PROC.resolve("loadavg"));
@@ -43,7 +43,7 @@ public final class ProcFs {
     }
   }
 
-  /** The numbers of all processes. */
+  /** Returns the ids of all processes. */
   public static List<Long> pids() {
     List<Long> pids = new ArrayList<>();
     try (DirectoryStream<Path> folders = Files.newDirectoryStream(PROC, "[0-9]*")) {
@@ -56,24 +56,24 @@ public final class ProcFs {
     return pids;
   }
 
-  /** The words of a process' command line; none if it is gone. */
+  /** Returns a process's command line, or an empty list if the process is gone. */
   public static List<String> commandLine(long pid) {
     return words(pid, "cmdline");
   }
 
-  /** Whether a process has this, {@code NAME=value}, in its environment. */
+  /** Returns true if a process's environment contains this {@code NAME=value}. */
   public static boolean hasVariable(long pid, String assignment) {
     return words(pid, "environ").contains(assignment);
   }
 
-  /** All processes with this in their environment. */
+  /** Returns all processes whose environment contains this {@code NAME=value}. */
   public static List<Long> withVariable(String assignment) {
     return pids().stream().filter(pid -> hasVariable(pid, assignment)).toList();
   }
 
   /**
-   * How long the thread of a process that waited most for a processor has done so since it was
-   * started, in milliseconds.
+   * Returns the longest total time that any thread of a process has waited for a CPU, in
+   * milliseconds.
    */
   public static long queuedMillis(long pid) {
     long most = 0;
@@ -88,19 +88,19 @@ public final class ProcFs {
     return most;
   }
 
-  /** Whether a process runs: one that has ended and was not yet waited for does not. */
+  /** Returns true if a process exists and is not a zombie. */
   public static boolean alive(long pid) {
     return stat(pid)
         .map(fields -> !fields.startsWith("Z") && !fields.startsWith("X"))
         .orElse(false);
   }
 
-  /** The parent of a process, or 0. */
+  /** Returns the pid of a process's parent, or 0 if the process is gone. */
   public static long parent(long pid) {
     return stat(pid).map(fields -> Long.parseLong(fields.split(" ", 3)[1])).orElse(0L);
   }
 
-  /** From the state on, which follows the name in parentheses. */
+  /** Returns the fields of /proc/PID/stat that follow the name, beginning with the state. */
   private static Optional<String> stat(long pid) {
     try {
       String text = Files.readString(PROC.resolve(pid + "/stat"));

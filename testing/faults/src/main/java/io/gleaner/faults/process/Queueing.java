@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * How long processes stand in the queue for a processor, from now on: on a busy machine that is
- * what a program cannot help. One thread of a process counts, the one that waited longest; and two
- * processes, for one that has to act often waits for another.
+ * Measures how long processes wait for a CPU, a delay that a program cannot avoid on a busy
+ * machine. For each process, the thread that waited longest counts. The two longest waits are
+ * added, because a process that must act often waits for another one.
  */
 public final class Queueing {
   private static final long STEP_MILLIS = 200;
@@ -18,13 +18,15 @@ public final class Queueing {
   private final Map<Long, Long> since = new HashMap<>();
   private long next;
 
-  /** Of all processes that are found whenever it looks. */
+  /** Starts to measure the processes that the supplier returns at each sample. */
   public Queueing(Supplier<List<Long>> processes) {
     this.processes = processes;
     processes.get().forEach(pid -> before.put(pid, ProcFs.queuedMillis(pid)));
   }
 
-  /** To be called often: what ends between two looks is known as of the first. */
+  /**
+   * Takes a sample. Call this often, because a process that ends counts only up to its last sample.
+   */
   public void look() {
     long now = ProcFs.uptimeMillis();
     if (now < next) {
@@ -32,13 +34,13 @@ public final class Queueing {
     }
     for (long pid : processes.get()) {
       long waited = ProcFs.queuedMillis(pid) - before.getOrDefault(pid, 0L);
-      // Less than before where the thread that waited longest has ended.
+      // The value falls if the thread that waited longest has ended, so keep the maximum.
       since.merge(pid, Math.max(0, waited), Math::max);
     }
     next = now + STEP_MILLIS;
   }
 
-  /** In milliseconds. */
+  /** Returns the measured wait in milliseconds. */
   public long millis() {
     return since.values().stream()
         .sorted((one, other) -> Long.compare(other, one))

@@ -9,14 +9,14 @@ public enum Signal {
   KILL,
   /** Asks a process to stop. */
   TERM,
-  /** Lets a Java machine say what its threads do. */
+  /** Makes a JVM print a thread dump. */
   QUIT,
   /** Freezes a process. */
   STOP,
-  /** Thaws it. */
+  /** Thaws a frozen process. */
   CONT;
 
-  /** Sends this to processes; one that is gone already is no error. */
+  /** Sends this signal to the processes, and ignores those that are already gone. */
   public void send(Iterable<Long> pids) {
     List<String> command = new ArrayList<>();
     command.add("kill");
@@ -27,7 +27,6 @@ public enum Signal {
     }
   }
 
-  /** Sends this to one process. */
   public void send(long pid) {
     send(List.of(pid));
   }

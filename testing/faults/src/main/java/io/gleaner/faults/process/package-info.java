@@ -1,4 +1,4 @@
-/** Processes of this machine as /proc shows them, and signals to them. */
+/** Inspects this machine's processes through /proc, runs commands and sends signals. */
 @NullMarked
 package io.gleaner.faults.process;
 

@@ -1,14 +1,16 @@
 package io.gleaner.faults.proxy;
 
-/** What a proxy does with what it is given. */
+/** How a proxy treats the traffic of its connections. */
 public enum Flow {
-  /** Passes everything on. */
+  /** Forwards everything. */
   PASSING(true, true),
-  /** Keeps connections open and holds everything back, both ways: a network that is cut. */
+  /**
+   * Keeps connections open but holds back the traffic in both directions, like a network partition.
+   */
   HELD_UP(false, false),
-  /** Brings requests to the server, but holds its answers back. */
+  /** Forwards requests to the server, but holds back its replies. */
   ANSWERS_HELD_UP(true, false),
-  /** Resets every connection, and every new one. */
+  /** Resets all open connections and every new one. */
   RESETTING(false, false);
 
   private final boolean up;
@@ -19,7 +21,7 @@ public enum Flow {
     this.down = down;
   }
 
-  /** Whether bytes in this direction go on their way. */
+  /** Returns true if bytes in this direction are forwarded. */
   boolean passes(boolean towardsServer) {
     return towardsServer ? up : down;
   }

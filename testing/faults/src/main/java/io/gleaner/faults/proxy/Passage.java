@@ -27,7 +27,7 @@ final class Passage {
     thread(() -> pump(server, client, false)).start();
   }
 
-  /** Ends both sides by a reset, not by a farewell. */
+  /** Closes both sides with a TCP reset instead of an orderly shutdown. */
   void reset() {
     reset(client);
     reset(server);
@@ -38,7 +38,7 @@ final class Passage {
     try (socket) {
       socket.setSoLinger(true, 0);
     } catch (IOException e) {
-      // Closed already.
+      // The socket is already closed.
       return;
     }
   }
@@ -50,7 +50,7 @@ final class Passage {
       OutputStream out = to.getOutputStream();
       int count = in.read(buffer);
       while (count >= 0) {
-        // What was read before the cut is held back too, and arrives late after it.
+        // Bytes that were read just before the cut are held back too, and arrive after it.
         if (!valve.await(towardsServer)) {
           break;
         }
@@ -58,7 +58,7 @@ final class Passage {
         count = in.read(buffer);
       }
       if (count < 0) {
-        // A farewell is a packet like any other: a held-up network does not bring it either.
+        // A FIN is a packet like any other, so a partition holds it back too.
         valve.await(towardsServer);
         to.shutdownOutput();
         if (!from.isOutputShutdown()) {
@@ -66,7 +66,7 @@ final class Passage {
         }
       }
     } catch (IOException e) {
-      // One side has gone: so must the other.
+      // One side has failed, so the other is reset below.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

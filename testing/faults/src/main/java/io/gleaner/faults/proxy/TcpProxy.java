@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Stands between one party and one server: its address survives the server's restarts, and its
- * connections can be cut without touching anybody else's.
+ * A proxy between one client process and one server. Its address survives restarts of the server,
+ * and its connections can be cut without affecting other clients.
  */
 public final class TcpProxy implements AutoCloseable {
   private static final int CONNECT_MILLIS = 2_000;
@@ -26,7 +26,7 @@ public final class TcpProxy implements AutoCloseable {
     this.target = target;
   }
 
-  /** Listens on a free port of loopback, for the server at a port of loopback. */
+  /** Starts a proxy on a free loopback port, for the server at this loopback port. */
   public static TcpProxy to(int target) {
     return to(target, InetAddress.getLoopbackAddress());
   }
@@ -50,12 +50,12 @@ public final class TcpProxy implements AutoCloseable {
     return listener.getInetAddress().getHostAddress() + ":" + port();
   }
 
-  /** Where the party connects to. */
+  /** Returns the port that clients connect to. */
   public int port() {
     return listener.getLocalPort();
   }
 
-  /** From now on treats connections so; those that are open too. */
+  /** Sets the flow for both open and future connections. */
   public void set(Flow flow) {
     valve.set(flow);
     if (flow == Flow.RESETTING) {
@@ -63,7 +63,7 @@ public final class TcpProxy implements AutoCloseable {
     }
   }
 
-  /** How many connections are open. */
+  /** Returns the number of open connections. */
   public int connections() {
     return passages.size();
   }
@@ -83,7 +83,7 @@ public final class TcpProxy implements AutoCloseable {
     while (!listener.isClosed()) {
       try {
         Socket client = listener.accept();
-        // Connecting to a server that is not there must not keep others waiting.
+        // Connect on another thread, so that an unreachable server does not delay other clients.
         Thread thread = new Thread(() -> open(client), "proxy connects to " + target);
         thread.setDaemon(true);
         thread.start();

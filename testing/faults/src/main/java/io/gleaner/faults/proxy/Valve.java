@@ -1,6 +1,6 @@
 package io.gleaner.faults.proxy;
 
-/** The flow that all connections of a proxy obey. */
+/** Holds the current flow of a proxy, and blocks the connections that it holds back. */
 final class Valve {
   private Flow flow = Flow.PASSING;
 
@@ -13,7 +13,10 @@ final class Valve {
     return flow;
   }
 
-  /** Waits until bytes may pass in a direction; false if the connection is to be reset instead. */
+  /**
+   * Waits until bytes may pass in this direction. Returns false if the connection must be reset
+   * instead.
+   */
   synchronized boolean await(boolean towardsServer) throws InterruptedException {
     while (flow != Flow.RESETTING && !flow.passes(towardsServer)) {
       wait();

@@ -1,4 +1,4 @@
-/** A connection that can be cut, held up and healed. */
+/** A TCP proxy whose connections can be reset, held back and healed. */
 @NullMarked
 package io.gleaner.faults.proxy;
 

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What people at terminals have met, as Markdown. */
+/** Formats the outcome of simulated user sessions as a Markdown page. */
 public final class PersonReport {
   private final SoakFacts facts;
   private final List<SessionOutcome> sessions;
@@ -25,7 +25,6 @@ public final class PersonReport {
     this.sessions = sessions;
   }
 
-  /** The whole page. */
   public static String of(SoakFacts facts, List<SessionOutcome> sessions) {
     return new PersonReport(facts, sessions).page();
   }

@@ -3,13 +3,13 @@ package io.gleaner.faults.report;
 import java.util.List;
 
 /**
- * What a report says of the soak as such.
+ * The conditions of a soak, for its report.
  *
- * @param date when it began
- * @param machine processors, memory, system
- * @param versions of the servers and of Java
- * @param commit what was tested, or a word that says that it is not known
- * @param command what repeats it
+ * @param date the day on which it began
+ * @param machine the processors, memory and operating system
+ * @param versions the versions of the servers and of Java
+ * @param commit the tested commit, or "unknown"
+ * @param command the command that repeats the soak
  * @param leaseMillis the lease of the Jobs
  */
 public record SoakFacts(

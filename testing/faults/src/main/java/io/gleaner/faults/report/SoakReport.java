@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
-/** A soak's outcome as Markdown. */
+/** Formats the outcome of a soak's runs as a Markdown page. */
 public final class SoakReport {
   private final SoakFacts facts;
   private final List<RunOutcome> runs;
@@ -24,7 +24,6 @@ public final class SoakReport {
     this.runs = runs;
   }
 
-  /** The whole page. */
   public static String of(SoakFacts facts, List<RunOutcome> runs) {
     return new SoakReport(facts, runs).page();
   }

@@ -1,4 +1,4 @@
-/** What a soak has shown, as Markdown. */
+/** The Markdown reports of soaks. */
 @NullMarked
 package io.gleaner.faults.report;
 

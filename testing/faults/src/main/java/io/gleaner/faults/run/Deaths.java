@@ -3,20 +3,20 @@ package io.gleaner.faults.run;
 import io.gleaner.faults.evidence.Fates;
 import java.util.Set;
 
-/** What becomes of items whose handlers never succeed. */
+/** What a run does about items whose handlers always fail. */
 enum Deaths {
-  /** There are none. */
+  /** The run has no such items. */
   NONE,
-  /** The Job allows for as many. */
+  /** The Job tolerates that many failed items. */
   TOLERATED,
-  /** They fail the Job. */
+  /** The items fail the Job. */
   FINAL,
-  /** Their handlers are mended, and they are put back as soon as there is one. */
+  /** The handlers are repaired and the items retried as soon as there is a dead letter. */
   RETRIED_ON_THE_WAY,
-  /** Their handlers are mended, and they are put back when the Job has failed. */
+  /** The handlers are repaired and the items retried after the Job has failed. */
   RETRIED_AFTER_THE_END;
 
-  /** Each kind in turn. */
+  /** Cycles through all values except NONE. */
   static Deaths ofTurn(int turn) {
     return values()[1 + turn % (values().length - 1)];
   }

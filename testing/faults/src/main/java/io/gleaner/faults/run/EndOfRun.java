@@ -8,17 +8,17 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Waits for the end of a Job once its last fault is over. The bound is for a machine that has time
- * for it; on a busy one a Job whose results still come in is not stuck, so it has longer.
+ * Waits for a Job to end after its last fault has healed. The time limit assumes a quiet machine,
+ * so it is extended while results keep arriving.
  *
- * @param folder where the results are
- * @param boundMillis how long it may take
+ * @param folder the folder with the results file
+ * @param boundMillis the time limit
  */
 record EndOfRun(RunFolder folder, long boundMillis) {
-  /** A Job that goes on for so many times the bound goes round in circles. */
+  /** The time limit is no longer extended once this multiple of it has passed. */
   private static final int MOST = 4;
 
-  /** Whether the condition came true before the Job counted as stuck. */
+  /** Waits for the condition, and returns false if the Job counts as stuck first. */
   boolean await(BooleanSupplier ended) {
     long begun = System.nanoTime();
     long shown = -1;

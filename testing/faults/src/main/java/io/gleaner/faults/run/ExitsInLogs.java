@@ -11,15 +11,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The exit codes of launched workers, which only their coordinator sees: it adds them to the
- * workers' logs, unless it was killed before.
+ * Reads the exit codes of launched workers. Only their coordinator sees those, and it appends them
+ * to the workers' logs unless it is killed first.
  */
 final class ExitsInLogs {
   private static final Pattern END = Pattern.compile("ended with exit code (\\d+) at ");
 
   private ExitsInLogs() {}
 
-  /** The journal with the exit codes that the logs have. */
+  /** Returns the journal with the exit codes from the logs filled in. */
   static List<JournalEvent> added(List<JournalEvent> journal, Path logs) {
     return journal.stream()
         .map(
@@ -32,7 +32,7 @@ final class ExitsInLogs {
 
   private static String code(Path log) {
     try {
-      // A handler may have written anything.
+      // Read the log as Latin-1, because a handler may have written any bytes to it.
       Matcher end = END.matcher(Files.readString(log, StandardCharsets.ISO_8859_1));
       return end.find() ? end.group(1) : "-";
     } catch (IOException noLog) {

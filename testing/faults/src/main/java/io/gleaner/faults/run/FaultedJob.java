@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One Job under faults, from its first process to the check of what it left. */
+/** Runs one Job under faults and checks the evidence that it leaves. */
 public final class FaultedJob {
   private static final Duration DELETING = Duration.ofSeconds(30);
   private static final Duration HOSTS_EMPTY_WITHIN = Duration.ofSeconds(30);
@@ -37,13 +37,13 @@ public final class FaultedJob {
   private final BooleanSupplier stopped;
 
   /**
-   * Prepares nothing yet.
+   * Creates a runner without starting anything.
    *
-   * @param gleaner the program
-   * @param backend servers that run
+   * @param gleaner the program under test
+   * @param backend the servers, which must be running
    * @param hosts where the workers run, or null for this machine
-   * @param kinds the kinds of fault that schedules mean
-   * @param stopped whether the run is to be given up
+   * @param kinds the kinds of fault that a schedule's numbers refer to
+   * @param stopped returns true if the run must be abandoned
    */
   public FaultedJob(
       Path gleaner,
@@ -59,12 +59,13 @@ public final class FaultedJob {
   }
 
   /**
-   * Runs the Job, injects the faults, and checks.
+   * Runs the Job, injects the faults and checks the invariants.
    *
-   * @param run which run of the soak
-   * @param seed makes the items
-   * @param path the run's folder, deleted if nothing was violated
-   * @throws CancellationException if the run was given up; only its folder is left then
+   * @param run the run's number in the soak
+   * @param seed determines the items
+   * @param path the run's folder, which is deleted if there is no violation
+   * @throws CancellationException if the run was abandoned; its processes are then gone, and its
+   *     folder remains
    */
   public RunOutcome run(int run, long seed, Shape shape, List<Planned> schedule, Path path) {
     List<Shape.Item> items = shape.list(seed);
@@ -162,7 +163,7 @@ public final class FaultedJob {
     return all;
   }
 
-  /** How many starts met an older attempt that went on. */
+  /** Counts the starts after which an older attempt of the same item kept running. */
   private static int backups(Evidence evidence) {
     return (int)
         evidence.of(EventKind.START).stream()

@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/** Carries out the schedule of one run, on the caller's thread. */
+/** Injects and heals the scheduled faults of one run, on the caller's thread. */
 final class Injector {
   private static final long STEP_MILLIS = 10;
 
@@ -41,7 +41,7 @@ final class Injector {
     this.over = over;
   }
 
-  /** Injects until the schedule or the Job is over; all is healed when this returns. */
+  /** Injects faults until the schedule or the Job ends. All faults are healed when this returns. */
   void play(List<Planned> schedule) {
     try {
       for (Planned planned : schedule) {
@@ -60,13 +60,13 @@ final class Injector {
       }
       awaitHealed();
     } finally {
-      // Also when interrupted: nothing stays frozen or cut.
+      // Even after an interrupt or an error, nothing may stay frozen or cut off.
       active.forEach(this::heal);
       active.clear();
     }
   }
 
-  /** How many faults of each kind were injected. */
+  /** Returns how many faults of each kind were injected. */
   Map<String, Integer> injected() {
     return injected;
   }
@@ -99,7 +99,7 @@ final class Injector {
     }
   }
 
-  /** Heals what is due; false if interrupted. */
+  /** Heals the faults that are due, and pauses briefly. Returns false if interrupted. */
   private boolean step() {
     for (Iterator<Active> each = active.iterator(); each.hasNext(); ) {
       Active next = each.next();

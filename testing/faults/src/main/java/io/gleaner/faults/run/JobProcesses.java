@@ -24,7 +24,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All processes of one Job: coordinators, workers started by hand, and launched ones. */
+/**
+ * The processes of one Job: its coordinators, the workers that they launch, and the workers that
+ * the harness starts itself.
+ */
 final class JobProcesses implements FaultSite, AutoCloseable {
   private static final int FAILED = 3;
   private static final Duration WORKER_TIMEOUT = Duration.ofMinutes(1);
@@ -68,7 +71,7 @@ final class JobProcesses implements FaultSite, AutoCloseable {
     this.verdict = shape.fates().exitCode();
     this.retry = new Kept(JournalEvent.RETRY, journal, id -> program.retry(id, coordinatorWires));
     coordinators.add(coordinator(JournalEvent.COORDINATOR));
-    // Over SSH no worker is started by hand, so the Job ends only if lost hosts rejoin.
+    // Over SSH the harness starts no workers itself, so the Job ends only if lost hosts rejoin.
     int byHand = hosts == null ? shape.lone() : 0;
     for (int i = 1; i <= byHand; i++) {
       Wires own = wires();
@@ -91,29 +94,34 @@ final class JobProcesses implements FaultSite, AutoCloseable {
     lone.forEach(Kept::start);
   }
 
-  /** Whether a coordinator has seen the end that the Job must come to. */
+  /** Returns true if a coordinator has exited with the expected verdict. */
   synchronized boolean jobEnded() {
     return coordinators.stream().anyMatch(kept -> kept.endedWith(verdict));
   }
 
-  /** Whether every process has ended, each with the verdict that the Job must come to. */
+  /**
+   * Returns true if no process is running, and all that the harness started have exited with the
+   * expected verdict.
+   */
   synchronized boolean allEnded() {
     return kept().allMatch(kept -> kept.endedWith(verdict))
         && launched.targets().isEmpty()
         && (!retried || retry.endedWith(0));
   }
 
-  /** The processes that have ended because the Job had failed. */
+  /** Returns the processes that have exited because the Job had failed. */
   synchronized List<Kept> failed() {
     return kept().filter(kept -> kept.endedWith(FAILED)).toList();
   }
 
-  /** Whether all have. */
+  /** Returns true if all processes have exited because the Job had failed. */
   synchronized boolean allFailed() {
     return kept().allMatch(kept -> kept.endedWith(FAILED)) && launched.targets().isEmpty();
   }
 
-  /** Has all dead letters put back, as often as it takes; nothing if that is under way. */
+  /**
+   * Runs {@code gleaner retry} until it succeeds. Does nothing if a retry is already in progress.
+   */
   synchronized void retry() {
     if (!retried) {
       retried = true;
@@ -127,7 +135,7 @@ final class JobProcesses implements FaultSite, AutoCloseable {
     return Stream.concat(coordinators.stream(), lone.stream());
   }
 
-  /** Takes the Job with its queues off the servers. */
+  /** Starts {@code gleaner delete}, which removes the Job and its queues from the servers. */
   Process delete() {
     return program.delete(coordinatorWires);
   }
@@ -208,7 +216,7 @@ final class JobProcesses implements FaultSite, AutoCloseable {
     lone.forEach(Kept::kill);
     retry.kill();
     launched.close();
-    // What is left of launched workers and of handlers; also frozen ones.
+    // Kill the remaining launched workers and handlers, including frozen ones.
     Signal.KILL.send(
         ProcFs.pids().stream()
             .filter(

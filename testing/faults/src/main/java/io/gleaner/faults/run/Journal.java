@@ -9,7 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** What the harness adds to the journal that the handlers write too. For any thread. */
+/**
+ * Appends the harness's events to the journal, which the handlers also write. This class is
+ * thread-safe.
+ */
 final class Journal {
   private final Path file;
 

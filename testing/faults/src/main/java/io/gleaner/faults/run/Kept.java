@@ -8,8 +8,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that is started again whenever it has ended without the Job's verdict, 0 or 3, as
- * Kubernetes or a person would. Each start has an id of its own. For any thread.
+ * A process that is restarted, as Kubernetes or a user would, whenever it exits without a verdict
+ * (0 or 3). Each start has its own id. This class is thread-safe.
  */
 final class Kept {
   private static final long AGAIN_MILLIS = 500;
@@ -30,7 +30,7 @@ final class Kept {
     this.starting = starting;
   }
 
-  /** Starts it. */
+  /** Starts the process, and a thread that restarts it. */
   void start() {
     Process first = launch();
     if (first != null) {
@@ -76,7 +76,7 @@ final class Kept {
     return name + "-" + starts;
   }
 
-  /** The process, if it runs. */
+  /** Returns the process if it is running. */
   synchronized Optional<Target> target() {
     Process last = process;
     return last != null && last.isAlive()
@@ -84,12 +84,12 @@ final class Kept {
         : Optional.empty();
   }
 
-  /** Whether it has ended with this verdict, and was not started again. */
+  /** Returns true if the process has exited with this verdict and has not been restarted. */
   synchronized boolean endedWith(int code) {
     return verdict == code;
   }
 
-  /** Starts it again after a verdict. */
+  /** Restarts the process if it has exited with a verdict. */
   void again() {
     synchronized (this) {
       if (verdict == NONE) {
@@ -104,7 +104,7 @@ final class Kept {
     return code == 0 || code == FAILED;
   }
 
-  /** Ends it, whatever it does, and starts it no more. */
+  /** Kills the process and prevents further restarts. */
   synchronized void kill() {
     dismissed = true;
     if (process != null) {

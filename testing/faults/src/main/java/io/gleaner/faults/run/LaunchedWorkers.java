@@ -9,12 +9,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The workers that coordinators launch, found in the process list and watched until they end. */
+/**
+ * Finds the workers that coordinators launch in the process list, and watches them until they exit.
+ */
 final class LaunchedWorkers implements AutoCloseable {
   private static final long LOOK_MILLIS = 20;
   private static final int LOOKS_A_SEARCH = 10;
 
-  /** A new process may be on its way to another program: it is looked at more than once. */
+  /**
+   * A new process may be about to exec another program, so its command line is read several times.
+   */
   private static final int MOST_LOOKS = 5;
 
   private final String job;
@@ -70,7 +74,7 @@ final class LaunchedWorkers implements AutoCloseable {
       }
       List<String> words = ProcFs.commandLine(pid);
       int id = words.indexOf("--id") + 1;
-      // A child that a worker is just starting has the worker's words for a moment.
+      // Between fork and exec, a worker's child has the worker's command line.
       if (words.contains("--launched")
           && words.contains(job)
           && id > 0

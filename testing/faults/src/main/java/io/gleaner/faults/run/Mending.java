@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Mends the handlers that never succeed, has the dead letters put back, and starts again what had
- * ended because the Job had failed. On a thread of its own.
+ * A background thread that repairs the failing handlers, retries the dead letters, and restarts the
+ * processes that exited because the Job had failed.
  */
 final class Mending implements AutoCloseable {
   private static final long LOOK_MILLIS = 200;
@@ -21,9 +21,9 @@ final class Mending implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Does nothing yet.
+   * Creates an instance that is idle until {@link #start}.
    *
-   * @param onTheWay whether one dead letter is enough, or the Job must have failed
+   * @param onTheWay true to retry at the first dead letter, false to wait until the Job has failed
    */
   Mending(JobProcesses stage, RunFolder folder, Supplier<LedgerEnd> ledger, boolean onTheWay) {
     this.stage = stage;
@@ -43,13 +43,14 @@ final class Mending implements AutoCloseable {
       try {
         look();
       } catch (UncheckedIOException down) {
-        // A fault of Redis: the next look tells.
+        // A fault has taken Redis down. The next poll tries again.
       }
     }
   }
 
   private void look() {
-    // In this order: who had failed before the Job was seen open has been overtaken by a retry.
+    // Read the ledger last. If it is active after a process has exited as failed, a retry has
+    // reopened the Job.
     List<Kept> failed = stage.failed();
     boolean allFailed = stage.allFailed();
     LedgerEnd now = ledger.get();

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the assembled gleaner for one Job. */
+/** Starts the commands of the assembled Gleaner for one Job. */
 final class Program {
   private final Path gleaner;
   private final Backend backend;
@@ -36,7 +36,7 @@ final class Program {
     this.hosts = hosts;
   }
 
-  /** {@code gleaner run}, always with the same words. */
+  /** Starts {@code gleaner run}, with the same arguments every time. */
   Process coordinator(String id, Wires wires) {
     List<String> words = new ArrayList<>(List.of("run", "--job", job));
     words.addAll(List.of("-a", folder.items().toString()));
@@ -48,7 +48,7 @@ final class Program {
     }
     words.addAll(List.of("-c", Integer.toString(shape.concurrency())));
     words.addAll(List.of("--lease", shape.leaseMillis() + "ms"));
-    // Faults count as attempts and as failures of workers: neither may end the Job.
+    // Faults use up attempts and count as worker failures, and neither limit may end the Job.
     words.addAll(List.of("--backoff-limit", "10000"));
     words.addAll(List.of("--max-attempts", Integer.toString(shape.maxAttempts())));
     if (shape.deaths() == Deaths.NONE) {
@@ -78,18 +78,18 @@ final class Program {
     return words;
   }
 
-  /** {@code gleaner worker}, as started by hand. */
+  /** Starts a {@code gleaner worker} that has no launcher. */
   Process worker(String id, Wires wires) {
     List<String> words = new ArrayList<>(List.of("worker", "--job", job, "--id", id));
     words.addAll(List.of("-c", Integer.toString(shape.concurrency()), "--drain", "2s"));
     if (shape.brief()) {
-      // A shell under faults is slow: by the usual window nothing would be taken ahead.
+      // Shell handlers are slow under faults, so the default batch time would allow no batches.
       words.addAll(List.of("--batch-time", "2s"));
     }
     return start(id, wires, handling(words));
   }
 
-  /** {@code gleaner retry}, of all dead letters. */
+  /** Starts {@code gleaner retry} for all dead letters. */
   Process retry(String id, Wires wires) {
     return start(id, wires, List.of("retry", job));
   }
@@ -105,7 +105,7 @@ final class Program {
     return startAsUser("scale", wires, List.of("scale", job, "-p", Integer.toString(workers)));
   }
 
-  /** {@code gleaner delete}, when all is over. */
+  /** Starts {@code gleaner delete}, at the end of the run. */
   Process delete(Wires wires) {
     return start("delete", wires, List.of("delete", job, "--force"));
   }

@@ -13,13 +13,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The folder of one run: items, handler, journal, results, logs, state.
+ * The folder of one run, with its items, handler, journal, results, logs and state.
  *
- * @param path the folder
- * @param shared the folder for the files that handlers use: the same one, or one that SSH hosts see
+ * @param shared the folder for the files that handlers use: {@code path} itself, or a folder that
+ *     the SSH hosts can see
  */
 record RunFolder(Path path, Path shared) {
-  /** Where the items' files go, each by its number. */
+  /** The subfolder for the items' output files, which are named by the item's number. */
   static final String FILES = "files";
 
   private static final String HANDLER = "handler.sh";
@@ -49,7 +49,7 @@ record RunFolder(Path path, Path shared) {
     return path.resolve("items");
   }
 
-  /** From now on every handler succeeds. */
+  /** Makes the handlers that always failed succeed from now on. */
   void mend() {
     try {
       Files.writeString(shared.resolve("mended"), "");
@@ -74,7 +74,7 @@ record RunFolder(Path path, Path shared) {
     return path.resolve("state");
   }
 
-  /** Where the coordinator keeps its workers' logs. */
+  /** Returns the folder in which the coordinator keeps its workers' logs. */
   Path workerLogs(String job) {
     return state().resolve("gleaner").resolve("jobs").resolve(job).resolve("logs");
   }
@@ -83,12 +83,15 @@ record RunFolder(Path path, Path shared) {
     return path.resolve("logs").resolve(process);
   }
 
-  /** The command that runs for an item. */
+  /** Returns the command that runs for each item. */
   List<String> handler() {
     return List.of("/bin/sh", shared.resolve(HANDLER).toString(), shared.toString(), "{}");
   }
 
-  /** Copies the journal to the run's own folder, because the hosts' folder goes with them. */
+  /**
+   * Copies the journal to the run's own folder, because the shared folder is deleted with the
+   * hosts.
+   */
   void keepJournal() {
     try {
       Files.copy(journal(), path.resolve("journal"), StandardCopyOption.REPLACE_EXISTING);

@@ -8,18 +8,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What has come of one run.
+ * The outcome of one run.
  *
- * @param run which one of the soak, from 0
- * @param items how many items the Job had
- * @param attempts how many handlers were started
- * @param millis how long it took
- * @param load the machine's load average over the last minute when it was over
+ * @param run the run's number in the soak, from 0
+ * @param items the number of items of the Job
+ * @param attempts the number of handlers that were started
+ * @param millis the run's duration
+ * @param load the machine's one-minute load average at the end of the run
  * @param faults how often each kind of fault was injected
- * @param exits how often processes ended with each exit code
- * @param takeovers how long items waited for their next attempt
- * @param violations what must not be
- * @param folder the evidence; kept if there are violations
+ * @param exits how often processes exited with each code
+ * @param takeovers how long the items of lost workers waited for their next attempt
+ * @param folder the evidence, which is kept only if there are violations
  */
 public record RunOutcome(
     int run,
@@ -34,7 +33,7 @@ public record RunOutcome(
     Path folder) {
   private static final String HARNESS = "The harness itself";
 
-  /** A run that could not be judged, because the harness itself failed. */
+  /** Returns the outcome of a run that could not be judged, because the harness itself failed. */
   public static RunOutcome failed(int run, RuntimeException error, Path folder) {
     return new RunOutcome(
         run,
@@ -49,7 +48,7 @@ public record RunOutcome(
         folder);
   }
 
-  /** Whether the run could be judged. */
+  /** Returns false if the harness itself failed during the run. */
   public boolean judged() {
     return violations.stream().noneMatch(violation -> violation.invariant().equals(HARNESS));
   }

@@ -10,19 +10,19 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What a Job under faults looks like.
+ * The parameters of a Job under faults.
  *
- * @param items how many items the input has
- * @param leaseMillis the lease
- * @param launched how many workers the coordinator launches
- * @param lone how many are started by hand
- * @param concurrency how many items each runs at once
- * @param sparse few items, all of several leases: there is always a worker with nothing to do, so
- *     that what is taken over need not wait its turn
- * @param brief many items, most of them short, which travel in small chunks
- * @param speculates whether idle workers start the longest of the items that run once more
- * @param finds whether some items find others
- * @param deaths what becomes of items that never succeed, if there are any
+ * @param items the number of items in the input
+ * @param leaseMillis the Job's lease
+ * @param launched the number of workers that the coordinator launches
+ * @param lone the number of workers that the harness starts itself
+ * @param concurrency how many items each worker runs at once
+ * @param sparse whether there are only a few, mostly long items, so that a worker is usually idle
+ *     and can take over an item at once
+ * @param brief whether there are many, mostly short items, which are sent in small chunks
+ * @param speculates whether idle workers start backup attempts of the longest-running items
+ * @param finds whether some items add new items to the Job
+ * @param deaths what happens to items that always fail, if there are any
  */
 public record Shape(
     int items,
@@ -35,69 +35,75 @@ public record Shape(
     boolean speculates,
     boolean finds,
     Deaths deaths) {
-  /** What a handler exits with whose item is to fail at once. */
+  /** The exit code with which a handler fails its item without further attempts. */
   static final int HOPELESS_EXIT = 42;
 
-  /** What a Job may take beyond its work before it counts as stuck. */
+  /** How long a Job may take, in addition to its work, before it counts as stuck. */
   private static final long PATIENCE_MILLIS = 60_000;
 
   private static final int LONG_EVERY = 12;
   private static final int LAST_ONES = 6;
 
-  /** The runs that are not brief take turns: usual, sparse, with items that never succeed. */
+  /**
+   * The length of the cycle of runs. Its even runs are ordinary, sparse, and with items that always
+   * fail; its odd runs are brief.
+   */
   private static final int TURN = 6;
 
-  /** So many brief items instead of one. */
+  /** A brief run has this many times more items. */
   private static final int BRIEF_TIMES = 8;
 
-  /** Of brief items every so many is one of the usual: it ends the batches for a while. */
+  /**
+   * In a brief run, one in this many items has an ordinary duration, which interrupts batching for
+   * a while.
+   */
   private static final int USUAL_EVERY = 400;
 
   private static final int SUICIDE_AT = 50;
 
-  /** What starting a brief item's handler may take on a busy machine. */
+  /** How long starting a brief item's handler may take on a busy machine. */
   private static final long BRIEF_MILLIS = 100;
 
-  /** So many that nothing but a handler that never succeeds uses them up. */
+  /** So high that faults never use up an item's attempts. */
   private static final int MANY_ATTEMPTS = 100;
 
-  /** Few enough to wait for, and more than faults take of one item. */
+  /** Low enough that a failing item soon uses them up, yet more than faults take from one item. */
   private static final int FEW_ATTEMPTS = 8;
 
-  /** Of brief items it is in the middle of a chunk. */
+  /** The item that always kills its worker. In a brief run, it is in the middle of a chunk. */
   private static final int DEADLY_INDEX = 20;
 
   private static final int DOOMED_EVERY = 40;
   private static final int WORKERS = 2;
 
-  /** Every so many items one that finds others, where there are any. */
+  /** In a run whose items add new ones, one in this many items does so. */
   private static final int FINDER_EVERY = 10;
 
   private static final int FINDER_AT = 7;
 
-  /** So many each: handler.sh. */
+  /** The number of items that handler.sh adds for each such item. */
   private static final int FOUND_EACH = 2;
 
   /**
-   * The shape of a run.
+   * Returns the parameters of a run.
    *
-   * @param run which run of the soak
-   * @param seed the run's own
-   * @param items how many items, if it is not sparse
+   * @param run the run's number in the soak
+   * @param seed the run's own seed
+   * @param items the number of items of an ordinary run
    */
   public static Shape of(int run, long seed, int items, long leaseMillis) {
     boolean brief = run % 2 == 1;
     boolean sparse = run % TURN == 2;
     boolean deadly = brief ? run % 4 == 1 : run % TURN == 4;
     Deaths deaths = deadly ? Deaths.ofTurn(run / 4) : Deaths.NONE;
-    // Backups take idle workers.
+    // Backup attempts need idle workers, so only sparse runs have them.
     boolean speculates = run % (2 * TURN) == 2;
     int concurrency = sparse ? 2 : 1 + new Random(seed).nextInt(2);
     if (deaths != Deaths.NONE) {
       // An item that kills its worker every time would use up its neighbour's attempts.
       concurrency = 1;
     }
-    // More than half of the slots have something to do, and all have at first.
+    // These items fill most slots, but leave some idle as the run goes on.
     int few = 2 * WORKERS * concurrency + 2;
     int many = brief ? BRIEF_TIMES * items : items;
     return new Shape(
@@ -113,15 +119,16 @@ public record Shape(
         deaths);
   }
 
-  /** How many items the Job has in the end. */
+  /** Returns the Job's final number of items, including those that other items add. */
   int all() {
     long finders = IntStream.range(0, items).filter(this::isFinder).count();
     return items + FOUND_EACH * (int) finders;
   }
 
   /**
-   * Returns the items that a fault may cancel. A cancelled finder would change the total, and with
-   * doomed items the number of dead letters decides the verdict.
+   * Returns the items that a fault may cancel. Cancelling an item that adds others would change the
+   * total. If some items always fail, none may be cancelled, because the number of dead letters
+   * decides the verdict.
    */
   List<Integer> cancellable() {
     return IntStream.range(0, all())
@@ -138,7 +145,7 @@ public record Shape(
     return deaths == Deaths.NONE ? MANY_ATTEMPTS : FEW_ATTEMPTS;
   }
 
-  /** The items whose handlers never succeed, unless they are mended. */
+  /** Returns the items whose handlers fail until they are repaired. */
   Set<Integer> doomed() {
     return IntStream.range(0, items)
         .filter(index -> !doom(index).isEmpty())
@@ -150,7 +157,10 @@ public record Shape(
     return deaths.fates(doomed());
   }
 
-  /** One kills its worker every time, others fail every time, or at once. */
+  /**
+   * Returns how an item always fails: "deadly" kills its worker, "failing" uses up its attempts,
+   * and "hopeless" fails at once. Returns an empty string for all other items.
+   */
   private String doom(int index) {
     if (deaths == Deaths.NONE) {
       return "";
@@ -165,7 +175,7 @@ public record Shape(
     };
   }
 
-  /** The items: so many seconds and a flavour each. */
+  /** Returns the items. Each has a duration and a flavour, which tells handler.sh how to behave. */
   List<Item> list(long seed) {
     Random random = new Random(seed + 1);
     List<Item> list = new ArrayList<>();
@@ -175,7 +185,7 @@ public record Shape(
         list.add(new Item(0, isFinder(index) ? "finder" : "brief"));
         continue;
       }
-      // The last ones are long: faults then find workers that have nothing else to do.
+      // The last items are long, so that late faults occur while other workers are idle.
       boolean large = index % LONG_EVERY == LONG_EVERY - 1 || index >= items - LAST_ONES;
       long millis =
           large ? random.nextLong(leaseMillis, leaseMillis * 5 / 2) : random.nextLong(20, 300);
@@ -205,15 +215,14 @@ public record Shape(
     };
   }
 
-  /** How long the Job may take to end once the last fault is over. */
+  /** Returns how long the Job may take to end after the last fault has healed. */
   long boundMillis(List<Item> list) {
     long work = list.stream().mapToLong(item -> Math.max(item.millis(), BRIEF_MILLIS)).sum();
-    // The deadly item's workers have to be started again, in the coordinator's own time.
+    // The coordinator needs extra time to restart the workers that the deadly item kills.
     long deadly = deaths == Deaths.NONE ? 0 : PATIENCE_MILLIS;
     return PATIENCE_MILLIS + deadly + 2 * work / ((long) lone * concurrency);
   }
 
-  /** An item. */
   record Item(long millis, String flavour) {
     String line() {
       return String.format(Locale.ROOT, "%d.%03d %s", millis / 1000, millis % 1000, flavour);

@@ -11,16 +11,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many Jobs under faults on the same servers.
+ * Runs a series of Jobs under faults on the same servers.
  *
- * @param gleaner the program
- * @param backend servers that run
+ * @param gleaner the program under test
+ * @param backend the servers, which must be running
  * @param hosts where the workers run, or null for this machine
- * @param seed makes schedules and items
- * @param items how many items a Job has
- * @param leaseMillis the lease
- * @param folder where runs keep their files
- * @param stopped whether a run is to be given up
+ * @param seed determines the schedules and the items
+ * @param items the number of items of an ordinary run
+ * @param leaseMillis the lease of the Jobs
+ * @param folder the parent of the runs' folders
+ * @param stopped returns true if the current run must be abandoned
  */
 public record Soak(
     Path gleaner,
@@ -31,7 +31,7 @@ public record Soak(
     long leaseMillis,
     Path folder,
     BooleanSupplier stopped) {
-  /** One run. */
+  /** Runs the Job with this number, and checks it. */
   public RunOutcome run(int number) {
     List<Fault> kinds = hosts == null ? Faults.all() : Faults.overSsh(hosts);
     long own = FaultSchedule.seedOf(seed, number);

@@ -1,4 +1,4 @@
-/** One Job under faults, from its first process to its evidence. */
+/** Runs Jobs under faults and collects their evidence. */
 @NullMarked
 package io.gleaner.faults.run;
 

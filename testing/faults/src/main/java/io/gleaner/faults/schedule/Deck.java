@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Deals kinds of fault so that each comes as often as any other: all of them, shuffled, then all of
- * them again.
+ * Deals kinds of fault like cards from a deck that is reshuffled when it is empty, so that all
+ * kinds occur equally often.
  */
 final class Deck {
   private final Random random;

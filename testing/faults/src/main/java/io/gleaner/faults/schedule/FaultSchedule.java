@@ -4,12 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Which faults come in which run of a soak: a pure function of the soak's seed. */
+/** Computes the faults of each run of a soak, as a pure function of the soak's seed. */
 public final class FaultSchedule {
-  /** The most faults of one run. */
+  /** The maximum number of faults in one run. */
   public static final int FAULTS_A_RUN = 14;
 
-  /** A run often ends before all its faults came; the next one begins with those. */
+  /**
+   * Each run advances the deck by this many faults. A run often ends before its last faults are
+   * injected, so the next run begins with those.
+   */
   private static final int STEP = 9;
 
   private static final int SHORTEST_GAP = 300;
@@ -18,16 +21,16 @@ public final class FaultSchedule {
 
   private FaultSchedule() {}
 
-  /** A number for one run that differs from those of all other runs. */
+  /** Derives a run's own seed from the soak's seed. */
   public static long seedOf(long seed, int run) {
     return new Random(seed * 1_000_003 + run).nextLong();
   }
 
   /**
-   * The faults of a run.
+   * Returns the faults of a run.
    *
-   * @param run which run of the soak, from 0
-   * @param kinds how many kinds of fault there are
+   * @param run the run's number in the soak, from 0
+   * @param kinds the number of kinds of fault
    */
   public static List<Planned> of(long seed, int run, int kinds) {
     Deck deck = new Deck(seed, kinds);

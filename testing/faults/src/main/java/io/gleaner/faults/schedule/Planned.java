@@ -1,12 +1,12 @@
 package io.gleaner.faults.schedule;
 
 /**
- * A fault that is to come.
+ * One fault in a schedule.
  *
- * @param kind which of all kinds
- * @param gapMillis the pause before it
- * @param where how long it lasts, from the shortest (0) to the longest (1) of its kind
- * @param overlapping whether the next one does not wait for its end
- * @param seed chooses its target
+ * @param kind an index into the list of kinds of fault
+ * @param gapMillis the pause before the fault
+ * @param where the fault's duration, from the shortest (0) to the longest (1) of its kind
+ * @param overlapping whether the next fault may start before this one has healed
+ * @param seed determines the fault's target
  */
 public record Planned(int kind, long gapMillis, double where, boolean overlapping, long seed) {}

@@ -1,4 +1,4 @@
-/** Which fault comes when: a pure function of a seed. */
+/** Computes the schedule of faults from a seed. */
 @NullMarked
 package io.gleaner.faults.schedule;
 

@@ -8,20 +8,20 @@ package io.gleaner.faults.servers;
  * @param secret the password of both
  */
 public record Backend(Server broker, Server ledger, String secret) implements AutoCloseable {
-  /** The user of the broker. */
+  /** The user name for the broker. */
   public static final String USER = "gleaner";
 
-  /** The broker's address, through a host and port that may be a proxy's. */
+  /** Returns the broker's URI for this host and port, which may be a proxy's. */
   public String brokerUri(String authority) {
     return "amqp://%s:%s@%s".formatted(USER, secret, authority);
   }
 
-  /** The ledger's address, through a host and port that may be a proxy's. */
+  /** Returns the ledger's URI for this host and port, which may be a proxy's. */
   public String ledgerUri(String authority) {
     return "redis://:%s@%s".formatted(secret, authority);
   }
 
-  /** Starts both. */
+  /** Starts both servers. */
   public void start() {
     ledger.start();
     broker.start();

@@ -3,14 +3,17 @@ package io.gleaner.faults.servers;
 import java.util.ArrayList;
 import java.util.List;
 
-/** RabbitMQ and Redis as containers of given images, which must be there already. */
+/**
+ * Runs RabbitMQ and Redis in Docker containers. The images are never pulled, so they must be
+ * present.
+ */
 public final class ContainerBackend {
   private static final int AMQP = 5672;
   private static final int REDIS = 6379;
 
   private ContainerBackend() {}
 
-  /** Containers that do not exist yet. */
+  /** Returns the servers. Their containers are created at the first start. */
   public static Backend create(String rabbitImage, String redisImage, Fsync fsync) {
     String secret = Secret.random();
     Server broker =

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** A server in a container of its own, bound to loopback; its data lives as long as that. */
+/**
+ * A server in its own container, published on a loopback port. Its data lasts as long as the
+ * container.
+ */
 final class ContainerServer implements Server {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -19,13 +22,12 @@ final class ContainerServer implements Server {
   private boolean created;
 
   /**
-   * A container that does not exist yet.
+   * Describes a container, which is created at the first start.
    *
-   * @param image what to run
-   * @param options options of {@code docker create}
-   * @param arguments what the image gets as arguments
-   * @param askVersion what prints the server's version inside
-   * @param answers whether it answers at a port
+   * @param options options for {@code docker create}
+   * @param arguments the arguments for the image
+   * @param askVersion a command that prints the server's version inside the container
+   * @param answers tests whether the server answers at a port
    */
   ContainerServer(
       String image,

@@ -3,14 +3,14 @@ package io.gleaner.faults.servers;
 import java.util.List;
 import java.util.Locale;
 
-/** When Redis brings its append-only file to the disk. */
+/** When Redis syncs its append-only file to disk. */
 public enum Fsync {
-  /** Before it answers. */
+  /** Redis syncs before each reply. */
   ALWAYS,
-  /** Once a second. */
+  /** Redis syncs once a second. */
   EVERYSEC;
 
-  /** The server's options besides its address and folder. */
+  /** Returns the options for redis-server, apart from its address and folder. */
   List<String> options(String secret) {
     return List.of(
         "--requirepass", secret,

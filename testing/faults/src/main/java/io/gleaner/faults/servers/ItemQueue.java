@@ -13,7 +13,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A Job's queue of items, as somebody with the broker's password meets it, past every proxy.
+ * Direct access to a Job's queue, which bypasses the proxies.
  *
  * @param backend the servers
  * @param name the queue's name
@@ -23,30 +23,33 @@ public record ItemQueue(Backend backend, String name) {
   private static final int ATTEMPTS = 20;
   private static final long AGAIN_MILLIS = 500;
 
-  /** The queue of a Job. */
+  /** Returns the queue of a Job. */
   public static ItemQueue of(Backend backend, String job) {
     return new ItemQueue(backend, "gleaner." + job);
   }
 
   /**
-   * Takes all ready messages away.
+   * Removes all ready messages.
    *
-   * @return how many there were; empty if there is no such queue
+   * @return their number, or empty if there is no such queue
    */
   public OptionalInt purge() {
     return ask(channel -> channel.queuePurge(name).getMessageCount());
   }
 
   /**
-   * Deletes the queue with all that was in it, also what workers hold.
+   * Deletes the queue and its messages, including those that workers hold.
    *
-   * @return how many messages were ready; empty if there is no such queue
+   * @return the number of ready messages, or empty if there is no such queue
    */
   public OptionalInt delete() {
     return ask(channel -> channel.queueDelete(name).getMessageCount());
   }
 
-  /** A broker that has just been restarted may refuse for a while what it knows. */
+  /**
+   * Sends a request and retries it, because a broker may refuse requests for a while after a
+   * restart.
+   */
   private OptionalInt ask(Question question) {
     IOException last = new IOException("never asked");
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

@@ -7,15 +7,18 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The RabbitMQ and the Redis that are installed on this machine. */
+/** Runs the RabbitMQ and the Redis that are installed on this machine. */
 public final class NativeBackend {
-  /** Debian's wrapper changes user and folder; the program behind it runs as whoever calls it. */
+  /**
+   * Debian's wrapper script changes the user and the folder. This program, which it calls, does
+   * not.
+   */
   private static final Path BEHIND_DEBIANS_WRAPPER =
       Path.of("/usr/lib/rabbitmq/bin/rabbitmq-server");
 
   private NativeBackend() {}
 
-  /** What is missing, as a sentence, if anything is. */
+  /** Returns a message if one of the servers is not installed. */
   public static Optional<String> missing() {
     if (rabbit().isEmpty()) {
       return Optional.of("rabbitmq-server is not installed");
@@ -23,7 +26,7 @@ public final class NativeBackend {
     return redis().isEmpty() ? Optional.of("redis-server is not installed") : Optional.empty();
   }
 
-  /** Servers that have not started yet, in a new temporary folder. */
+  /** Returns the servers, not yet started, with their data in a new temporary folder. */
   public static Backend create(Fsync fsync) {
     String secret = Secret.random();
     Path folder;

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A server program of this machine, run from a folder of its own. */
+/** A server that runs as a local process in its own folder. */
 abstract class NativeProcess implements Server {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final Duration CLEAN_STOP = Duration.ofSeconds(30);
@@ -28,16 +28,16 @@ abstract class NativeProcess implements Server {
     this.port = Probe.freePort();
   }
 
-  /** The command that runs the server in the foreground. */
+  /** Returns the command that runs the server in the foreground. */
   abstract List<String> command();
 
-  /** What the server's environment has besides this process' own. */
+  /** Returns the variables to add to the server's environment. */
   abstract Map<String, String> variables();
 
-  /** Whether the server answers. */
+  /** Returns true if the server answers. */
   abstract boolean answers();
 
-  /** The process that is the server, once {@link #command} runs; it may be a descendant. */
+  /** Returns the pid of the server itself, which may be a descendant of the started process. */
   abstract long serverPid(Process started);
 
   @Override
@@ -105,13 +105,13 @@ abstract class NativeProcess implements Server {
     }
     try (Stream<Path> files = Files.walk(folder)) {
       files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(file -> file.delete());
-      // The folder of both servers goes with the last one.
+      // The parent folder holds both servers, so deleting it succeeds only for the second.
       Path both = folder.getParent();
       if (both != null) {
         both.toFile().delete();
       }
     } catch (IOException gone) {
-      // What cannot be deleted is a temporary file.
+      // Files that cannot be deleted stay in the temporary directory.
       return;
     }
   }

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The machine's own rabbitmq-server: a node, a port mapper and a cookie of its own. */
+/** The installed rabbitmq-server, with its own node name, port mapper and Erlang cookie. */
 final class NativeRabbitMq extends NativeProcess {
   private final String program;
   private final String secret;
@@ -72,7 +72,7 @@ final class NativeRabbitMq extends NativeProcess {
 
   @Override
   long serverPid(Process started) {
-    // The script waits for the Erlang machine, or is replaced by it.
+    // The start script either waits for the Erlang VM or execs it.
     return ProcFs.pids().stream()
         .filter(pid -> ProcFs.parent(pid) == started.pid())
         .filter(pid -> ProcFs.commandLine(pid).stream().anyMatch(w -> w.endsWith("beam.smp")))
@@ -82,7 +82,8 @@ final class NativeRabbitMq extends NativeProcess {
 
   @Override
   public String version() {
-    // Of the package: asking the program itself would start an Erlang machine.
+    // Read the version from the package's folder, because asking the program would start an Erlang
+    // VM.
     Path root = Path.of("/usr/lib/rabbitmq/lib");
     try (var folders = Files.newDirectoryStream(root, "rabbitmq_server-*")) {
       for (Path found : folders) {
@@ -103,7 +104,7 @@ final class NativeRabbitMq extends NativeProcess {
     }
   }
 
-  /** The node has started it as a daemon. */
+  /** Stops the port mapper, which the node has started as a daemon. */
   private void endMapper() {
     ProcessBuilder end = new ProcessBuilder("epmd", "-port", Integer.toString(mapper), "-kill");
     try {
@@ -112,7 +113,7 @@ final class NativeRabbitMq extends NativeProcess {
           .start()
           .waitFor();
     } catch (IOException e) {
-      // No such program: then nothing was started by it.
+      // If epmd is not on the PATH, it is assumed not to be running.
       return;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The machine's own redis-server, with an append-only file. */
+/** The installed redis-server, with an append-only file. */
 final class NativeRedis extends NativeProcess {
   private final String program;
   private final String secret;

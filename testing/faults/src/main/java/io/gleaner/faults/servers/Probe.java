@@ -9,26 +9,32 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** Whether a server answers in its own protocol: a port that accepts says nothing yet. */
+/**
+ * Tests whether a server answers in its own protocol. An open port alone does not mean that it is
+ * ready.
+ */
 public final class Probe {
   private static final byte[] AMQP = {'A', 'M', 'Q', 'P', 0, 0, 9, 1};
   private static final int MILLIS = 1_000;
 
   private Probe() {}
 
-  /** Whether a broker begins the AMQP handshake. */
+  /** Returns true if a broker begins the AMQP handshake. */
   static boolean broker(int port) {
     // Connection.start is a method frame, which begins with 1.
     return answer(port, AMQP, 1).startsWith("\1");
   }
 
-  /** Whether a Redis takes the password and commands; one that still loads its file does not. */
+  /**
+   * Returns true if a Redis accepts the password and answers PING, which it does not while loading
+   * its data.
+   */
   static boolean ledger(int port, String secret) {
     byte[] request = ("AUTH " + secret + "\r\nPING\r\n").getBytes(StandardCharsets.US_ASCII);
     return answer(port, request, "+OK\r\n+PONG\r\n".length()).equals("+OK\r\n+PONG\r\n");
   }
 
-  /** A port of loopback that nobody listens on now. */
+  /** Returns a loopback port that is free at the moment. */
   public static int freePort() {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();

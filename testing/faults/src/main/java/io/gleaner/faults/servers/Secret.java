@@ -3,7 +3,7 @@ package io.gleaner.faults.servers;
 import java.math.BigInteger;
 import java.security.SecureRandom;
 
-/** Passwords and names that nobody else has. */
+/** Generates random passwords and unique names. */
 final class Secret {
   private Secret() {}
 

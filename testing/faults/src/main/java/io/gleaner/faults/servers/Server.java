@@ -1,29 +1,29 @@
 package io.gleaner.faults.servers;
 
-/** One server with its data, at an address that stays. Not for several threads at once. */
+/** A server that keeps its data and its address across restarts. It is not thread-safe. */
 public interface Server extends AutoCloseable {
-  /** Where it listens, on loopback. */
+  /** Returns the loopback port on which the server listens. */
   int port();
 
-  /** Starts it on its data and waits until it answers. */
+  /** Starts the server with its existing data, and waits until it answers. */
   void start();
 
-  /** Stops it the clean way and waits for that. */
+  /** Shuts the server down cleanly, and waits until it has exited. */
   void stop();
 
-  /** Ends it with SIGKILL and waits for that. */
+  /** Kills the server with SIGKILL, and waits until it has exited. */
   void kill();
 
-  /** Freezes it: it keeps its connections and says nothing. */
+  /** Freezes the server. Its connections stay open, but it does not answer. */
   void pause();
 
-  /** Ends a pause. */
+  /** Thaws a frozen server. */
   void resume();
 
-  /** Its name and version. */
+  /** Returns the server's name and version. */
   String version();
 
-  /** Ends it, whatever it does, and deletes its data. */
+  /** Kills the server and deletes its data. */
   @Override
   void close();
 }

@@ -62,7 +62,10 @@ public final class SshHosts implements AutoCloseable {
     control("heal", host);
   }
 
-  /** Lists the user's processes on all hosts, apart from sshd, which may outlive a cut for long. */
+  /**
+   * Lists the user's processes on all hosts. It leaves out sshd, which may survive a cut for a long
+   * time.
+   */
   public List<String> processes() {
     String list = "ps -u tester -o args= | sed -e /^sshd:/d -e \"s/^/$(hostname): /\"";
     return NAMES.stream()

@@ -6,23 +6,23 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * One line that was typed, and what came of it. Times are of the machine's uptime, in milliseconds.
+ * One typed command line and its outcome. Times are the machine's uptime in milliseconds, and items
+ * are identified by their numbers.
  *
- * @param line what was typed
- * @param trouble what happened to it
- * @param anew whether it is the first of its Job
- * @param struck whether the trouble found something to happen to
- * @param began when the shell began with it
- * @param code what gleaner exited with, if the shell knows it
- * @param interrupts each Ctrl-C that came while the command ran
- * @param resume the command that goes on with it, if it has printed one
- * @param ended when the prompt was back, or all processes gone where the terminal was closed; -1 if
- *     they had to be killed
- * @param shown numbers of the items whose results the screen showed, as often as it did
- * @param unseen items whose results were on their way when the terminal was closed
- * @param written the same of the output file as it was afterwards; of {@code --results} all lines
- * @param worked how many items have succeeded in this run
- * @param done which had by then, in all of the Job
+ * @param trouble the trouble that was planned for the line
+ * @param anew whether the line is the first of its Job
+ * @param struck whether the trouble was actually injected
+ * @param began when the shell started the command
+ * @param code Gleaner's exit code, if the shell reported it
+ * @param interrupts each Ctrl-C that was pressed while the command ran
+ * @param resume the resume command that the run printed, if any
+ * @param ended when the prompt returned or, for a closed terminal, when the last process ended; -1
+ *     if the processes had to be killed
+ * @param shown the results that appeared on the screen, including duplicates
+ * @param unseen the items that were done but not yet shown when the terminal was closed
+ * @param written the results in the output file afterwards
+ * @param worked the number of items that succeeded during this command
+ * @param done the items of the Job that had succeeded by its end
  */
 public record Act(
     String line,
@@ -39,49 +39,48 @@ public record Act(
     List<ResultLine> written,
     int worked,
     Set<String> done) {
-  /** Whether it had to be killed in the end. */
+  /** Returns true if the command did not end and had to be killed. */
   public boolean hung() {
     return ended < 0;
   }
 
-  /** Whether gleaner exited with this. */
+  /** Returns true if Gleaner exited with this code. */
   public boolean exited(int wanted) {
     return code.isPresent() && code.getAsInt() == wanted;
   }
 
-  /** Whether this happened to it. */
+  /** Returns true if a trouble of this kind was injected. */
   public boolean hit(Trouble.Kind kind) {
     return struck && trouble.kind() == kind;
   }
 
   /**
-   * A Ctrl-C.
+   * One Ctrl-C.
    *
-   * @param at when
-   * @param answered when the screen showed that it was heard, or the prompt
-   * @param waited how long processes that had to answer stood in the queue for a processor, until
-   *     the end
+   * @param at when the key was pressed
+   * @param answered when the screen acknowledged it, or else when the prompt returned
+   * @param waited how long the processes waited for a CPU between the key and the end of the
+   *     command
    */
   public record Interrupt(long at, long answered, long waited) {
-    /** From the key to the answer. */
+    /** Returns the time from the key press to the acknowledgement. */
     public long answerMillis() {
       return answered - at;
     }
   }
 
   /**
-   * A printed command.
+   * A resume command that a run has printed.
    *
-   * @param command as it was printed
-   * @param wantsInput whether it says that it needs the same input once more
+   * @param wantsInput whether the message says that the command needs the same input again
    */
   public record Resume(String command, boolean wantsInput) {}
 
   /**
-   * A line of an output.
+   * One result in an output file.
    *
-   * @param number the item's
-   * @param status "done", "failed", or "retried" where a later line of the item counts
+   * @param number the item's number
+   * @param status "done", "failed", or "retried" if a later line of the item replaces this one
    */
   public record ResultLine(String number, String status) {}
 }

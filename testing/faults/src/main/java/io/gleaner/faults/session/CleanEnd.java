@@ -3,7 +3,7 @@ package io.gleaner.faults.session;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Nothing stays behind: no process of a run, no folder of a complete Job without a name. */
+/** Checks that a session leaves no process behind, and no folder of a complete unnamed Job. */
 final class CleanEnd implements Promise {
   @Override
   public String name() {
@@ -14,7 +14,7 @@ final class CleanEnd implements Promise {
   public List<String> broken(Session session) {
     List<String> found = new ArrayList<>();
     session.left().forEach(process -> found.add("it runs on: " + process));
-    // Each Job that was given up keeps one: somebody may want to go on with it.
+    // Each abandoned Job keeps its folder, because the user may still resume it.
     long givenUp = session.acts().stream().filter(Act::anew).count();
     boolean over = !session.plan().named() && session.last().exited(0);
     long expected = session.plan().named() ? 1 : Math.max(0, givenUp - (over ? 1 : 0));

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** After a run that came to its end, no later one does anything again that was done. */
+/** Checks that a run does not repeat finished items if the run before it ended undisturbed. */
 final class DoneStaysDone implements Promise {
   @Override
   public String name() {

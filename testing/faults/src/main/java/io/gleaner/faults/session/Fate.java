@@ -2,16 +2,16 @@ package io.gleaner.faults.session;
 
 import java.util.Locale;
 
-/** How the items of a session end. */
+/** How the items of a session behave. */
 public enum Fate {
-  /** All succeed at once. */
+  /** All items succeed at the first attempt. */
   GOOD,
-  /** Some need a second attempt. */
+  /** Some items need a second attempt. */
   FLAKY,
-  /** Some fail for good until somebody mends what they need. */
+  /** Some items always fail until the user removes the cause. */
   BAD;
 
-  /** As the command of the session is told. */
+  /** Returns the argument that selects this behaviour in the session's command. */
   String word() {
     return name().toLowerCase(Locale.ROOT);
   }

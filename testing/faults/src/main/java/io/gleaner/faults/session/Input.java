@@ -1,14 +1,16 @@
 package io.gleaner.faults.session;
 
-/** Where the items come from, as it is typed. */
+/** The ways in which a command line provides the items. */
 public enum Input {
-  /** A file that can be read again. */
+  /** Gleaner opens the file, so it can read it again. */
   FILE("", "-a items ", ""),
   /** The shell opens the file. */
   REDIRECTED("", "", " <items"),
-  /** A pipe whose writer is over at once. */
+  /** The items come from a pipe whose writer finishes at once. */
   PIPE("cat items | ", "", ""),
-  /** A pipe whose writer takes its time, and dies of the same Ctrl-C. */
+  /**
+   * The items come from a pipe whose writer is slow, and is killed by the same Ctrl-C as Gleaner.
+   */
   SLOW_PRODUCER("./producer 10 items | ", "", "");
 
   private final String before;
@@ -21,17 +23,17 @@ public enum Input {
     this.after = after;
   }
 
-  /** What stands before {@code gleaner}. */
+  /** Returns the text to put before {@code gleaner}. */
   String before() {
     return before;
   }
 
-  /** What stands among its options. */
+  /** Returns the text to put among Gleaner's options. */
   String option() {
     return option;
   }
 
-  /** What stands behind the command. */
+  /** Returns the text to put after the command. */
   String after() {
     return after;
   }

@@ -3,7 +3,9 @@ package io.gleaner.faults.session;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A run ends by itself, with the code that the documentation names for what happened to it. */
+/**
+ * Checks that a run ends by itself, with the exit code that is documented for what happened to it.
+ */
 final class KnownExit implements Promise {
   private static final int STOPPED = 75;
   private static final int INTERRUPTED = 130;
@@ -43,10 +45,11 @@ final class KnownExit implements Promise {
     return switch (code) {
       case 0, 3 -> true;
       case INTERRUPTED -> !act.interrupts().isEmpty() || act.hit(Trouble.Kind.CLOSED_PIPE);
-      // The second while Java starts, when nobody catches the signal.
+      // The code is 143 if SIGTERM arrives while Java starts, before the signal handler is
+      // installed.
       case STOPPED, TERMINATED -> act.hit(Trouble.Kind.TERMINATED);
       case KILLED -> act.hit(Trouble.Kind.KILLED);
-      // It could not even begin.
+      // The disk was full before the run could start.
       case 1 -> act.hit(Trouble.Kind.FULL_DISK);
       default -> false;
     };

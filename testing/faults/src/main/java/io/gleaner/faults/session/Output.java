@@ -1,18 +1,18 @@
 package io.gleaner.faults.session;
 
-/** Where the results go, as it is typed. */
+/** The ways in which a command line receives the results. */
 public enum Output {
-  /** The screen. */
+  /** The results go to the screen. */
   TERMINAL("", ""),
-  /** A file that the shell empties each time. */
+  /** The results go to a file that the shell truncates for each command. */
   OVERWRITTEN("", " >out"),
-  /** A file that grows. */
+  /** The results are appended to a file. */
   APPENDED("", " >>out"),
-  /** A reader that survives Ctrl-C. */
+  /** The results go to a pipe whose reader survives Ctrl-C. */
   READER("", " | tee -i out"),
-  /** A reader that dies of the same Ctrl-C. */
+  /** The results go to a pipe whose reader is killed by the same Ctrl-C as Gleaner. */
   FRAIL_READER("", " | cat >out"),
-  /** A file of JSON Lines. */
+  /** The results go to a JSON Lines file, with {@code --results}. */
   RESULTS("--results out ", "");
 
   private final String option;
@@ -23,12 +23,12 @@ public enum Output {
     this.after = after;
   }
 
-  /** What stands among the options. */
+  /** Returns the text to put among Gleaner's options. */
   String option() {
     return option;
   }
 
-  /** What stands behind the command. */
+  /** Returns the text to put after the command. */
   public String after() {
     return after;
   }

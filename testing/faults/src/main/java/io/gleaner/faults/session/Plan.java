@@ -7,21 +7,19 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What a person is going to do: a pure function of a seed.
+ * What a simulated user will do in one session. It is a pure function of a seed.
  *
- * @param input where items come from
- * @param output where results go
- * @param fate how items end
- * @param named whether the Job has a name of the person's choice
- * @param items how many there are
- * @param itemMillis how long one takes
- * @param workers how many workers are asked for
- * @param troubles what happens to the first runs; the others are left alone
- * @param asPrinted whether an interrupted run is resumed by the command that it has printed
- * @param style an option for how results are shown, or nothing
- * @param change an option that later lines have in addition, or nothing
- * @param repeated whether the line is given once more when all is complete
- * @param growing whether the list has more items for each of the first lines
+ * @param fate how the items behave
+ * @param named whether the user names the Job
+ * @param items the number of items
+ * @param itemMillis the duration of each item
+ * @param workers the number of workers to ask for
+ * @param troubles what happens to the first runs; later runs are undisturbed
+ * @param asPrinted whether an interrupted run is resumed with the command that it printed
+ * @param style an option for how results are shown, or an empty string
+ * @param change an option that is changed when the line is typed again, or an empty string
+ * @param repeated whether the line is typed once more after the Job is complete
+ * @param growing whether the list gets more items before each of the first lines
  */
 public record Plan(
     Input input,
@@ -37,13 +35,13 @@ public record Plan(
     String change,
     boolean repeated,
     boolean growing) {
-  /** The time that running items are given by a first Ctrl-C. */
+  /** How long running items may take to finish after the first Ctrl-C. */
   public static final long DRAIN_MILLIS = 2_000;
 
-  /** The Job's name where it has one. */
+  /** The name of a named Job. */
   public static final String JOB = "night";
 
-  /** With which line a list that grows has all its items. */
+  /** A growing list has all its items when this many lines have been typed. */
   private static final int VERSIONS = 4;
 
   private static final List<Trouble.Kind> RARER =
@@ -54,12 +52,13 @@ public record Plan(
   private static final List<String> CHANGES =
       List.of("", "", "--max-attempts 9 ", "--item-timeout 1m ", "-p 3 ");
 
-  /** What a person does who has this number in a soak. */
+  /** Returns the plan for this seed. */
   public static Plan of(long seed) {
     Random random = new Random(seed);
     Fate fate = one(random, Fate.values());
     Output output = one(random, Output.values());
-    // What grows over runs, and what is put back later, needs a name.
+    // A Job needs a name if its output accumulates over several runs, or if items are retried
+    // later.
     boolean named =
         fate == Fate.BAD
             || output == Output.APPENDED
@@ -70,7 +69,7 @@ public record Plan(
     for (int i = random.nextInt(1, 4); i > 0; i--) {
       troubles.add(trouble(random, items));
     }
-    // Elsewhere only the results of the last version of a list are.
+    // Any other output would hold only the results of the list's last version.
     boolean growing =
         named
             && (output == Output.APPENDED || output == Output.RESULTS || output == Output.TERMINAL)
@@ -92,7 +91,7 @@ public record Plan(
   }
 
   private static Trouble trouble(Random random, int items) {
-    // Every second one is a Ctrl-C: that is what people do.
+    // Half of all troubles are a Ctrl-C, the most common one in practice.
     Trouble.Kind kind =
         random.nextBoolean() ? Trouble.Kind.CTRL_C : RARER.get(random.nextInt(RARER.size()));
     Trouble.Moment moment = one(random, Trouble.Moment.values());
@@ -106,17 +105,17 @@ public record Plan(
         });
   }
 
-  /** What happens to a run, from 0. */
+  /** Returns the trouble for the run with this number, counted from 0. */
   public Trouble trouble(int run) {
     return run < troubles.size() ? troubles.get(run) : Trouble.NONE;
   }
 
-  /** How many items the list has when a line is typed, from 0. */
+  /** Returns the length of the list for the typed line with this number, counted from 0. */
   public int listed(int line) {
     return growing ? Math.min(items, items * (line + 1) / VERSIONS) : items;
   }
 
-  /** The items, as lines with characters that shells and programs like to trip over. */
+  /** Returns the items. They contain characters that shells and programs often mishandle. */
   public List<String> lines() {
     List<String> oddities =
         List.of("", " two  blanks ", " it's \"quoted\"", " $HOME * {a,b}", " über\\n", " #;&|");
@@ -125,22 +124,22 @@ public record Plan(
         .toList();
   }
 
-  /** What an item begins with, and what its result says. */
+  /** Returns the number with which an item begins, and which its result repeats. */
   static String number(int index) {
     return "%04d".formatted(index);
   }
 
-  /** Whether an item fails until it is mended. */
+  /** Returns true if the item fails until the user removes the cause. */
   private boolean bad(int index) {
     return fate == Fate.BAD && index % 7 == 3;
   }
 
-  /** How many items succeed without being mended. */
+  /** Returns how many items succeed without a repair. */
   public int succeeding() {
     return (int) IntStream.range(0, items).filter(index -> !bad(index)).count();
   }
 
-  /** What is typed to go on with a run by the command that it has printed. */
+  /** Returns the line that resumes a run with the command that it has printed. */
   public String resuming(Act.Resume resume) {
     return resume.wantsInput()
         ? input.before() + resume.command() + input.after() + output.after()
@@ -148,16 +147,16 @@ public record Plan(
   }
 
   /**
-   * The line that is typed.
+   * Returns the command line to type.
    *
-   * @param again whether it was typed before
+   * @param again whether the line has been typed before
    */
   public String line(boolean again) {
     return input.before()
         + "gleaner run "
         + (named ? "--job " + JOB + " " : "")
         + (again && change.startsWith("-p") ? change : "-p " + workers + " ")
-        // Workers that are processes of their own.
+        // With -c 1, each slot gets its own worker process.
         + (items % 3 == 0 ? "-c 1 " : "")
         + "--drain %ds ".formatted(DRAIN_MILLIS / 1000)
         + (again && change.startsWith("--max") ? change : "--max-attempts 6 ")
@@ -172,7 +171,7 @@ public record Plan(
         + output.after();
   }
 
-  /** Whether results come in the order of the input. */
+  /** Returns true if the results must be in the order of the input. */
   boolean keepsOrder() {
     return style.startsWith("--keep-order");
   }

@@ -4,9 +4,9 @@ import io.gleaner.faults.check.Violation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Something that a person may rely on. */
+/** A property that a user can rely on, which is checked after each session. */
 public interface Promise {
-  /** All that is checked after each session. */
+  /** The promises that are checked. */
   List<Promise> ALL =
       List.of(
           new SoundVerdict(),
@@ -16,13 +16,13 @@ public interface Promise {
           new QuickAnswer(),
           new CleanEnd());
 
-  /** In the report's words. */
+  /** Returns the promise's name for reports. */
   String name();
 
-  /** A sentence for each time that it was broken. */
+  /** Returns one sentence for each violation. */
   List<String> broken(Session session);
 
-  /** Every violation, with the name of its promise. */
+  /** Checks all promises and returns their violations. */
   static List<Violation> check(Session session) {
     List<Violation> found = new ArrayList<>();
     ALL.forEach(promise -> found.addAll(Violation.of(promise.name(), promise.broken(session))));

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A Ctrl-C is answered on the screen within a second, and the prompt is back within the drain time
- * and five seconds; a second one ends the run within two. The time for which the processes that
- * have to do it waited for a processor is not theirs, and comes on top.
+ * Checks that a Ctrl-C is acknowledged on the screen within a second, and that the prompt returns
+ * within the drain time plus five seconds, or within two seconds of a second Ctrl-C. Time that the
+ * processes spent waiting for a CPU is added to these limits.
  */
 public final class QuickAnswer implements Promise {
   private static final long ANSWER_MILLIS = 1_000;

@@ -4,22 +4,22 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A session as it was.
+ * The record of one session.
  *
- * @param plan what the person wanted to do
- * @param acts what was typed, in order
- * @param refusals other commands that did not do what they were asked
- * @param left processes that still ran some time after the end
- * @param folders which Jobs have a folder in the state folder at the end
+ * @param plan what the user intended to do
+ * @param acts the typed lines, in order
+ * @param refusals messages about other commands that failed
+ * @param left the processes that were still running some time after the end
+ * @param folders the Jobs that have a state folder at the end
  */
 public record Session(
     Plan plan, List<Act> acts, List<String> refusals, List<String> left, List<String> folders) {
-  /** What was typed last. */
+  /** Returns the last typed line. */
   Act last() {
     return acts.get(acts.size() - 1);
   }
 
-  /** The lines that belong to the last Job. */
+  /** Returns the typed lines that belong to the last Job. */
   List<Act> ofLastJob() {
     int first = acts.size() - 1;
     while (first > 0 && !acts.get(first).anew()) {
@@ -28,12 +28,12 @@ public record Session(
     return acts.subList(first, acts.size());
   }
 
-  /** The items that a Job has to do, by their numbers. */
+  /** Returns the numbers of all items. */
   List<String> all() {
     return IntStream.range(0, plan.items()).mapToObj(Plan::number).toList();
   }
 
-  /** Whether anything of this kind happened to the last Job. */
+  /** Returns true if a trouble of this kind was injected into the last Job. */
   boolean hit(Trouble.Kind kind) {
     return ofLastJob().stream().anyMatch(act -> act.hit(kind));
   }

@@ -3,7 +3,10 @@ package io.gleaner.faults.session;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Exit 0 only if all that the input would have given is done; 3 only if something cannot be. */
+/**
+ * Checks that a run exits with 0 only if every item of the input is done, and with 3 only if some
+ * item cannot succeed.
+ */
 final class SoundVerdict implements Promise {
   @Override
   public String name() {

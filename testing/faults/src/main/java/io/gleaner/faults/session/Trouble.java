@@ -3,36 +3,29 @@ package io.gleaner.faults.session;
 import java.util.Locale;
 
 /**
- * What happens to one run.
+ * A disturbance of one run.
  *
- * @param kind what it is
- * @param moment when it comes
- * @param amount milliseconds after the start or the end of the work, or how many items are done by
- *     then
+ * @param moment when the trouble occurs
+ * @param amount a delay in milliseconds or a number of finished items, depending on the moment
  */
 public record Trouble(Kind kind, Moment moment, int amount) {
-  /** All goes well. */
+  /** Stands for an undisturbed run. */
   static final Trouble NONE = new Trouble(Kind.NONE, Moment.STARTING, 0);
 
-  /** What it is, in the words of the report. */
+  /** The kinds of trouble, each with its name for reports. */
   public enum Kind {
-    /** Nothing. */
     NONE("none"),
-    /** One Ctrl-C. */
     CTRL_C("Ctrl-C"),
-    /** Another one soon after. */
+    /** A second Ctrl-C follows soon after the first. */
     CTRL_C_TWICE("Ctrl-C twice"),
-    /** Ctrl-Z, and {@code fg} some seconds later. */
+    /** The user presses Ctrl-Z, and types {@code fg} some seconds later. */
     CTRL_Z("Ctrl-Z, then fg"),
-    /** The window is closed. */
+    /** The user closes the terminal window. */
     CLOSED_TERMINAL("terminal closed"),
-    /** Somebody asks the coordinator to end. */
     TERMINATED("SIGTERM of the coordinator"),
-    /** A worker is killed. */
     KILLED_WORKER("kill -9 of a worker"),
-    /** The coordinator is killed. */
     KILLED("kill -9 of the coordinator"),
-    /** The reader of the output has seen enough. */
+    /** The reader of the output exits early. */
     CLOSED_PIPE("| head"),
     /** The state folder's disk is full for a while. */
     FULL_DISK("disk full and freed");
@@ -43,23 +36,26 @@ public record Trouble(Kind kind, Moment moment, int amount) {
       this.words = words;
     }
 
-    /** As a report names it. */
+    /** Returns the kind's name for reports. */
     public String words() {
       return words;
     }
   }
 
-  /** When it comes. */
+  /** When a trouble occurs. */
   public enum Moment {
-    /** So long after the line was typed: also while Java starts. */
+    /**
+     * The trouble occurs {@code amount} milliseconds after the line was typed, possibly while Java
+     * starts.
+     */
     STARTING,
-    /** When so many items are done. */
+    /** The trouble occurs when {@code amount} items are done. */
     WORKING,
-    /** So long after the last one is done. */
+    /** The trouble occurs {@code amount} milliseconds after the last item is done. */
     ENDING
   }
 
-  /** As a report names it. */
+  /** Returns the trouble's kind and moment for reports. */
   public String words() {
     return kind == Kind.CLOSED_PIPE
         ? kind.words()

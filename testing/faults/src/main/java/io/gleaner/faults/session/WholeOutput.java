@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** After the last run the output has every result once. */
+/** Checks that the output has every result exactly once after the last run. */
 final class WholeOutput implements Promise {
   @Override
   public String name() {
@@ -36,12 +36,15 @@ final class WholeOutput implements Promise {
     return found;
   }
 
-  /** What a terminal has shown is not shown again; what was on its way when it closed is lost. */
+  /**
+   * Checks the results on the screens of all runs together. A result that was not yet shown when
+   * the terminal closed is excused.
+   */
   private static List<String> onScreens(Session session) {
     Stream<String> shown =
         session.ofLastJob().stream()
             .flatMap(act -> Stream.concat(act.shown().stream(), act.unseen().stream()));
-    // Killed between showing something and noting that: it comes again.
+    // If a run is killed between showing a result and recording that, the result is shown again.
     boolean once = !session.hit(Trouble.Kind.KILLED) && !session.hit(Trouble.Kind.CLOSED_TERMINAL);
     return counted(session, shown, once);
   }

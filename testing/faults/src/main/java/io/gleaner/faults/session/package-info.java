@@ -1,4 +1,7 @@
-/** What a person does at a terminal in one session, what came of it, and what must hold (pure). */
+/**
+ * The plan and the record of a simulated user's session, and the promises that must hold for it.
+ * This package does no I/O.
+ */
 @NullMarked
 package io.gleaner.faults.session;
 

@@ -9,22 +9,22 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What a shell has noted of one command.
+ * What the shell has recorded about one command.
  *
- * @param began when, by the machine's uptime in milliseconds
- * @param ended when the prompt came back, or -1
- * @param codes what each part of the pipeline exited with; after a part that died of Ctrl-C the
- *     shell knows only one, 130
+ * @param began when the command started, as the machine's uptime in milliseconds
+ * @param ended when the prompt returned, or -1
+ * @param codes the exit code of each part of the pipeline; if a part was killed by Ctrl-C, the
+ *     shell reports only one code, 130
  */
 public record Marked(long began, long ended, List<Integer> codes) {
   private static final long NOT_YET = -1;
 
-  /** Whether the prompt is back. */
+  /** Returns true if the prompt has returned. */
   public boolean over() {
     return ended != NOT_YET;
   }
 
-  /** All commands of a terminal, in order. A prompt that follows no command is none. */
+  /** Reads all commands of a terminal, in order. A prompt that follows no command is ignored. */
   static List<Marked> all(Path marks) {
     List<Marked> all = new ArrayList<>();
     for (String line : lines(marks)) {
@@ -48,7 +48,7 @@ public record Marked(long began, long ended, List<Integer> codes) {
         return List.of();
       }
       String text = Files.readString(marks);
-      // A line that is being written is not there yet.
+      // Ignore a last line that is still being written.
       return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + marks, e);

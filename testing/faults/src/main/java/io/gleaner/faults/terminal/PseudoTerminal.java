@@ -17,11 +17,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A pseudo-terminal with an interactive bash, held by {@code script}. So foreground groups, job
- * control, what Ctrl-C reaches and what a closed terminal does are the shell's and the kernel's.
+ * A pseudo-terminal with an interactive bash, provided by {@code script}. Foreground groups, job
+ * control, Ctrl-C and closing the terminal therefore behave as they do for a real user.
  */
 public final class PseudoTerminal implements AutoCloseable {
-  /** The variable that names the session's folder to all its processes. */
+  /** The variable that gives all processes of a session the path of its folder. */
   private static final String SESSION = "GLEANER_SESSION";
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -42,7 +42,8 @@ public final class PseudoTerminal implements AutoCloseable {
   /**
    * Opens a terminal in a session's folder and waits for its prompt.
    *
-   * @param number which one of the session: each has a file of marks of its own
+   * @param number the terminal's number in the session, which names the file in which its shell
+   *     records commands
    */
   public static PseudoTerminal open(Path folder, int number, Map<String, String> variables) {
     Path marks = folder.resolve("marks-" + number);
@@ -51,7 +52,7 @@ public final class PseudoTerminal implements AutoCloseable {
         Objects.requireNonNull(PseudoTerminal.class.getResourceAsStream(RC), RC)) {
       Files.write(rc, script.readAllBytes());
       ProcessBuilder builder =
-          // What a script starts in the background ignores Ctrl-C, and so would all in here.
+          // A script's background process ignores SIGINT, and its children would inherit that.
           new ProcessBuilder(
                   "env",
                   "--default-signal",
@@ -78,14 +79,14 @@ public final class PseudoTerminal implements AutoCloseable {
     }
   }
 
-  /** Types a line; returns when the shell has begun with it. */
+  /** Types a line, and waits until the shell has started it. */
   public void type(String line) {
     typed++;
     send((line + "\r").getBytes(StandardCharsets.UTF_8));
     Polling.require(PATIENCE, "the shell takes '" + line + "'", () -> last().isPresent());
   }
 
-  /** Presses a key, for a program that hears it at once. */
+  /** Presses a key without Enter, for a program that reads single keys. */
   public void press(char key) {
     send(new byte[] {(byte) key});
   }
@@ -95,25 +96,30 @@ public final class PseudoTerminal implements AutoCloseable {
     send(new byte[] {(byte) (letter & 0x1f)});
   }
 
-  /** The command that was typed last, if the shell has begun with it. */
+  /** Returns the last typed command, if the shell has started it. */
   public Optional<Marked> last() {
     List<Marked> all = Marked.all(marks);
     return all.size() < typed ? Optional.empty() : Optional.of(all.get(all.size() - 1));
   }
 
-  /** What it has shown. */
+  /** Returns the terminal's output. */
   public Screen screen() {
     return screen;
   }
 
-  /** What runs of all that was started in this session's terminals, but for this one's shell. */
+  /**
+   * Returns the live processes that were started in this session's terminals, except for this
+   * terminal's shell.
+   */
   public List<Long> commands() {
     return ProcFs.withVariable(SESSION + "=" + folder).stream()
         .filter(pid -> pid != holder.pid() && ProcFs.parent(pid) != holder.pid())
         .toList();
   }
 
-  /** Closes the window: the kernel tells the shell and what is in the foreground by SIGHUP. */
+  /**
+   * Closes the terminal. The kernel then sends SIGHUP to the shell and the foreground processes.
+   */
   @Override
   public void close() {
     Signal.KILL.send(holder.pid());

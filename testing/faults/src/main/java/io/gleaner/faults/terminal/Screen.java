@@ -9,35 +9,35 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/** All that a terminal has shown, and when. For any thread. */
+/** Records a terminal's output with timestamps. This class is thread-safe. */
 public final class Screen {
   private final List<Shown> all = new ArrayList<>();
 
-  /** Takes in what a terminal shows, until it is closed. */
+  /** Records the terminal's output until it is closed. */
   void watch(InputStream shown) {
     byte[] buffer = new byte[1 << 16];
     try {
       for (int n = shown.read(buffer); n >= 0; n = shown.read(buffer)) {
-        // Each byte a character: a chunk may end within one.
+        // Decode as Latin-1, because a read may end in the middle of a UTF-8 character.
         String text = new String(buffer, 0, n, StandardCharsets.ISO_8859_1);
         synchronized (this) {
           all.add(new Shown(ProcFs.uptimeMillis(), text));
         }
       }
     } catch (IOException closed) {
-      // As good as its end: nobody shows anything any more.
+      // The terminal is closed, which is the same as the end of its output.
       return;
     }
   }
 
-  /** What was shown since a time of the machine's uptime; ASCII is as it was, the rest is not. */
+  /** Returns the output since the given uptime. Only ASCII characters are decoded correctly. */
   public synchronized String since(long millis) {
     StringBuilder text = new StringBuilder();
     all.stream().filter(one -> one.at() >= millis).forEach(one -> text.append(one.text()));
     return text.toString();
   }
 
-  /** When, since a time, the screen first showed this. */
+  /** Returns when the output since the given uptime first matched the pattern. */
   public synchronized OptionalLong firstSince(long millis, Pattern sought) {
     StringBuilder text = new StringBuilder();
     for (Shown one : all) {
@@ -51,7 +51,7 @@ public final class Screen {
     return OptionalLong.empty();
   }
 
-  /** All of it with its times, for a person to read. */
+  /** Returns all output with its timestamps, for someone who investigates a violation. */
   public synchronized String transcript() {
     StringBuilder text = new StringBuilder();
     for (Shown one : all) {

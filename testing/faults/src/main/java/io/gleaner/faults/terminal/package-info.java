@@ -1,4 +1,6 @@
-/** A terminal with an interactive shell in it, typed into and read as a person does. */
+/**
+ * A pseudo-terminal with an interactive shell, into which tests type and whose screen they read.
+ */
 @NullMarked
 package io.gleaner.faults.terminal;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What is allowed of attempt numbers passes, and nothing else. */
+/** Tests which sequences of attempt numbers {@link AttemptsCount} accepts. */
 class AttemptsCountTest {
   @Test
   void attempts_that_count_up_are_sound_and_may_leave_out_what_was_never_started() {
@@ -61,7 +61,7 @@ class AttemptsCountTest {
     assertThat(seen(plot.fates(new Fates(Set.of(0), false, true)))).isEmpty();
   }
 
-  /** Item 0 kills its worker in each of these attempts. */
+  /** Adds starts with these attempt numbers, in each of which item 0 kills its worker. */
   private static Plot killing(Plot plot, int... attempts) {
     long token = 10;
     for (int attempt : attempts) {

@@ -6,7 +6,7 @@ import io.gleaner.faults.evidence.EventKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is allowed of two attempts at once passes, and nothing else. */
+/** Tests what the invariants accept when an item has a backup attempt. */
 class BackupsTest {
   @Test
   void an_attempt_may_go_on_beside_its_backup_and_win() {

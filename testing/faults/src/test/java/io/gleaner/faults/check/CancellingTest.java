@@ -5,17 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.faults.evidence.EventKind;
 import org.junit.jupiter.api.Test;
 
-/**
- * What the invariants accept of a cancelled item and of a scaled run, and what they still reject.
- */
+/** Tests what the invariants accept after an item is cancelled or a run is scaled. */
 class CancellingTest {
-  /** Item 0 is done. Item 1 was started under this token, and is a dead letter. */
+  /**
+   * Completes a plot in which item 0 is done, and item 1 starts with this token and becomes a dead
+   * letter.
+   */
   private static Plot withADeadLetter(Plot plot, long token) {
     plot.began("a").began("b").start("a", 0, 1, 10).end("a", 0, 1, 10).start("b", 1, 1, token);
     return plot.failure("b", 1, 1).notDone(1).dead(1).counted(1).exits(0);
   }
 
-  /** The cancellation of this item is confirmed when the latest token is 20. */
+  /** Returns a plot in which this item's cancellation is confirmed when the latest token is 20. */
   private static Plot cancelled(int index) {
     return new Plot()
         .event(EventKind.CANCEL, "-", index, 0, 0, "-")

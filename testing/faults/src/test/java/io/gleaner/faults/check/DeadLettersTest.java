@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What the checks say of items whose handlers never succeed: here item 1 is one. */
+/** Tests the invariants with an item whose handler always fails, which is item 1. */
 class DeadLettersTest {
   private static final Fates TOLERATED = new Fates(Set.of(1), true, false);
   private static final Fates FINAL = new Fates(Set.of(1), false, false);
@@ -117,7 +117,7 @@ class DeadLettersTest {
         .containsExactly("a exited 2 without a reason");
   }
 
-  /** Item 0 is done, item 1 has failed for good. */
+  /** Returns a plot in which item 0 is done and item 1 is a dead letter. */
   private static Plot failed() {
     Plot plot = new Plot().began("a").began("b").notDone(1).dead(1).counted(1);
     plot.start("a", 0, 1, 10).start("b", 1, 8, 11).end("a", 0, 1, 10);

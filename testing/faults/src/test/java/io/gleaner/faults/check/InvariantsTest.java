@@ -6,9 +6,9 @@ import io.gleaner.faults.evidence.EventKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each check sees the evidence of what it is there for, and lets the allowed pass. */
+/** Tests that each invariant detects its violations and accepts correct runs. */
 class InvariantsTest {
-  /** A worker of the coordinator whose process id is 7. */
+  /** The id of a worker that was launched by the coordinator with pid 7. */
   private static final String LAUNCHED = "vm-7-1-a0f3";
 
   @Test
@@ -163,7 +163,7 @@ class InvariantsTest {
     assertThat(doubts(worked.exit("run-1", 7, 1))).isOne();
   }
 
-  /** Of a coordinator whose exit 1 a fault explains. */
+  /** Returns a plot with a coordinator and a fault that would explain its exit code 1. */
   private static Plot failing() {
     return Plot.sound().began("run-1").fault(0);
   }

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Evidence made by hand: a journal line by line, results and a ledger that fit until told else. */
+/**
+ * Builds evidence for tests, one journal line at a time. The results and the ledger are consistent
+ * with the journal unless the test changes them.
+ */
 final class Plot {
   static final long LEASE = 3_000;
   static final int ITEMS = 2;
@@ -32,7 +35,7 @@ final class Plot {
   private boolean speculates;
   private long now;
 
-  /** Two items, each run once by the workers a and b; both exit 0. */
+  /** Returns a correct run, in which the workers a and b each run one item and exit with 0. */
   static Plot sound() {
     Plot plot = new Plot().began("a").began("b");
     plot.start("a", 0, 1, 10).start("b", 1, 1, 11);
@@ -68,13 +71,13 @@ final class Plot {
     return event(EventKind.TICK, worker, index, attempt, token, "-");
   }
 
-  /** The end of a handler whose outcome is committed. */
+  /** Adds the end of a handler whose outcome is committed. */
   Plot end(String worker, int index, int attempt, long token) {
     result(worker, index, attempt, token);
     return event(EventKind.END, worker, index, attempt, token, "0");
   }
 
-  /** The end of a handler whose outcome is refused. */
+  /** Adds the end of a handler whose outcome is refused. */
   Plot lateEnd(String worker, int index, int attempt, long token) {
     return event(EventKind.END, worker, index, attempt, token, "0");
   }
@@ -84,7 +87,7 @@ final class Plot {
     return file(String.valueOf(index + 1), token + "\n" + token + "\n");
   }
 
-  /** What is in a file; null if it is not there. */
+  /** Sets an output file's content, or removes the file if the content is null. */
   Plot file(String name, @Nullable String content) {
     if (content == null) {
       files.remove(name);
@@ -98,12 +101,12 @@ final class Plot {
     return event(EventKind.EXIT, worker, -1, 0, 0, Integer.toString(code));
   }
 
-  /** The end of a coordinator with this process id. */
+  /** Adds the exit of a coordinator with this pid. */
   Plot exit(String coordinator, long pid, int code) {
     return event(EventKind.EXIT, coordinator, -1, 0, 0, pid, Integer.toString(code));
   }
 
-  /** The end of a worker that a coordinator launched. */
+  /** Adds the exit of a worker that a coordinator launched. */
   Plot gone(String worker, int code) {
     return event(EventKind.GONE, worker, -1, 0, 0, Integer.toString(code));
   }
@@ -150,7 +153,7 @@ final class Plot {
     return this;
   }
 
-  /** Items may have backups. */
+  /** Allows backup attempts. */
   Plot speculates() {
     speculates = true;
     return this;
@@ -161,7 +164,7 @@ final class Plot {
     return this;
   }
 
-  /** Both workers exit with this code, and that is all. */
+  /** Ends the run with both workers exiting with this code. */
   Plot exits(int code) {
     return exit("a", code).exit("b", code).over("ended");
   }
@@ -172,7 +175,7 @@ final class Plot {
     return this;
   }
 
-  /** The result of an item that failed for good. */
+  /** Adds the result of an item that has failed permanently. */
   Plot failure(String worker, int index, int attempt) {
     results.add(new Result(index, false, "uid", attempt, worker, 0));
     return this;

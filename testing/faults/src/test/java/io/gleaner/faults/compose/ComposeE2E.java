@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The sample of the folder compose, as a user starts it, on images of the distribution, or on those
- * whose tag GLEANER_TEST_IMAGE_TAG is.
+ * Starts the compose sample as a user would. The images are built from the distribution, unless
+ * GLEANER_TEST_IMAGE_TAG names existing ones.
  */
 @Tag("compose")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -62,7 +62,7 @@ class ComposeE2E {
       project.docker("pause", project.container("worker", 2));
       project.docker("network", "disconnect", project.network(), project.container("worker", 3));
       int seen = project.results().size();
-      // One worker goes on alone; what the others held comes to it once their leases are over.
+      // One worker continues alone, and takes over the others' items when their leases expire.
       awaitResults(project, seen + 30);
       project.docker("unpause", project.container("worker", 2));
       project.docker("network", "connect", project.network(), project.container("worker", 3));

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /**
- * The project's compose files under a name of its own, with items of its own, ports that are free,
- * and another command for each item. Closing it removes all that it has made.
+ * Runs the repository's compose files under a unique project name, with free ports and a test's own
+ * items and command. Closing it removes its containers, volumes and network.
  */
 final class ComposeProject implements AutoCloseable {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
@@ -29,11 +29,11 @@ final class ComposeProject implements AutoCloseable {
   private final Map<String, String> env = new HashMap<>();
 
   /**
-   * Nothing is started yet.
+   * Describes the project without starting it.
    *
-   * @param folder for the items and the overlay
-   * @param tag of the images
-   * @param overlays names of files in the folder compose, beside compose.yaml
+   * @param folder the folder for the items and a generated overlay
+   * @param tag the tag of the images
+   * @param overlays the names of files in the folder compose to apply on top of compose.yaml
    */
   ComposeProject(Path folder, String tag, String... overlays) {
     this.folder = folder;
@@ -59,18 +59,18 @@ final class ComposeProject implements AutoCloseable {
     }
   }
 
-  /** Makes so many items for this command, which like them is named by a variable alone. */
+  /** Writes the items, and sets the command through the sample's variable instead of an overlay. */
   ComposeProject prepareSample(int items, String command) throws IOException {
     env.put("COMMAND", command);
     return prepare(items);
   }
 
-  /** Makes so many items, and has this shell script run for each of them, as $1. */
+  /** Writes the items, and an overlay that runs this shell script with each item as $1. */
   ComposeProject prepare(int items, String fillOptions, String script) throws IOException {
     return prepare(items, fillOptions, "--, sh, -c, '%s', sh, '{}'", script);
   }
 
-  /** The same with a script that is started once, and given one item after the other. */
+  /** Writes the items, and an overlay that runs this shell script as a stream handler. */
   ComposeProject prepareStream(int items, String script) throws IOException {
     return prepare(items, "", "--handler, stream, --, sh, -c, '%s'", script);
   }
@@ -99,7 +99,7 @@ final class ComposeProject implements AutoCloseable {
       lines.append("item-").append(i).append('\n');
     }
     Files.writeString(folder.resolve("items"), lines);
-    // The containers' user is another one.
+    // The containers run as a different user.
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     return this;
   }
@@ -108,12 +108,12 @@ final class ComposeProject implements AutoCloseable {
     compose("up", "--detach", "--quiet-pull");
   }
 
-  /** Waits for the coordinator's end and returns its exit code. */
+  /** Waits for the coordinator to exit, and returns its exit code. */
   int outcome() {
     return Integer.parseInt(docker("wait", container("coordinator", 1)).strip());
   }
 
-  /** What the coordinator has printed: the output of the items that are done. */
+  /** Returns the outputs of finished items that the coordinator has printed. */
   List<String> results() {
     return docker("logs", container("coordinator", 1))
         .lines()
@@ -121,7 +121,7 @@ final class ComposeProject implements AutoCloseable {
         .toList();
   }
 
-  /** How a container has ended, for good; waits for that. */
+  /** Waits until a container has exited and is not being restarted, and returns its exit code. */
   int exitCode(String container) {
     String format = "{{.State.Status}} {{.State.ExitCode}}";
     Awaitility.await()

@@ -1,4 +1,4 @@
-/** Whole runs under docker compose, on images of what was packed. */
+/** Runs whole Jobs under docker compose, on images of the assembled distribution. */
 @NullMarked
 package io.gleaner.faults.compose;
 

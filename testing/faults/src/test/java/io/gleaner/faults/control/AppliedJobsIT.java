@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A WorkQueueJob and a Job of Kubernetes' kind, applied and run as a user does it. */
+/** Applies and runs a WorkQueueJob and a batch/v1 Job as a user would. */
 @Timeout(600)
 class AppliedJobsIT {
   private static final String JOBS =

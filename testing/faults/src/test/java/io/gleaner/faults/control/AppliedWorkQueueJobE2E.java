@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * WorkQueueJobs that are applied, on the assembled program: coordinators killed, Jobs suspended.
+ * Tests applied WorkQueueJobs on the assembled program, with killed coordinators, suspension and
+ * retries.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class AppliedWorkQueueJobE2E {
@@ -50,7 +51,7 @@ class AppliedWorkQueueJobE2E {
       here.awaitLines("starts", 15);
 
       here.kill();
-      // The items were kept when the Job was applied.
+      // The items were copied when the Job was applied, so changing the file has no effect.
       here.write("items", "somebody else's\n");
       here.start();
       here.gleaner("wait", "wqj/" + job, "--for=condition=complete", "--timeout=4m");
@@ -73,7 +74,7 @@ class AppliedWorkQueueJobE2E {
     String job = "held-" + UNIQUE;
     try (Coordination here = new Coordination(folder, servers)) {
       here.start();
-      // Slow as long as the Job is not to end, however late the suspension comes.
+      // The items are slow until the Job is resumed, so it cannot end before a late suspension.
       String script = "echo \"$1 $GLEANER_ATTEMPT\" >>starts; test -e resumed || sleep 5";
       apply(here, job, script, "  maxAttempts: 1\n");
       here.awaitLines("starts", 6);

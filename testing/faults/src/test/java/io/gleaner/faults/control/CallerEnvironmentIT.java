@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands get what the caller had, and the caller's settings do not break Gleaner's JVM. */
+/**
+ * Tests that commands inherit the caller's environment, and that the caller's settings do not break
+ * Gleaner's JVM.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class CallerEnvironmentIT extends ShellLines {
   @ParameterizedTest

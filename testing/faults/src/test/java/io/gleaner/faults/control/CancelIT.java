@@ -15,11 +15,14 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code cancel} and {@code suspend --finish} on the assembled program, with the embedded servers.
+ * Tests {@code cancel} and {@code suspend --finish} on the assembled program, with the embedded
+ * servers.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class CancelIT {
-  /** Runs until its file exists. On SIGTERM it notes the signal and claims success. */
+  /**
+   * This program runs until its go file exists. On SIGTERM it records the signal and exits with 0.
+   */
   private static final String PROGRAM =
       """
       trap 'echo $1 >>terminated; exit 0' TERM

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 
-/** Runs the tests of cancelling on RabbitMQ and a configured Redis. */
+/** Runs the tests of {@link CancelIT} on RabbitMQ and a configured Redis. */
 class CancelServersIT extends CancelIT {
   private static final String BROKER = System.getenv().getOrDefault("GLEANER_TEST_BROKER", "");
   private static final String LEDGER = System.getenv().getOrDefault("GLEANER_TEST_LEDGER", "");

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** A coordinator of the assembled program in a folder of its own, and the commands to it. */
+/** Runs a coordinator and other commands of the assembled program in one folder. */
 public final class Coordination implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
 
@@ -26,17 +26,17 @@ public final class Coordination implements AutoCloseable {
   private @Nullable Process coordinator;
 
   /**
-   * Starts nothing yet.
+   * Creates an instance without starting anything.
    *
-   * @param environment more variables for the commands: those that name servers, else they have
-   *     embedded ones
+   * @param environment additional variables for the commands; unless they name servers, the
+   *     embedded ones are used
    */
   public Coordination(Path folder, Map<String, String> environment) {
     this.folder = folder;
     this.environment = Map.copyOf(environment);
   }
 
-  /** Starts a coordinator, and waits until it takes Jobs. */
+  /** Starts a coordinator, and waits until it accepts Jobs. */
   public void start() {
     Process started = process("coordinator.log", List.of("coordinator"));
     coordinator = started;
@@ -45,7 +45,7 @@ public final class Coordination implements AutoCloseable {
         .until(() -> read(folder.resolve("coordinator.log")).contains("the coordinator runs"));
   }
 
-  /** SIGKILL: nothing is said, nothing is given back. */
+  /** Kills the coordinator with SIGKILL, so that it cannot clean up or give up its leadership. */
   void kill() {
     Process running = coordinator;
     if (running != null) {
@@ -55,7 +55,7 @@ public final class Coordination implements AutoCloseable {
     }
   }
 
-  /** Runs a command that must exit 0; what it wrote to standard output. */
+  /** Runs a command that must exit with 0, and returns its standard output and error. */
   public String gleaner(String... words) {
     int code = exitOf(words);
     String said = read(folder.resolve("command.log"));
@@ -63,12 +63,12 @@ public final class Coordination implements AutoCloseable {
     return said;
   }
 
-  /** Runs a command; what it exited with. */
+  /** Runs a command and returns its exit code. */
   public int exitOf(String... words) {
     return await(process("command.log", List.of(words)));
   }
 
-  /** Begins a command, which writes to a file of this name. */
+  /** Starts a command in the background, with its output in the file {@code log}. */
   Process begin(String log, String... words) {
     return process(log, List.of(words));
   }
@@ -86,7 +86,7 @@ public final class Coordination implements AutoCloseable {
         .until(() -> wanted.test(gleaner(words)));
   }
 
-  /** Writes a file into the folder that commands run in. */
+  /** Writes a file into the commands' working folder. */
   public Path write(String name, String content) {
     try {
       return Files.writeString(folder.resolve(name), content);
@@ -141,7 +141,7 @@ public final class Coordination implements AutoCloseable {
     }
   }
 
-  /** Ends the coordinator; its Jobs were deleted before, or end with its servers. */
+  /** Stops the coordinator. On configured servers, the test must have deleted its Jobs before. */
   @Override
   public void close() {
     Process running = coordinator;

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@code gleaner run} on the assembled program, with its state folder on a disk that fills up. */
+/** Tests {@code gleaner run} on the assembled program when a disk is full. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class FullDiskRunE2E extends ShellLines {
   private static final int ITEMS = 30;

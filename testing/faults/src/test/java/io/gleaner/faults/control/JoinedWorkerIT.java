@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A worker that the user adds to a run on embedded servers. */
+/** Tests a worker that the user adds to a run on the embedded servers. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class JoinedWorkerIT extends ShellLines {
   private Process run;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Items that kill their workers, on the assembled program. */
+/** Tests items that kill their workers, on the assembled program. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class KilledWorkersE2E {
   private static final String SERVERS = "io.gleaner.faults.control.AppliedWorkQueueJobE2E#servers";

@@ -17,14 +17,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Outputs that are larger than the heap, on the assembled program and with kills on the way. */
+/** Tests outputs that are larger than the heap, while workers and runs are killed. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class LargeOutputIT extends ShellLines {
   private static final String SMALL_HEAP = "export GLEANER_JAVA_OPTS=-Xmx56m\n";
 
   @BeforeEach
   void writeTheCommand() {
-    // The first attempt at b prints other bytes, and kills its worker. The first at c waits.
+    // The first attempt of b prints wrong bytes and kills its worker. Item c hangs while the file
+    // "hold" exists.
     write(
         "print",
         """

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The assembled program in locales where Java would write other digits, or know only ASCII. */
+/**
+ * Tests the assembled program in locales in which Java writes other digits or supports only ASCII.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class LocaleIT extends ShellLines {
   @Test
@@ -35,7 +37,8 @@ class LocaleIT extends ShellLines {
   }
 
   /**
-   * As under cron, in a script that sorts, and after ssh to a machine without the user's locale.
+   * The locales are those under cron, in a script that sorts, and after ssh to a machine that lacks
+   * the user's locale.
    */
   @ParameterizedTest
   @CsvSource({"LANG=,unset", "LC_ALL=C,C", "LANG=xx_XX.UTF-8,unset"})

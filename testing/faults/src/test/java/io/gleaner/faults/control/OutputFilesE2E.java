@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files that a run's commands write, whatever becomes of the run. */
+/** Tests that output files are complete even if the run is killed. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class OutputFilesE2E {
   private static final int ITEMS = 120;
 
-  /** Writes the number at the beginning of its work, and once more at its end. */
+  /** The command writes the item's number to its file when it starts, and again when it ends. */
   private static final String[] RUN = {
     "run",
     "--job=files",

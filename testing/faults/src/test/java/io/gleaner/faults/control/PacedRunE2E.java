@@ -15,13 +15,19 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A minute of {@code --rate 5/s} with 1, 4 and 16 workers; one of several is killed. */
+/**
+ * Measures {@code --rate 5/s} for a minute with 1, 4 and 16 workers. If there are several, one is
+ * killed.
+ */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("soak")
 class PacedRunE2E {
   private static final int ITEMS = 450;
 
-  /** Meanwhile two dozen Java machines start, and a single slot may wait for a processor. */
+  /**
+   * The first starts are not measured, because two dozen JVMs are starting then and a slot may have
+   * to wait for a CPU.
+   */
   private static final int BEFORE_THE_MINUTE = 140;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -29,7 +35,7 @@ class PacedRunE2E {
 
   @Test
   void noSecondHasMoreThanOneStartBeyondTheRateAndNearlyNoneIsMissed() {
-    // All are started before the first is waited for.
+    // Collect the futures first, so that all three runs start before any is awaited.
     Stream.of(1, 4, 16)
         .map(
             workers ->
@@ -40,7 +46,7 @@ class PacedRunE2E {
   }
 
   private void checkRunWith(int workers) {
-    // Nobody would go on while the lease of the only worker runs out.
+    // A sole worker is not killed, because no item would start until its lease had expired.
     String killer = workers == 1 ? "none" : "240";
     Path own = folder.resolve("of-" + workers);
     assertThat(own.toFile().mkdir()).isTrue();

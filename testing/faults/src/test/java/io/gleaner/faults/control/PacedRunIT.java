@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code gleaner run --rate} on the assembled program, against a service that says "too many". */
+/** Tests {@code gleaner run --rate} with a command that reports a rate limit. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class PacedRunIT {
   private static final int ITEMS = 25;

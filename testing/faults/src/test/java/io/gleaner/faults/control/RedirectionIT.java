@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The assembled program whose standard streams go to a file. */
+/** Tests the assembled program when its standard streams are redirected to a file. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class RedirectionIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

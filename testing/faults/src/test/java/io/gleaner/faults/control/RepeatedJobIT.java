@@ -45,7 +45,7 @@ class RepeatedJobIT extends ShellLines {
     assertThat(lines("ran")).containsExactlyInAnyOrder("a", "b");
     assertThat(lines("a.out")).containsExactly("new");
 
-    // Without its input, the Job has the list of the last run.
+    // Without an input, the Job uses the list of its last run.
     run(0, "rm c.out ran;", make);
     assertThat(lines("ran")).containsExactly("c");
     assertThat(lines("c.out")).containsExactly("old");
@@ -90,7 +90,10 @@ class RepeatedJobIT extends ShellLines {
     assertThat(run(0, "", "--update " + sim.formatted(2))).doesNotContain("changed");
   }
 
-  /** Runs the Job after a shell's line, checks its exit code, and returns its messages. */
+  /**
+   * Runs the shell text {@code before} and then the Job, checks the exit code, and returns the
+   * Job's messages.
+   */
   private String run(int exitCode, String before, String words) {
     String line = "%s gleaner run --job %s %s %s >/dev/null 2>'%s'";
     int code = exit(shell(line.formatted(before, job, servers(), words, folder.resolve("said"))));

@@ -10,7 +10,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The same line given to a shell again and again, as people do: what is in its files then. */
+/** Runs the same shell line repeatedly, as users do, and checks the files that it writes. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class RepeatedRunE2E extends ShellLines {
   private static final int ITEMS = 40;
@@ -32,7 +32,7 @@ class RepeatedRunE2E extends ShellLines {
     }
     assertThat(exit(shell(run + " >emptied 2>said"))).as("%s", lines("said")).isZero();
     assertThat(lines("emptied")).containsExactlyInAnyOrderElementsOf(numbers());
-    // Complete by now.
+    // The Job is complete by now.
     assertThat(exit(shell(run + " >>appended 2>said"))).isZero();
     assertThat(lines("appended")).containsExactlyInAnyOrderElementsOf(numbers());
     assertThat(exit(shell(run + " >emptied 2>said"))).isZero();
@@ -129,7 +129,7 @@ class RepeatedRunE2E extends ShellLines {
         "for i in $(seq 40); do printf \"half $i\"; test $i -lt 5 || test -e quick || sleep 1;"
             + " echo \" item\"; done";
     String run = input + " | gleaner run --job pipe -p 1 -- echo >>piped 2>said";
-    // As a terminal does it: a group of their own, and the signal for all of it.
+    // Like a terminal, give the pipeline its own process group and signal the whole group.
     write("pipeline", program(run));
     Process pipeline = shell("exec setsid sh -c 'trap : INT; . ./pipeline'");
     Awaitility.await().atMost(2, TimeUnit.MINUTES).until(() -> lines("piped").size() > 2);
@@ -146,7 +146,7 @@ class RepeatedRunE2E extends ShellLines {
             numbers().stream().map(number -> "half " + number + " item").toList());
   }
 
-  /** More than a pipe holds, so the Job ends before all is read. */
+  /** The output is larger than a pipe's buffer, so the Job ends before all of it is read. */
   @Test
   void aReaderThatDiesOfCtrlCAfterTheLastItemLeavesNoSuccess() {
     String run = "seq 8 | gleaner run --job unread -p 2 -- sh -c 'yes $1 | head -n 50000' sh {}";
@@ -180,7 +180,7 @@ class RepeatedRunE2E extends ShellLines {
     assertThat(lines("told")).hasSize(told);
   }
 
-  /** SIGQUIT stands for Ctrl-C: the run outlives any number of them. */
+  /** SIGQUIT stands in for Ctrl-C, because the run survives any number of them. */
   @Test
   void aSignalToTheRunsGroupFailsNoCommandThatIsJustBeingStarted() {
     String run =
@@ -191,7 +191,10 @@ class RepeatedRunE2E extends ShellLines {
     assertThat(lines("out")).hasSize(300);
   }
 
-  /** Of a Job that has ended each starts servers, or finds those of another that is soon gone. */
+  /**
+   * The Job has ended, so each command either starts the servers or finds those of another command,
+   * which soon stop.
+   */
   @Test
   void commandsThatLookAtOneJobAtOnceAllGetTheirAnswer() {
     String run =
@@ -337,7 +340,7 @@ class RepeatedRunE2E extends ShellLines {
             "exec gleaner run --job followed -a items -p 1 -- sh -c 'until test $1 = 1 -o -e go;"
                 + " do sleep 0.1; done; echo $1' sh {} >ran 2>said");
     Awaitility.await().atMost(2, TimeUnit.MINUTES).until(() -> !lines("ran").isEmpty());
-    // Through a pipe, where nothing can be taken back.
+    // The output goes through a pipe, so results that were printed cannot be withdrawn.
     write("follow", program("echo $$ >pid; exec gleaner results followed --follow 2>told"));
     Process pipe = shell("{ sh follow; echo exit $?; } | cat >followed");
     Awaitility.await().atMost(2, TimeUnit.MINUTES).until(() -> !lines("followed").isEmpty());

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A lack of descriptors or processes slows a run down, and fails no item. */
+/** Tests that a lack of file descriptors or processes slows a run down but fails no item. */
 @Isolated("ulimit -u counts the threads of other tests too")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ResourceShortageIT extends ShellLines {
   @Test
   void aCommandWaitsUntilThereAreDescriptorsAgain() {
-    // Some of the worker's descriptors stay usable: poll(2) accepts no more than the limit.
+    // Leave the worker a few descriptors, because poll(2) refuses to watch more than the limit.
     runWhileTheWorkersLimitIs("nofile", 8);
   }
 
@@ -56,7 +56,10 @@ class ResourceShortageIT extends ShellLines {
     assertThat(lines("err")).anyMatch(said -> said.contains("(ulimit -u) leaves too little room"));
   }
 
-  /** The first item lowers a soft limit of its worker, which is restored once the second waits. */
+  /**
+   * Runs two items. The first lowers a soft limit of its worker, which is restored once the second
+   * is waiting.
+   */
   private void runWhileTheWorkersLimitIs(String resource, int limit) {
     write(
         "item",

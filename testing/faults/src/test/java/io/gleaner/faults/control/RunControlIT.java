@@ -16,12 +16,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A run in the background, which is scaled, killed, started again and followed. */
+/** Tests a detached run that is scaled, killed, resumed and attached to. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 class RunControlIT extends ShellLines {
   final String job = "control-" + UUID.randomUUID().toString().substring(0, 8);
 
-  /** Returns the options that name the servers, which are none for the embedded ones. */
+  /** Returns the options that name the servers, or an empty string for the embedded ones. */
   String servers() {
     return "";
   }

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives lines to a shell in a folder of its own, and reads the files that they leave. */
+/**
+ * A base class for tests that run shell lines in a temporary folder and read the files that they
+ * write.
+ */
 abstract class ShellLines {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
@@ -23,7 +26,7 @@ abstract class ShellLines {
   }
 
   Process shell(String line) {
-    // What a script runs in its background ignores Ctrl-C, and so does all that it starts.
+    // A script's background process ignores SIGINT, and its children would inherit that.
     List<String> words = new ArrayList<>(List.of("env", "--default-signal=INT"));
     words.addAll(List.of("sh", "-c", program(line)));
     ProcessBuilder builder =

@@ -3,8 +3,8 @@ package io.gleaner.faults.control;
 import java.util.List;
 
 /**
- * When commands were started, from the lines that they have written: each begins with its fencing
- * token, which is the ledger's time of the start in microseconds.
+ * The start times of commands, read from lines that they have written. Each line begins with the
+ * command's fencing token, which is the ledger's time of the start in microseconds.
  */
 record Starts(List<Long> micros) {
   private static final long SECOND = 1_000_000;
@@ -14,7 +14,7 @@ record Starts(List<Long> micros) {
         lines.stream().map(line -> Long.valueOf(line.split(" ", 2)[0])).sorted().toList());
   }
 
-  /** The most within any second. */
+  /** Returns the highest number of starts within any one second. */
   int mostInASecond() {
     int most = 0;
     int from = 0;
@@ -27,13 +27,13 @@ record Starts(List<Long> micros) {
     return most;
   }
 
-  /** How many there were within so many seconds from the first one on. */
+  /** Returns the number of starts within this many seconds of the first. */
   long within(long seconds) {
     long end = micros.get(0) + seconds * SECOND;
     return micros.stream().filter(start -> start < end).count();
   }
 
-  /** The longest time without one, in milliseconds. */
+  /** Returns the longest gap between two starts, in milliseconds. */
   long longestPauseMillis() {
     long longest = 0;
     for (int i = 1; i < micros.size(); i++) {

@@ -14,12 +14,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code gleaner run --handler stream} on the assembled program. */
+/** Tests {@code gleaner run --handler stream} on the assembled program. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class StreamRunIT {
   private static final int ITEMS = 60;
 
-  /** Notes its start and its clean end, kills itself once in the middle, answers in capitals. */
+  /**
+   * This handler records its start and its clean exit, kills itself once at index 20, and fails
+   * index 30.
+   */
   private static final String PROGRAM =
       """
       echo start $GLEANER_WORKER $$ >>starts

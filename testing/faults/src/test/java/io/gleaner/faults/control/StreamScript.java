@@ -1,8 +1,11 @@
 package io.gleaner.faults.control;
 
-/** A stream handler in shell, for images that have nothing else. */
+/** A stream handler written in shell, for images that have no other language. */
 public final class StreamScript {
-  /** Its answers say the item, the container that it runs in, and its process there. One line. */
+  /**
+   * The script, on one line. Each reply has the item, the container's host name and the handler's
+   * pid.
+   */
   public static final String TEXT =
       """
       while IFS= read -r line; do \

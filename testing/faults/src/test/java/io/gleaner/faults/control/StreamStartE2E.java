@@ -9,11 +9,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A stream handler that works for one worker and does not start for the other. */
+/** Tests a stream handler that starts for one worker and fails to start for the other. */
 @Timeout(600)
 class StreamStartE2E {
   /**
-   * The first stands still once two items are done, until the other's worker has said why it ends.
+   * The first handler pauses after two items, until the second handler's worker has reported its
+   * failure.
    */
   private static final String PROGRAM =
       """

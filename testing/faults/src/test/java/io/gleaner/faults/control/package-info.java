@@ -1,4 +1,4 @@
-/** Whole runs of the coordinator service, as a person starts it. */
+/** Tests of the assembled program's commands and coordinator, started as a user starts them. */
 @NullMarked
 package io.gleaner.faults.control;
 

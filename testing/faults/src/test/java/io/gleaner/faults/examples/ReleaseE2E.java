@@ -23,12 +23,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A release, made, installed, used and removed by the lines of docs/getting-started/install.md. */
+/** Builds, installs, uses and removes a release with the commands of the installation page. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ReleaseE2E {
   private static final Path RELEASE = ExampleFolder.ROOT.resolve("packaging/distribution/target");
 
-  /** The page's lines, and a look at what they did. */
+  /** A script that runs the page's commands and checks their effects. */
   private static final String SESSION =
       """
       set -eu
@@ -59,7 +59,7 @@ class ReleaseE2E {
     run(ExampleFolder.ROOT, block(0).get(0));
   }
 
-  /** Whatever Java there is, the release runs on its own. */
+  /** The release must use its bundled Java even if the machine has another. */
   @Test
   void it_is_installed_here(@TempDir Path home) throws Exception {
     String path = "PATH=" + home + "/.local/bin:/usr/bin:/bin";

@@ -1,4 +1,4 @@
-/** The examples that people read, run. */
+/** Runs the examples of the manual and the help texts. */
 @NullMarked
 package io.gleaner.faults.examples;
 

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Builds images with Docker and hands them to the cluster, whatever its container runtime.
+ * Builds images with Docker and loads them into the cluster, whatever its container runtime.
  * GLEANER_TEST_LOAD_IMAGES is a shell command that takes the images' names, such as {@code kind
- * load docker-image}. Without it, the cluster must see Docker's images by itself.
+ * load docker-image}. Without it, the cluster must be able to use Docker's images directly.
  */
 public final class ClusterImages {
   private static String tag = "";

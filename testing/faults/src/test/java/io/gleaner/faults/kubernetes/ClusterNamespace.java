@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster that kubectl reaches, and one namespace of it. */
+/** Runs kubectl in one namespace of the cluster. */
 record ClusterNamespace(String namespace) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Why no cluster can be used; empty if one can. */
+  /** Returns why no cluster can be used, or empty if one can. */
   static Optional<String> missing() {
     if (System.getenv().getOrDefault("KUBECONFIG", "").isEmpty()) {
       return Optional.of("KUBECONFIG names no cluster");
@@ -24,19 +24,19 @@ record ClusterNamespace(String namespace) {
         : Optional.of("kubectl reaches no cluster");
   }
 
-  /** Runs kubectl in the namespace. */
+  /** Runs kubectl in the namespace, and returns its outcome even if it fails. */
   Programs.Ended tried(String input, String... words) {
     List<String> command = new ArrayList<>(List.of("kubectl", "--namespace=" + namespace));
     command.addAll(List.of(words));
     return Programs.run(input, command);
   }
 
-  /** What kubectl says; it must succeed. */
+  /** Runs kubectl, which must succeed, and returns its output. */
   String kubectl(String... words) {
     return tried("", words).orThrow();
   }
 
-  /** Some objects. */
+  /** Runs {@code kubectl get} and returns the listed objects. */
   List<JsonNode> get(String... words) {
     List<String> command = new ArrayList<>(List.of("get", "-o", "json"));
     command.addAll(List.of(words));
@@ -45,7 +45,7 @@ record ClusterNamespace(String namespace) {
     return items;
   }
 
-  /** Whether a Job has this condition. */
+  /** Returns true if the Job has this condition with the status True. */
   boolean hasCondition(String job, String condition) {
     String status = kubectl("get", "job", job, "-o", "json");
     for (JsonNode each : json(status).at("/status/conditions")) {
@@ -57,12 +57,12 @@ record ClusterNamespace(String namespace) {
     return false;
   }
 
-  /** Applies what a folder's kustomization says. */
+  /** Applies a folder's kustomization. */
   void apply(String folder) {
     kubectl("apply", "-k", folder);
   }
 
-  /** Asks for a pod's eviction, as `kubectl drain` does for each pod of a node. */
+  /** Requests a pod's eviction, as {@code kubectl drain} does for each pod of a node. */
   void evict(String pod) {
     String eviction =
         "{\"apiVersion\":\"%s\",\"kind\":\"Eviction\",\"metadata\":{\"name\":\"%s\",\"namespace\":\"%s\"}}"

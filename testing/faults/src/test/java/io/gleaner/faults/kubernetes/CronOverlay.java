@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The overlay cron beside servers that are there, due every minute and not every night, and slow.
+ * Deploys the overlay "cron" beside existing servers, changed to run every minute and with slow
+ * items.
  *
- * @param tag of the images
- * @param folder for an overlay on top
+ * @param tag the tag of the images
+ * @param folder the folder for the generated kustomization
  */
 record CronOverlay(ClusterNamespace cluster, String tag, Path folder) {
-  /** Applies the overlay. */
   void apply() {
     Path source = Overlay.MANIFESTS.resolve("overlays").resolve("cron");
     String overlay =
@@ -39,7 +39,7 @@ record CronOverlay(ClusterNamespace cluster, String tag, Path folder) {
     cluster.apply(overlay);
   }
 
-  /** The name of the Job that the CronJob has made; empty before. */
+  /** Returns the name of the Job that the CronJob has created, or empty if there is none yet. */
   Optional<String> job() {
     return cluster.get("jobs").stream()
         .filter(job -> owner(job).equals("CronJob"))
@@ -47,7 +47,7 @@ record CronOverlay(ClusterNamespace cluster, String tag, Path folder) {
         .findFirst();
   }
 
-  /** No more Jobs. */
+  /** Suspends the CronJob, so that it creates no more Jobs. */
   void suspend() {
     cluster.kubectl("patch", "cronjob", "gleaner-nightly", "-p", "{\"spec\":{\"suspend\":true}}");
   }

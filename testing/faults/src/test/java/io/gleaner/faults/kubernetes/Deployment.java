@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The overlay single-node in a namespace, with other Jobs one after the other. */
+/** Deploys k8s-manifests into a namespace, and runs different Jobs there one after another. */
 final class Deployment implements AutoCloseable {
   private static final String WORKERS = "app.kubernetes.io/component=worker";
 
@@ -28,7 +28,7 @@ final class Deployment implements AutoCloseable {
     return cluster;
   }
 
-  /** Makes the namespace, the volumes, the passwords and the pod that reads results. */
+  /** Creates the namespace, the volumes and the passwords. */
   void prepare() {
     cluster.kubectl("create", "namespace", cluster.namespace());
     volumes.make();
@@ -37,9 +37,9 @@ final class Deployment implements AutoCloseable {
     cluster.tried(secrets, "create", "-f", "-").orThrow();
   }
 
-  /** Puts away the Jobs of the run before, and applies the overlay with those of this one. */
+  /** Deletes the previous run's Jobs, and applies the manifests with this run's settings. */
   void apply(String job, String fillOption, List<String> handler, int backoffLimit) {
-    // With their pods, which the next test would take for its own.
+    // Wait for their pods to be deleted too, or the next test would mistake them for its own.
     cluster.kubectl("delete", "jobs", "--all", "--ignore-not-found", "--cascade=foreground");
     StringBuilder words = new StringBuilder();
     List<String> args = new ArrayList<>(List.of("--job=$(JOB)", "--drain=30s"));
@@ -92,7 +92,7 @@ final class Deployment implements AutoCloseable {
     return cluster.get("pods", "-l", WORKERS);
   }
 
-  /** Names of the workers' pods that run. */
+  /** Returns the names of the running worker pods. */
   List<String> running() {
     return workerPods().stream()
         .filter(pod -> pod.at("/status/phase").asText().equals("Running"))
@@ -101,13 +101,13 @@ final class Deployment implements AutoCloseable {
         .toList();
   }
 
-  /** Kills every process of a server, as a power cut does. */
+  /** Kills every process of a server's pod, as a power failure would. */
   void crash(String pod) {
-    // The exit code says nothing: the shell may die with its container.
+    // Ignore the exit code, because the shell may die with its container.
     cluster.tried("", "exec", pod, "--", "sh", "-c", "kill -KILL -1");
   }
 
-  /** How the workers' containers have ended, those that have. */
+  /** Returns the terminated state of each worker container that has ended. */
   List<JsonNode> ends() {
     return workerPods().stream()
         .map(pod -> pod.at("/status/containerStatuses/0/state/terminated"))
@@ -115,7 +115,7 @@ final class Deployment implements AutoCloseable {
         .toList();
   }
 
-  /** The lines of a Job's results so far, as documented in the manifest of the reader. */
+  /** Returns a Job's results so far, read as the reader's manifest describes. */
   List<String> results(String job) {
     Programs.Ended read =
         cluster.tried("", "exec", "gleaner-reader", "--", "cat", "/results/" + job + ".jsonl");

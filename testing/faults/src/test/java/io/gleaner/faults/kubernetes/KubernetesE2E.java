@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manifests on the cluster that KUBECONFIG names, with the images of {@link ClusterImages}. */
+/**
+ * Tests k8s-manifests on the cluster that KUBECONFIG names, with the images of {@link
+ * ClusterImages}.
+ */
 @Tag("kubernetes")
 @Tag("soak")
 @Timeout(1_800)
@@ -28,7 +31,8 @@ class KubernetesE2E {
   private static final List<String> FACTOR = List.of("factor", "{}");
   private static final List<String> SLOWLY = List.of("sh", "-c", "sleep 0.3; factor {}");
 
-  // The volumes belong to the servers' users: what is left of them is for root to delete.
+  // The folder is not cleaned up, because the volumes belong to the servers' users and only root
+  // could delete them.
   @TempDir(cleanup = CleanupMode.NEVER)
   private static Path folder;
 
@@ -156,7 +160,10 @@ class KubernetesE2E {
                     .noneMatch(left -> left.at("/metadata/name").asText().equals(job + "-run")));
   }
 
-  /** Each is stopped once as a drained node does it, and once as a power cut does. */
+  /**
+   * Stops each server twice: by deleting its pod, as draining a node does, and by killing its
+   * processes.
+   */
   private static void restartServers(String job) {
     for (String server : List.of("gleaner-redis-0", "gleaner-rabbitmq-0")) {
       awaitMore(job);
@@ -172,7 +179,7 @@ class KubernetesE2E {
     eventually().until(() -> deployment().results(job).size() >= before + 20);
   }
 
-  /** Both Jobs are complete, and every item is done once. */
+  /** Waits until both Kubernetes Jobs are complete, and asserts that every item has one result. */
   private static void complete(String job) {
     Deployment deployment = deployment();
     eventually().until(() -> deployment.cluster().hasCondition("gleaner-worker", "Complete"));

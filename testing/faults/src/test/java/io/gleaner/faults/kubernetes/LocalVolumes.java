@@ -8,14 +8,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Volumes for a one-node cluster without a storage class, whose node is this machine: folders of
- * it.
+ * Provides folders of this machine as volumes, for a cluster that has no storage class and whose
+ * only node is this machine.
  */
 record LocalVolumes(ClusterNamespace cluster, Path folder) {
   private static final List<String> CLAIMS =
       List.of("data-gleaner-rabbitmq-0", "data-gleaner-redis-0", "gleaner-results");
 
-  /** Makes them, unless the cluster makes volumes itself. */
+  /** Creates the volumes, unless the cluster has a storage class. */
   void make() {
     if (!cluster.get("storageclasses").isEmpty()) {
       return;

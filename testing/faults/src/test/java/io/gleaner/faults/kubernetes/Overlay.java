@@ -7,22 +7,21 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A kustomization in a folder of its own, on top of one of k8s-manifests.
+ * A generated kustomization on top of one in k8s-manifests.
  *
  * @param folder where it is written
- * @param source what it is on top of, a folder
- * @param tag of all images
+ * @param source the folder of the underlying kustomization
+ * @param tag the tag for all images
  */
 record Overlay(Path folder, Path source, String tag) {
-  /** The folder k8s-manifests. */
   static final Path MANIFESTS = Path.of("../..", "k8s-manifests");
 
   /**
-   * Writes it.
+   * Writes the kustomization.
    *
-   * @param images whose tag is set
-   * @param rest more of the kustomization, as YAML
-   * @return its folder, as kubectl wants it
+   * @param images the images whose tag is replaced
+   * @param rest further YAML to append
+   * @return the folder to pass to kubectl
    */
   String write(String namespace, List<String> images, String rest) {
     StringBuilder text =
@@ -33,7 +32,7 @@ record Overlay(Path folder, Path source, String tag) {
             """);
     try {
       Files.createDirectories(folder);
-      // kustomize takes no absolute paths.
+      // kustomize does not accept absolute paths.
       Path relative = folder.toRealPath().relativize(source.toRealPath());
       text.append("namespace: ").append(namespace).append('\n');
       text.append("resources: [").append(relative).append("]\n");

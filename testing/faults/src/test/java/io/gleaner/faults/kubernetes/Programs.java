@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Programs of this machine, run to their end. */
+/** Runs programs on this machine and waits for their end. */
 final class Programs {
   private Programs() {}
 
-  /** How a program has ended. */
+  /** A program's exit code, standard output and standard error. */
   record Ended(int code, String output, String errors) {
-    /** Its standard output. */
+    /** Returns the standard output, or throws if the program failed. */
     String orThrow() {
       if (code != 0) {
         throw new IllegalStateException("exit code " + code + ": " + errors + output);
@@ -58,7 +58,7 @@ final class Programs {
     }
   }
 
-  /** Whether a program is there and says that all is well. */
+  /** Returns true if the program exists and exits with 0. */
   static boolean works(String... command) {
     try {
       return run("", List.of(command)).code() == 0;

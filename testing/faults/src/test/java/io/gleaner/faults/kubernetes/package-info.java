@@ -1,4 +1,4 @@
-/** Whole runs of the delivered manifests on a real cluster. */
+/** Runs the shipped manifests on a real cluster. */
 @NullMarked
 package io.gleaner.faults.kubernetes;
 

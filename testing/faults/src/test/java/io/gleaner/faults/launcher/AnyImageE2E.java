@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs in a plain image, in an empty namespace that enforces the "restricted" Pod Security level,
- * by a user who has only the shipped Role. The cluster must be able to run perl and redis:8.
+ * Tests runs in a plain image, in an empty namespace that enforces the "restricted" Pod Security
+ * level, by a user who has only the shipped Role. The cluster must be able to run perl and redis:8.
  */
 @Tag("kubernetes")
 @Timeout(1_800)
@@ -178,8 +178,8 @@ class AnyImageE2E {
   @Test
   @Tag("soak")
   void anItemThatGetsItsPodKilledForMemoryUsesUpNoBackoffLimit() throws Exception {
-    // With cgroup v1 the kernel kills only the largest process. Files in memory belong to no
-    // process, so that is the worker.
+    // With cgroup v1 the kernel kills only the largest process. Files in a memory volume belong to
+    // no process, so the largest is the worker.
     Files.writeString(
         folder.resolve("pod.yaml"),
         """

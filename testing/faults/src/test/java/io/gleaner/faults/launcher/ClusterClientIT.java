@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The client of clusters is loaded from a folder of its own: all that it needs must be there. */
+/**
+ * Tests that the Kubernetes client, which is loaded from its own folder, finds all its dependencies
+ * there.
+ */
 @Timeout(300)
 class ClusterClientIT {
   private static final Map<String, String> SERVERS =

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The program, started from outside the cluster. */
+/** A Gleaner process that is started outside the cluster. */
 final class Launch {
   private final Namespace namespace;
   private final Path folder;
@@ -25,7 +25,7 @@ final class Launch {
 
   static Launch of(Namespace namespace, Path folder, Path items, List<String> words)
       throws IOException {
-    // What a script runs in its background ignores Ctrl-C, and so does all that it starts.
+    // A script's background process ignores SIGINT, and its children would inherit that.
     List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
     command.add(program().toString());
     command.addAll(words);
@@ -47,12 +47,12 @@ final class Launch {
     return Path.of(System.getProperty("gleaner.program", "gleaner")).toAbsolutePath().normalize();
   }
 
-  /** The same again, with the words that it printed itself. */
+  /** Starts the resume command that this process has printed. */
   Launch resumed(Path items) throws IOException {
     return of(namespace, folder, items, List.of(resumeCommand().split(" ")));
   }
 
-  /** What it printed at its end, without the program's name. */
+  /** Returns the printed resume command, without the program's name and the redirection. */
   String resumeCommand() throws IOException {
     String line =
         said().stream().filter(l -> l.contains("Resume with: ")).findFirst().orElseThrow();
@@ -67,7 +67,7 @@ final class Launch {
     new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid())).start().onExit().join();
   }
 
-  /** As {@code kill -9}: it can do nothing any more. */
+  /** Kills the process with SIGKILL, so that it cannot clean up. */
   void kill() {
     process.destroyForcibly();
   }

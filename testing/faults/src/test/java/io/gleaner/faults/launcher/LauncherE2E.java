@@ -19,14 +19,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole runs from outside a cluster. GLEANER_TEST_WORKER_IMAGE may name the workers' image. */
+/**
+ * Tests whole runs that are started outside a cluster. GLEANER_TEST_WORKER_IMAGE may name the
+ * workers' image.
+ */
 @Tag("kubernetes")
 @Timeout(1_800)
 class LauncherE2E {
-  /** The worker is process 1 of its pod, which ignores a SIGKILL from inside. */
+  /**
+   * Crashes the worker with SIGSEGV, because it is process 1 of its pod and ignores a SIGKILL from
+   * inside.
+   */
   private static final String CRASH_WORKER = "sleep 1; kill -SEGV $PPID; sleep 600";
 
-  /** The rights that Gleaner itself used in the Role of the first release. */
+  /** The permissions that Gleaner actually used from the first release's Role. */
   private static final String ROLE_FOR_WORKERS =
       """
       apiVersion: rbac.authorization.k8s.io/v1
@@ -117,7 +123,7 @@ class LauncherE2E {
     assertThat(namespace().kubectl("get", "job", "killed", "-o", "jsonpath={.metadata.uid}"))
         .isEqualTo(uid);
     namespace().kubectl("delete", "job", "killed");
-    // Into a new file, so all of them.
+    // The output is a new file, so it gets all results.
     assertThat(next.printed()).isEqualTo(numbered(150));
   }
 

@@ -75,7 +75,7 @@ final class Namespace implements AutoCloseable {
     this.folder = folder;
   }
 
-  /** Skips a test where there is no cluster, or fails it where one was promised. */
+  /** Skips the test if there is no cluster, or fails it if the build has promised one. */
   static void required() {
     missing()
         .ifPresent(
@@ -89,7 +89,7 @@ final class Namespace implements AutoCloseable {
             });
   }
 
-  /** Why there is no cluster to test on; empty if there is one. */
+  /** Returns why there is no cluster to test on, or empty if there is one. */
   private static Optional<String> missing() {
     if (System.getenv().getOrDefault("KUBECONFIG", "").isEmpty()) {
       return Optional.of("KUBECONFIG is not set");
@@ -136,7 +136,7 @@ final class Namespace implements AutoCloseable {
     return run("", command).orThrow();
   }
 
-  /** The variables that name its servers, to this machine and to pods. */
+  /** Returns the variables that give the servers' addresses, both for this machine and for pods. */
   Map<String, String> servers() {
     return servers;
   }
@@ -163,18 +163,18 @@ final class Namespace implements AutoCloseable {
     return forward.address();
   }
 
-  /** Ends a server with a signal; the cluster starts it again, with its data. */
+  /** Sends a signal to a server's processes. The cluster then restarts the server with its data. */
   void end(String server, String signal) {
     // The pod shares its process namespace, so the server is not process 1 and gets the signal.
     tryInPod(server, "kill -" + signal + " -1");
   }
 
-  /** Runs a shell line in a pod, which may end meanwhile. */
+  /** Runs a shell line in a pod, and ignores a failure, because the pod may end meanwhile. */
   void tryInPod(String pod, String line) {
     run("", List.of("kubectl", "-n", name, "exec", pod, "--", "sh", "-c", line));
   }
 
-  /** A kubeconfig of a service account, which may do what its Role says. */
+  /** Writes a kubeconfig for a service account, which has only the permissions of its Role. */
   Path kubeconfigOf(String account) throws IOException {
     String token = kubectl("create", "token", account).strip();
     String server =
@@ -193,8 +193,8 @@ final class Namespace implements AutoCloseable {
   }
 
   /**
-   * The kubeconfig of KUBECONFIG with one context more, which is the current one and leads to this
-   * server. The other one is named {@code real}.
+   * Writes a copy of the kubeconfig whose current context points to this server. The original
+   * context is renamed {@code real}.
    */
   Path kubeconfigWithCurrentContextTo(String server) throws IOException {
     Path copy = folder.resolve("two-contexts.kubeconfig");
@@ -207,7 +207,7 @@ final class Namespace implements AutoCloseable {
   }
 
   private static String config(Path kubeconfig, String... words) {
-    // Without a namespace: set-context has an option of that name for itself.
+    // Pass no namespace, because set-context has its own option of that name.
     List<String> all = new ArrayList<>(List.of("kubectl", "--kubeconfig", kubeconfig.toString()));
     all.add("config");
     all.addAll(List.of(words));
@@ -220,7 +220,7 @@ final class Namespace implements AutoCloseable {
     run("", List.of("kubectl", "delete", "namespace", name, "--wait=false"));
   }
 
-  /** What a program did. */
+  /** A program's exit code, standard output and standard error. */
   record Ended(int code, String out, String err) {
     String orThrow() {
       assertThat(code).as(err).isZero();

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 
-/** A local port that leads to a Service. kubectl is started again whenever it ends. */
+/** A local port that is forwarded to a Service. kubectl is restarted whenever it exits. */
 record PortForward(int port, Process loop) implements AutoCloseable {
   static PortForward to(String namespace, String service, int remotePort) {
     int port = Probe.freePort();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same WorkQueueJob file has the same end on this machine and in a cluster. */
+/** Tests that one WorkQueueJob manifest has the same outcome on this machine and in a cluster. */
 @Tag("kubernetes")
 @Tag("soak")
 @Timeout(1_200)
@@ -66,7 +66,8 @@ class SameFileE2E {
         IntStream.rangeClosed(1, ITEMS).mapToObj(i -> i + "\n").reduce("", String::concat));
     apply(where, apply, "good", "maxAttempts: 1", "[sh, -c, 'echo \"out $1\"', sh]");
     apply(where, apply, "bad", "maxAttempts: 1", "[sh, -c, 'test \"$1\" != 7', sh]");
-    // No worker gets as far as an item: the Job is given up, and the ledger has to hear of it.
+    // No worker can start an item, so the Job fails by its back-off limit, which must reach the
+    // ledger.
     apply(where, apply, "never", "backoffLimit: 0", "[/no/such/program]");
     List<String> complete =
         List.of(wait(where, "good"), where.gleaner("results", "good", "--keep-order"));
@@ -105,6 +106,9 @@ class SameFileE2E {
     where.gleaner(words.toArray(String[]::new));
   }
 
-  /** What people see: what {@code wait} exits with, and what the Job has left them. */
+  /**
+   * What a user sees of the three Jobs: the exit code of {@code wait}, and the results or dead
+   * letters.
+   */
   private record Ends(List<String> complete, List<String> deadLetters, int neverStarted) {}
 }

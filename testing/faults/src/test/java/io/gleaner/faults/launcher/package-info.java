@@ -1,4 +1,4 @@
-/** Runs whose workers are pods of a real cluster. */
+/** Tests runs whose workers are pods of a real cluster. */
 @NullMarked
 package io.gleaner.faults.launcher;
 

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** A Chromium without a window, with one tab, told what to do by its DevTools protocol. */
+/** A headless Chromium with one tab, controlled through the DevTools protocol. */
 final class Browser implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
   private static final long PATIENCE_SECONDS = 60;
@@ -41,7 +41,7 @@ final class Browser implements AutoCloseable {
         HttpClient.newHttpClient().newWebSocketBuilder().buildAsync(address, new Heard()).join();
   }
 
-  /** Where one is installed. */
+  /** Returns the path of an installed Chromium or Chrome, if there is one. */
   static Optional<Path> program() {
     return Stream.of(System.getenv("PATH").split(":", -1))
         .flatMap(
@@ -53,7 +53,7 @@ final class Browser implements AutoCloseable {
   }
 
   /**
-   * Starts one.
+   * Starts a browser.
    *
    * @param profile an empty folder for its data
    */
@@ -73,7 +73,7 @@ final class Browser implements AutoCloseable {
                 "--disable-sync",
                 "--hide-scrollbars"));
     if (Objects.equals(System.getProperty("user.name"), "root")) {
-      // Its sandbox does not start as root.
+      // Chromium's sandbox does not start as root.
       command.add("--no-sandbox");
     }
     Process process =
@@ -101,12 +101,11 @@ final class Browser implements AutoCloseable {
     return browser;
   }
 
-  /** Opens a page. */
   void open(String address) {
     call("Page.navigate", JSON.createObjectNode().put("url", address));
   }
 
-  /** Shows it in a window of that size, in light or dark colours. */
+  /** Sets the window's size and its light or dark colour scheme. */
   void appear(int width, int height, boolean dark) {
     ObjectNode size = JSON.createObjectNode().put("width", width).put("height", height);
     call(
@@ -138,7 +137,7 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** What an expression comes to on the page, awaited if it is a promise. */
+  /** Evaluates a JavaScript expression on the page, and awaits it if it is a promise. */
   JsonNode evaluate(String expression) {
     ObjectNode asked =
         JSON.createObjectNode()
@@ -162,12 +161,12 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** All that can be read on the page. */
+  /** Returns the page's visible text. */
   String text() {
     return evaluate("document.body.innerText").asText();
   }
 
-  /** Takes a picture of the whole page. */
+  /** Saves a screenshot as a PNG file. */
   void picture(Path file) throws IOException {
     ObjectNode wanted = JSON.createObjectNode().put("format", "png");
     Files.write(
@@ -175,7 +174,7 @@ final class Browser implements AutoCloseable {
         Base64.getDecoder().decode(call("Page.captureScreenshot", wanted).path("data").asText()));
   }
 
-  /** What the console has had of errors since this was asked last. */
+  /** Returns the console's errors since the last call. */
   List<String> errors() {
     List<String> since = List.copyOf(errors);
     errors.removeAll(since);
@@ -226,7 +225,7 @@ final class Browser implements AutoCloseable {
     process.destroyForcibly().waitFor();
   }
 
-  /** Puts messages together that come in parts. */
+  /** Reassembles the WebSocket messages that arrive in parts. */
   private final class Heard implements WebSocket.Listener {
     private final StringBuilder text = new StringBuilder();
 

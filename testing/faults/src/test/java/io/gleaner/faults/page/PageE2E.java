@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The page in a real browser. README's picture is one of those that this leaves in {@code
- * target/pictures}.
+ * Tests the web page in a real browser. The README's screenshot is one of those that this test
+ * leaves in {@code target/pictures}.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class PageE2E {
@@ -30,7 +30,7 @@ class PageE2E {
   private static final Pattern LINK = Pattern.compile("http://\\S+#key=\\w+");
   private static final int ITEMS = 400;
 
-  /** Some fail at first, some for good, and one takes long. */
+  /** With this handler, some items fail once, some always fail, and one is slow. */
   private static final String HANDLER =
       """
       case $1 in
@@ -122,7 +122,7 @@ class PageE2E {
     }
   }
 
-  /** Until both fill their boxes and have pixels in the colours that the page has now. */
+  /** Waits until both plots fill their boxes and are painted in the page's current colours. */
   private static void awaitPlots(Browser browser) {
     browser.await(painted("course", "done") + " && " + painted("durations", "done"));
     browser.await("!shown.failed || " + painted("course", "failed"));
@@ -167,7 +167,7 @@ class PageE2E {
   }
 
   /**
-   * A run that ends cuts off a request, and then nobody answers: that alone may be in the console.
+   * Returns the console's errors, except for the connection errors that the end of a run causes.
    */
   private static List<String> errors(Browser browser) {
     return browser.errors().stream()

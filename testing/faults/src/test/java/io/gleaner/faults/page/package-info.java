@@ -1,4 +1,4 @@
-/** The page, in a real browser. */
+/** Tests the web page in a real browser. */
 @NullMarked
 package io.gleaner.faults.page;
 

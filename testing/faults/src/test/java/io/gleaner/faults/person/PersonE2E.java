@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A few sessions of a soak: what a person does at a terminal has no surprises. */
+/** Runs a few of the soak's simulated user sessions, and checks their promises. */
 @Timeout(600)
 class PersonE2E {
   private static final long SEED = 1;
@@ -36,7 +36,7 @@ class PersonE2E {
         .isEmpty();
   }
 
-  /** Measures by the wall clock, so it needs a quiet machine. */
+  /** This test measures elapsed time, so it needs a quiet machine. */
   @Test
   @Tag("soak")
   void ctrl_c_during_the_work_is_answered_in_time() {

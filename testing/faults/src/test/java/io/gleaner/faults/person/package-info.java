@@ -1,4 +1,4 @@
-/** A few sessions on the assembled program. */
+/** Runs simulated user sessions on the assembled program. */
 @NullMarked
 package io.gleaner.faults.person;
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The Python tests that PythonIT leaves out. ReleaseE2E runs those of the wheel. */
+/** Runs the Python tests that PythonIT leaves out. ReleaseE2E runs the tests of the wheel. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class PythonE2E {
 

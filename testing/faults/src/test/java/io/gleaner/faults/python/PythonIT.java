@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** One short run of each kind from Python. */
+/** Runs the Python tests that are marked quick. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class PythonIT {
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A short soak with a fixed seed: the assembled program, real servers that are killed and started
- * again, real faults. It starts servers of its own, for nobody else's can be killed.
+ * Runs a short soak with a fixed seed on the assembled program. It starts its own servers, because
+ * it kills and restarts them.
  */
 class FaultIT {
   private static final long SEED = 2;
@@ -60,21 +60,20 @@ class FaultIT {
     holds(0, ITEMS);
   }
 
-  /** In this run they are put back after the Job has failed. */
+  /** In this run, the dead letters are retried as soon as there is one. */
   @Test
   @Tag("soak")
   void dead_letters_under_faults_are_put_back_and_succeed() {
     holds(10, FEW_ITEMS);
   }
 
-  /** In this run workers take items in batches. */
+  /** In this run, workers take items in batches. */
   @Test
   @Tag("soak")
   void batches_of_short_items_under_faults_keep_every_invariant() {
     holds(3, FEW_ITEMS * 2);
   }
 
-  /** In this run idle workers start what runs long once more. */
   @Test
   @Tag("soak")
   void backups_under_faults_keep_every_invariant() {
@@ -104,7 +103,7 @@ class FaultIT {
         .contains("run scaled down", "run scaled up");
   }
 
-  /** Redis restarts again and again, and nothing else happens. */
+  /** The only faults of this run are repeated restarts of Redis. */
   @Test
   @Tag("soak")
   void restarts_of_redis_stop_no_running_item() {

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Each promise objects to planted evidence, and to nothing else. */
+/** Tests that each promise detects its violations and accepts correct sessions. */
 class PromiseTest {
   private static final String LINE = "gleaner run";
   private static final List<String> ALL = List.of("0000", "0001", "0002", "0003");

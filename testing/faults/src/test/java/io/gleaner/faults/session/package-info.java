@@ -1,4 +1,4 @@
-/** The judge of sessions, with evidence that it must object to. */
+/** Tests the checks of sessions with constructed evidence. */
 @NullMarked
 package io.gleaner.faults.session;
 

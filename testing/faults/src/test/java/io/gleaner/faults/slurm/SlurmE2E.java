@@ -23,12 +23,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The assembled program on a real Slurm, whose default partition has a limit of two minutes. */
+/**
+ * Tests the assembled program on a real Slurm, whose default partition has a limit of two minutes.
+ */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slurm")
 @ExtendWith(ExclusiveHosts.class)
 class SlurmE2E {
-  /** Notes its Slurm job and node in the file "started", and then waits for the file "go". */
+  /**
+   * This command appends its Slurm job and node to the file "started", and then waits for the file
+   * "go".
+   */
   private static final String WAITING =
       " -- sh -c 'echo $SLURM_JOB_ID $SLURMD_NODENAME >>started; until [ -e go ]; do sleep 0.2; done; echo $0'";
 

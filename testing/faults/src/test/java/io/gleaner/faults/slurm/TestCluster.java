@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * A folder on the cluster that {@code .ci/slurm} starts, in which scripts run as its ordinary user
+ * A folder on the cluster that {@code .ci/slurm} starts, in which scripts run as an ordinary user
  * on the login host. The cluster has three nodes with 4 CPUs each, and node3 has two GPUs.
  */
 final class TestCluster {
@@ -80,7 +80,8 @@ final class TestCluster {
   }
 
   /**
-   * Starts {@code gleaner run --on slurm}, which writes the files out, err, pid and at last code.
+   * Starts {@code gleaner run --on slurm} in the background. It writes the files out, err and pid,
+   * and finally code.
    */
   void begin(int items, String arguments) {
     String unused =

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The assembled program with real ssh and sshd. */
+/** Tests the assembled program with a real ssh and sshd. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("ssh")
 @ExtendWith(ExclusiveHosts.class)
@@ -43,7 +43,8 @@ class SshE2E {
           "two\nlines");
 
   /**
-   * Runs until the file /tmp/go exists on its host, copies its input, and prints the item's number.
+   * This script waits until /tmp/go exists on its host, copies its input, and prints the item's
+   * number.
    */
   private static final String WAITING_COPY =
       "#!/bin/sh\nuntil [ -e /tmp/go ]; do sleep 0.2; done; sleep 1; cat \"$1\" >\"$2\"; echo $3\n";
@@ -277,7 +278,7 @@ class SshE2E {
     here.write("copy", WAITING_COPY);
     StringBuilder list = new StringBuilder();
     for (int index = 0; index < count; index++) {
-      // The shell makes the file, because this JVM's locale may be unable to spell its name.
+      // The shell creates the file, because this JVM's locale may be unable to encode its name.
       here.write("name", fileName(index));
       here.sh("mkdir -p in; seq %s 50000 >\"$(cat name)\"".formatted(index));
       list.append(fileName(index)).append('\0');

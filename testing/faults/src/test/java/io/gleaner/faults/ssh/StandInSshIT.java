@@ -13,10 +13,16 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs through a stand-in for ssh, whose hosts are this machine with another home and name. */
+/**
+ * Tests runs through a stand-in for ssh, whose hosts are this machine with another home folder and
+ * name.
+ */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class StandInSshIT {
-  /** A file HOST.error makes the login fail with its text. HOST.rc stands for its .bashrc. */
+  /**
+   * The stand-in script. If a file HOST.error exists, the login fails with its text. A file HOST.rc
+   * acts as the host's .bashrc.
+   */
   private static final String SSH =
       """
       #!/bin/sh

@@ -48,7 +48,7 @@ final class TestHosts implements AutoCloseable {
     here.sh("until %s root %s ss -Hltn | grep -q :22; do sleep 0.1; done".formatted(Rigs.HOSTS, host));
   }
 
-  /** Lists the user's processes on a host, apart from sshd, which ends when it sees fit. */
+  /** Lists the user's processes on a host. It leaves out sshd, which may outlive its connection. */
   List<String> processes(String host) {
     return asRoot(host, "ps -u tester -o args= || true")
         .lines()
@@ -56,7 +56,7 @@ final class TestHosts implements AutoCloseable {
         .toList();
   }
 
-  /** Lists the folders of connections that a host still has. */
+  /** Lists the session folders that remain on a host. */
   List<String> sessionFolders(String host) {
     return asRoot(host, "find /home /var/tmp /tmp -maxdepth 4 -name 'session-*'").lines().toList();
   }

@@ -85,7 +85,7 @@ final class Workspace implements AutoCloseable {
     return process.onExit().orTimeout(8, TimeUnit.MINUTES).join().exitValue();
   }
 
-  /** Waits for something that the running Job is to bring about. */
+  /** Waits for a condition, and shows the run's messages if it does not come true. */
   void await(Callable<Boolean> condition) {
     Awaitility.await()
         .pollInSameThread()

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TerminalIT {
   @TempDir private Path folder;
 
-  /** As a soak is that a script has started in its background. */
+  /** The harness ignores SIGINT when a script starts a soak in the background. */
   @Test
   void ctrl_c_works_also_where_the_harness_ignores_it() {
     Assumptions.assumeTrue(ProcFs.available(), "skipped: there is no /proc to see processes in");
@@ -38,14 +38,14 @@ class TerminalIT {
     assertThat(said.strip()).isEqualTo("[130]");
   }
 
-  /** Interrupts a command, and says what it exited with. */
+  /** Interrupts a command in a terminal, and prints its exit code. */
   static final class Program {
     private Program() {}
 
     public static void main(String[] arguments) {
       try (PseudoTerminal terminal = PseudoTerminal.open(Path.of(arguments[0]), 0, Map.of())) {
         terminal.type("sleep 600");
-        // Before that the terminal is the shell's, which lets Ctrl-C pass.
+        // Wait until the command is in the foreground, because the shell itself ignores Ctrl-C.
         Polling.require(
             Duration.ofSeconds(60),
             "sleep runs",

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code gleaner top} and {@code run} in a real terminal: keys, Ctrl-Z, and what it leaves behind.
+ * Tests {@code gleaner top} and {@code run} in a real terminal: their keys, Ctrl-Z, and the
+ * terminal's state afterwards.
  */
 @Timeout(300)
 class TopE2E {
@@ -48,7 +49,7 @@ class TopE2E {
       assertThat(terminal.last().orElseThrow().codes()).containsExactly(0);
       terminal.type("$PROGRAM suspend seen; kill %1; wait");
       ended(terminal);
-      // Whoever went on watching would keep the next run away.
+      // These commands must exit, because a lingering watcher would block the next run.
       terminal.type("$PROGRAM top seen");
       shown(terminal, "Job seen is not running now. To continue, run: ");
       ended(terminal);
@@ -119,7 +120,7 @@ class TopE2E {
     Polling.require(PATIENCE, "the prompt", () -> terminal.last().orElseThrow().over());
   }
 
-  /** All that the terminal has shown so far has this somewhere. */
+  /** Waits until the terminal's output so far contains a match of this pattern. */
   private static void shown(PseudoTerminal terminal, String sought) {
     Pattern pattern = Pattern.compile(sought, Pattern.DOTALL);
     Polling.require(PATIENCE, sought, () -> pattern.matcher(terminal.screen().since(0)).find());

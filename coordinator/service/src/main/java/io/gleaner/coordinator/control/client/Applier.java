@@ -48,7 +48,7 @@ public record Applier(ObjectStore store, KeptItems items) {
    * What happened to an object, or would happen to it in a dry run.
    *
    * @param action created, configured or unchanged
-   * @param warning says what the user may not have intended
+   * @param warning a warning about an effect that the user may not have intended
    */
   public record Outcome(StoredObject object, String action, Optional<String> warning) {
     Outcome(StoredObject object, String action) {
@@ -163,7 +163,10 @@ public record Applier(ObjectStore store, KeptItems items) {
     }
   }
 
-  /** Returns the stored object of a manifest. Throws if another namespace has taken its name. */
+  /**
+   * Returns the stored object of a manifest. Throws if an object of that name exists in another
+   * namespace.
+   */
   private Optional<StoredObject> stored(Manifest manifest) {
     Optional<StoredObject> existing = store.get(manifest.key());
     existing.ifPresent(object -> NamespaceRules.requireNoClash(object, manifest));

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  *
  * @param folder the local coordinator's folder, which has one subfolder for each Job, named by its
  *     uid
- * @param notices receives warnings about the items, and reports of what cleaning changed in the
+ * @param notices receives warnings about the items, and notices about what was cleaned from the
  *     file
  */
 public record KeptItems(Path folder, Consumer<String> notices) {

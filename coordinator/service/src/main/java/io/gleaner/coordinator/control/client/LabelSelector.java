@@ -40,7 +40,6 @@ public final class LabelSelector {
                 .toList());
   }
 
-  /** Returns true if there are no requirements. */
   public boolean isEmpty() {
     return requirements.isEmpty();
   }

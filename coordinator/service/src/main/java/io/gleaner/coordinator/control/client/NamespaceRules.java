@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Keeps a manifest from changing or selecting an object of its name in another namespace. */
+/**
+ * Prevents a manifest from changing or selecting an object of the same name in another namespace.
+ */
 public final class NamespaceRules {
   private static final String ADVICE =
       "Gleaner keeps only one object of each kind and name, so rename one of them, or give each namespace a coordinator with its own XDG_STATE_HOME or Redis.";
@@ -43,8 +45,8 @@ public final class NamespaceRules {
   }
 
   /**
-   * Returns a warning if only one of the two names a namespace. Gleaner then cannot tell whether a
-   * cluster would take them for the same object.
+   * Returns a warning if only the stored object or only the manifest names a namespace. Gleaner
+   * then cannot tell whether a cluster would treat them as the same object.
    */
   static Optional<String> warningForUpdate(StoredObject existing, Manifest manifest) {
     if (existing.namespace().equals(manifest.namespace())) {

@@ -11,11 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The folders that hold one worker's emptyDirs. Each lies in the temporary directory that it stands
- * in for, so it has the same speed and capacity, and /dev/shm stays in memory.
+ * The folders that hold one worker's emptyDirs. Each is inside the temporary directory that it
+ * replaces, so it has the same speed and capacity, and /dev/shm stays in memory.
  */
 record EmptyDirs(String workerUid) {
-  /** Programs such as Go's leave read-only folders, from which rm could delete nothing. */
+  /**
+   * Makes the folders writable and then deletes them. Some tools, such as Go, leave read-only
+   * folders, which rm cannot empty.
+   */
   private static final String REMOVE =
       "find \"$@\" -type d ! -perm -700 -exec chmod u+rwx {} \\; ; rm -rf \"$@\"";
 

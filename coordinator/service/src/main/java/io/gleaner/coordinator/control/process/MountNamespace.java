@@ -33,7 +33,7 @@ public final class MountNamespace {
     this.dropPrivileges = dropPrivileges;
   }
 
-  /** Tries a mount, and returns empty if this machine does not let the user make one. */
+  /** Tries a mount, and returns empty if this machine does not allow the user to mount anything. */
   public static Optional<MountNamespace> find(Map<String, String> env) {
     try {
       Path self = Path.of("/proc/self");
@@ -46,14 +46,15 @@ public final class MountNamespace {
     }
   }
 
-  /** Like {@link #find(Map)}, for programs that are to see these ids as their own. */
+  /** Like {@link #find(Map)}, for programs that must run with the given user and group ids. */
   static Optional<MountNamespace> find(Map<String, String> env, int user, int group) {
     String unshare = Executables.onPath("unshare", env).map(Path::toString).orElse(null);
     String mount = Executables.onPath("mount", env).map(Path::toString).orElse(null);
     if (unshare == null || mount == null) {
       return Optional.empty();
     }
-    // As a slave, the namespace still receives what the machine mounts later, such as with autofs.
+    // With slave propagation, the namespace still receives the machine's later mounts, such as
+    // those of autofs.
     List<String> enter = new ArrayList<>(List.of(unshare, "--mount", "--propagation=slave"));
     List<String> dropPrivileges = List.of();
     // Root gets no user namespace, in which it would lose its access to other users' files.
@@ -70,7 +71,10 @@ public final class MountNamespace {
     return Optional.of(new MountNamespace(enter, dropPrivileges)).filter(MountNamespace::works);
   }
 
-  /** Says what a pod with these mounts has to do without where {@link #find} returns empty. */
+  /**
+   * Returns the warning for a pod whose mounts cannot be made, because {@link #find} returned
+   * empty.
+   */
   public static String warningWithout(List<Mount> mounts) {
     StringBuilder text =
         new StringBuilder(
@@ -95,7 +99,7 @@ public final class MountNamespace {
         .collect(Collectors.joining(" and "));
   }
 
-  /** Returns the command line that takes these steps of mount.sh and then runs the program. */
+  /** Returns the command line that performs these steps of mount.sh and then runs the program. */
   List<String> command(List<String> steps, Path workingDir, List<String> program) {
     List<String> command = new ArrayList<>(enter);
     command.add(workingDir.toString());

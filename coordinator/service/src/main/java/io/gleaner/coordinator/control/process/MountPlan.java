@@ -34,7 +34,10 @@ final class MountPlan {
     return plan.steps;
   }
 
-  /** Only a whole mount can be read-only, so each path is first mounted on itself. */
+  /**
+   * Makes the read-only paths read-only. That is possible only for a whole mount, so each path is
+   * first bind-mounted on itself.
+   */
   private void protectReadOnlyPaths(Collection<Path> emptyDirFolders) throws IOException {
     SortedSet<Path> readOnly = realPaths(paths(Mount.Type.READ_ONLY));
     SortedSet<Path> separate = realPaths(paths(Mount.Type.WRITABLE));
@@ -46,7 +49,10 @@ final class MountPlan {
     readOnly.forEach(path -> steps.addAll(List.of("read-only", path.toString())));
   }
 
-  /** Mounts a folder over a directory, together with the paths in it that must stay visible. */
+  /**
+   * Mounts a folder over a directory, and keeps visible the paths below the directory that the
+   * program needs.
+   */
   private void cover(Path directory, Path folder) throws IOException {
     SortedSet<Path> kept = paths(Mount.Type.READ_ONLY, Mount.Type.WRITABLE, Mount.Type.VISIBLE);
     kept.addAll(realPaths(kept));
@@ -56,7 +62,8 @@ final class MountPlan {
         continue;
       }
       if (!Files.exists(path)) {
-        // What the program wrote to a missing hostPath would be deleted with the emptyDir.
+        // Create a missing hostPath. Otherwise the program's files there would be deleted with the
+        // emptyDir.
         Files.createDirectories(path);
       }
       Path mountPoint = folder.resolve(directory.relativize(path));

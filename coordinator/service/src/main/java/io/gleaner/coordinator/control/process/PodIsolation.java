@@ -26,7 +26,7 @@ final class PodIsolation {
   private boolean tried;
   private @Nullable MountNamespace namespace;
 
-  /** Creates an instance that runs the trial when the first program needs a mount. */
+  /** Creates an instance that calls {@code trial} only when the first program needs a mount. */
   PodIsolation(Supplier<Optional<MountNamespace>> trial) {
     this.trial = trial;
   }
@@ -34,7 +34,7 @@ final class PodIsolation {
   /**
    * The command line that runs a program with its mounts.
    *
-   * @param warning says which mounts the program has to do without
+   * @param warning names the mounts that could not be made
    */
   record Launch(List<String> command, Optional<String> warning) {}
 
@@ -56,7 +56,7 @@ final class PodIsolation {
     }
     Path workingDir = Path.of(Objects.toString(program.workingDir(), "")).toAbsolutePath();
     List<Mount> mounts = new ArrayList<>(program.mounts());
-    // An image would contain these, so an emptyDir must not hide them.
+    // In a cluster these paths would be part of the image, so an emptyDir must not hide them.
     Stream.of(
             workingDir.toString(),
             System.getProperty("java.home"),
@@ -67,7 +67,10 @@ final class PodIsolation {
     return new Launch(available.command(steps, workingDir, program.command()), Optional.empty());
   }
 
-  /** Returns the emptyDir that TMPDIR is to name, unless the container has chosen another place. */
+  /**
+   * Returns the emptyDir that TMPDIR should point to, or empty if there is none or the container
+   * sets TMPDIR to another path.
+   */
   private static Optional<String> temporaryDirectory(Program program) {
     String chosen = program.env().get(TMPDIR);
     return program.mounts().stream()

@@ -192,7 +192,7 @@ public final class ProcessRunner implements ProgramRunner {
     try {
       new EmptyDirs(worker.uid()).remove();
     } catch (IOException e) {
-      // No process can be started now. Forgetting the worker tries again.
+      // No process can be started now. The deletion is tried again in forget().
     }
   }
 

@@ -115,7 +115,7 @@ public record WorkQueueContext(
   }
 
   /**
-   * Returns the container's mounts, and the paths that the worker itself needs in spite of them.
+   * Returns the container's mounts, plus the paths that must stay accessible to the worker itself.
    */
   private List<Mount> mounts(WorkQueueJob job, Program container) {
     List<Mount> mounts = new ArrayList<>(container.mounts());
@@ -132,7 +132,8 @@ public record WorkQueueContext(
       }
     }
     try {
-      // With a lock file in each worker's own /tmp, they would all hand out the same GPU.
+      // Share the lock file. If each worker had its own in a private /tmp, all would hand out the
+      // same GPU.
       ResourceLockFile.open().close();
       mounts.add(new Mount(ResourceLockFile.path().toString(), Mount.Type.WRITABLE));
     } catch (IOException e) {

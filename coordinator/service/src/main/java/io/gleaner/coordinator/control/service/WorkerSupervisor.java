@@ -229,7 +229,9 @@ final class WorkerSupervisor {
     return seen == null || seen.equals(worker) ? worker : store(seen);
   }
 
-  /** Stores what a poll has found. As in Kubernetes, a worker's emptyDirs end with it. */
+  /**
+   * Stores the result of a poll. As in Kubernetes, a worker's emptyDirs are deleted when it ends.
+   */
   private WorkerRecord store(WorkerRecord seen) {
     leader.put(seen);
     if (seen.phase().isEnd()) {

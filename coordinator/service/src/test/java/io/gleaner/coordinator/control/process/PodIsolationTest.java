@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Real programs with mounts. Each test runs as root does, and through the user namespaces that
- * everybody else needs.
+ * Runs real programs with mounts. The tests with a user id run once as root, and once through the
+ * user namespaces that other users need.
  */
 @NullMarked
 class PodIsolationTest {

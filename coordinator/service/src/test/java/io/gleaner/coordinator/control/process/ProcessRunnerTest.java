@@ -178,7 +178,7 @@ class ProcessRunnerTest {
     await().atMost(PATIENCE).until(() -> Files.exists(log) && Files.readString(log).equals(text));
   }
 
-  /** A new one each time, as after a restart of the coordinator. */
+  /** Returns a new runner on each call, as after a restart of the coordinator. */
   private ProcessRunner runner() {
     return new ProcessRunner(folder, System.getenv(), Clock.systemUTC());
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The contract on the Redis that the tests bring along. */
+/** Runs the store contract against a real Redis. */
 @NullMarked
 class RedisStoreTest extends StoreContract {
   private static final InstalledRedis REDIS = InstalledRedis.start();
@@ -24,7 +24,8 @@ class RedisStoreTest extends StoreContract {
 
   @Test
   void aDeadLeadersTimeIsNoLongerAfterTheClockWasSetBack() {
-    // What it leaves looks like this then: an end further away than a lead lasts.
+    // After the clock is set back, a dead leader's term seems to end later than any real term
+    // could.
     assertThat(store.lead("dead", Duration.ofDays(1))).isInstanceOf(LeadReply.Leading.class);
 
     Duration lasts = Duration.ofMillis(50);

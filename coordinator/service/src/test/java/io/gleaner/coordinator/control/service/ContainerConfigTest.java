@@ -10,7 +10,10 @@ import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
-/** What workers get from ConfigMaps, Secrets and their pod's fields, and what remains of them. */
+/**
+ * Tests the values that workers get from ConfigMaps, Secrets and their pod's fields, and the
+ * cleanup of their emptyDirs and logs.
+ */
 @NullMarked
 class ContainerConfigTest {
   private static final ObjectKey JOB = new ObjectKey(Kind.JOB, "shards");
@@ -37,7 +40,7 @@ class ContainerConfigTest {
 
     town.create(new ObjectKey(Kind.SECRET, "login"), "{\"data\": {\"w\": \"bWFkZS11cA==\"}}");
     town.pass(Duration.ofSeconds(1));
-    // Starting changes no record. The next round sees the program run.
+    // Starting a program changes no record. The next round sees that it is running.
     town.settle();
 
     WorkerRecord worker = town.running().get(0);

@@ -12,7 +12,7 @@ import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
-/** What a coordinator reports while its Redis cannot be reached. */
+/** Tests what a coordinator reports while its Redis cannot be reached. */
 @NullMarked
 class CoordinatorOutageTest {
   private static final String DOWN = "Redis is down. Trying again until it works.";

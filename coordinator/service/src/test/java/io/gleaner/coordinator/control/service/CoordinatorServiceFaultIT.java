@@ -31,7 +31,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real programs, a real Redis, and coordinators that go without a word. */
+/**
+ * Runs the coordinator with real programs and a real Redis, and replaces it without a clean
+ * shutdown.
+ */
 @NullMarked
 class CoordinatorServiceFaultIT {
   private static final Endpoints NO_SERVERS =
@@ -62,7 +65,7 @@ class CoordinatorServiceFaultIT {
     }
     until(first, () -> count(starts) >= 5);
 
-    // Its lead is not given back, and its connection is gone: as if the process was killed.
+    // Simulate a killed process: the connection closes, and the leadership is not given up.
     store.close();
     store = connect();
     CoordinatorService second = service("second");
@@ -81,7 +84,7 @@ class CoordinatorServiceFaultIT {
     firedOnceAMinute(fired, applied);
   }
 
-  /** A Job for each minute, named by it, and each has run once. */
+  /** Asserts that at most one Job was started for each minute, and that each ran once. */
   private void firedOnceAMinute(Path fired, Instant since) throws IOException {
     long minutes = Instant.now().getEpochSecond() / 60 - since.getEpochSecond() / 60;
     try (Stream<Path> all = Files.list(fired)) {
@@ -126,14 +129,14 @@ class CoordinatorServiceFaultIT {
             "Complete 8/8");
   }
 
-  /** STATUS and COMPLETIONS, as kubectl prints them. */
+  /** Returns the Job's STATUS and COMPLETIONS columns, as kubectl prints them. */
   private String row(ObjectKey job) {
     StoredObject shown = store.get(job).orElseThrow();
     List<String> row = Tables.jobs(List.of(shown), Instant.now()).rows().get(0);
     return row.get(1) + " " + row.get(2);
   }
 
-  /** Tells one worker that runs to end, if there is one. */
+  /** Lets one waiting worker finish, if there is one. */
   private void letOneEnd(Path go) {
     store.workers().stream()
         .map(worker -> go.resolve(worker.name()))

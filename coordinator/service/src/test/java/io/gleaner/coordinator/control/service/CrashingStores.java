@@ -8,10 +8,13 @@ import java.lang.reflect.Proxy;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** Kills the coordinator before its n-th write or start, or right after it. */
+/**
+ * Wraps the stores and the runner, and simulates a crash of the coordinator just before or just
+ * after its n-th call that has an effect.
+ */
 @NullMarked
 final class CrashingStores {
-  /** The kill. Nothing catches it. */
+  /** The simulated crash. It is an Error, so the coordinator does not catch it. */
   static final class Killed extends Error {
     private static final long serialVersionUID = 1L;
   }

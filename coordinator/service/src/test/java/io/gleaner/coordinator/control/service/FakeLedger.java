@@ -15,13 +15,13 @@ import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.NullMarked;
 
-/** The ledger of a WorkQueueJob, which is as a test says. */
+/** A WorkQueueJob's ledger whose state is set by the test. */
 @NullMarked
 final class FakeLedger implements RecordedWorkerPool.AppliedLedger, ExcusedDeaths.Outcomes {
   final List<String> revoked = new ArrayList<>();
   final List<Long> putBack = new ArrayList<>();
 
-  /** What every worker holds when it is revoked. */
+  /** The items that a worker is reported to have held when its leases are revoked. */
   List<Long> held = List.of();
 
   final BitSet endedItems = new BitSet();
@@ -33,7 +33,7 @@ final class FakeLedger implements RecordedWorkerPool.AppliedLedger, ExcusedDeath
   private long done;
   private long failed;
 
-  /** The Job has ended there so, or goes on. */
+  /** Sets the Job's phase, the reason for it and the item counts. */
   void is(Phase now, String why, long itemsDone, long itemsFailed) {
     phase = now;
     reason = why;
@@ -41,7 +41,7 @@ final class FakeLedger implements RecordedWorkerPool.AppliedLedger, ExcusedDeath
     failed = itemsFailed;
   }
 
-  /** The Job as it is now. */
+  /** Returns a summary of the current state. */
   JobSummary summary() {
     JobView view = new JobView(phase, reason, phase.terminal(), suspended, 1);
     LedgerSpec spec = Specs.of("{}");

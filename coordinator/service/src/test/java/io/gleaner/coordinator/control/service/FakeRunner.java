@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Programs that end when a test says so. */
+/** A runner that starts no processes. Its programs end when the test ends them. */
 @NullMarked
 final class FakeRunner implements ProgramRunner {
   final Map<String, ProgramRun> runs = new ConcurrentHashMap<>();
@@ -72,7 +72,7 @@ final class FakeRunner implements ProgramRunner {
     return workerUid + "/log";
   }
 
-  /** Ends a program that runs. */
+  /** Ends the worker's program if it is still running. */
   void end(WorkerRecord worker, @Nullable Integer exitCode) {
     runs.computeIfPresent(
         run(worker), (id, run) -> run.finishedAt() == null ? run.ended(now.get(), exitCode) : run);

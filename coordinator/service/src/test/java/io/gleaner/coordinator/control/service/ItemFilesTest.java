@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the item file of a WorkQueueJob is read. */
+/** Tests how the item file of a WorkQueueJob is read. */
 @NullMarked
 class ItemFilesTest {
   private static final JobName NAME = new JobName("q");

@@ -248,7 +248,7 @@ class RecordedWorkerPoolTest {
     town.now = town.now.plusSeconds(1);
     pool = pool(town.stores(), town.setting(town.now));
     settle();
-    // What was killed has ended at the next look.
+    // The killed workers are seen to have ended only at the next poll.
     settle();
 
     assertThat(town.runner.killed)
@@ -299,7 +299,7 @@ class RecordedWorkerPoolTest {
     return new RecordedWorkerPool(stores, stored(), setting, workers, ledger, () -> town.now);
   }
 
-  /** Looks until nothing changes. */
+  /** Runs the pool until the store no longer changes. */
   private void settle() {
     town.settle(() -> pool.tick(ledger.summary(), ledger.ready, town.now));
   }

@@ -36,7 +36,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A store, programs and a clock that is stepped by hand, with coordinators that come and go. */
+/**
+ * A test fixture with an in-memory store, fake programs, a manual clock and a coordinator that can
+ * be replaced.
+ */
 @NullMarked
 final class Town {
   final MemoryStore store = new MemoryStore();
@@ -64,7 +67,7 @@ final class Town {
         said::add);
   }
 
-  /** Where WorkQueueJobs are worked on: a ledger and a queue in memory, for one Job. */
+  /** Returns a context with an in-memory ledger and queue, which can serve one WorkQueueJob. */
   WorkQueueContext setting(@Nullable Instant embeddedSince) {
     return new WorkQueueContext(
         new MemoryServers(),
@@ -76,7 +79,7 @@ final class Town {
         "host");
   }
 
-  /** What a leader works with. */
+  /** Takes over the leadership, and returns the stores with the new token. */
   Leader stores() {
     return stores(new CrashingStores(Integer.MAX_VALUE, false));
   }
@@ -94,23 +97,22 @@ final class Town {
         lead.token());
   }
 
-  /** Another coordinator comes, and dies by the plan. */
+  /** Replaces the coordinator with a new one, which crashes when {@code stores} says so. */
   void replaceBy(CrashingStores stores) {
     store.expireLead();
     service = coordinator(stores);
   }
 
-  /** One round. */
+  /** Runs one round of the coordinator. */
   void tick() {
     var unused = service.tick();
   }
 
-  /** The coordinator leaves. */
   void stepDown() {
     service.stepDown();
   }
 
-  /** Rounds until nothing changes. */
+  /** Runs rounds until the store no longer changes. */
   void settle() {
     settle(this::tick);
   }
@@ -157,7 +159,10 @@ final class Town {
     store.create(StoredObject.created(key, "uid of " + key.name(), now, Json.of(manifest), null));
   }
 
-  /** A WorkQueueJob of three workers, unless its spec says otherwise. */
+  /**
+   * Returns a WorkQueueJob's manifest with three workers and two items, unless {@code spec} sets
+   * those fields.
+   */
   static String queueManifest(String spec) {
     return "{\"metadata\": {\"name\": \"q\"}, \"spec\": {"
         + spec
@@ -173,7 +178,7 @@ final class Town {
     settle();
   }
 
-  /** The object with another value of a field of its spec. */
+  /** Returns a copy of the object in which one field of the spec has the given JSON value. */
   StoredObject spec(StoredObject object, String field, String value) {
     ObjectNode manifest = object.manifest().deepCopy();
     manifest.withObjectProperty("spec").set(field, Json.value(value));
@@ -184,7 +189,9 @@ final class Town {
     return JobStatusJson.read(store.get(key).orElseThrow().status());
   }
 
-  /** What was told of an object: type, reason, count and message. */
+  /**
+   * Returns the object's events, each as a line with its type, reason, count, source and message.
+   */
   List<String> told(ObjectKey key) {
     return store.events(store.get(key).orElseThrow().uid()).stream()
         .map(

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** WorkQueueJobs on threads of their own, with a ledger and a queue in memory. */
+/** Tests WorkQueueJobs on their own threads, with an in-memory ledger and queue. */
 @NullMarked
 @Timeout(120)
 class WorkQueueSchedulerTest {
@@ -290,7 +290,7 @@ class WorkQueueSchedulerTest {
     change(object -> object.deleting(policy, town.now));
   }
 
-  /** Somebody changes the Job; again, if its status has changed meanwhile. */
+  /** Changes the Job, and tries again if the coordinator has changed its status concurrently. */
   private void change(UnaryOperator<StoredObject> change) {
     until(() -> town.store.replace(change.apply(stored())).isPresent());
   }
