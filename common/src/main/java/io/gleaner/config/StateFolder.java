@@ -1,5 +1,6 @@
 package io.gleaner.config;
 
+import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
@@ -112,11 +113,8 @@ public record StateFolder(JobName job, Path path) {
     // Files.createTempFile gives access only to the owner.
     Path temporary =
         Files.createTempFile(target.getParent(), String.valueOf(target.getFileName()), ".new");
-    try {
-      Files.writeString(temporary, content);
-      return Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(temporary);
+    try (DraftFile draft = new DraftFile(temporary, target)) {
+      return draft.commit(content);
     }
   }
 

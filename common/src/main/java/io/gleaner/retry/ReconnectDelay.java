@@ -8,6 +8,11 @@ import java.time.Duration;
  * together do not all reconnect at the same moment.
  */
 public record ReconnectDelay(Duration first, Duration most) {
+  /** Returns the delay after this number of consecutive failures, without jitter. */
+  public Duration after(int failures) {
+    return after(failures, 0);
+  }
+
   /**
    * Returns the delay after this number of consecutive failures.
    *

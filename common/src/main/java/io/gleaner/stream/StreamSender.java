@@ -1,5 +1,6 @@
 package io.gleaner.stream;
 
+import io.gleaner.transfer.StreamReplies;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
@@ -98,9 +99,9 @@ public final class StreamSender {
       long movedAt = System.nanoTime();
       long pauseMillis = 1;
       while (state.start() < size) {
-        requireWanted();
+        StreamReplies.requireWanted(stopped);
         State now =
-            state.end() < size ? append() : await(streams.drop(name, 0).toCompletableFuture());
+            state.end() < size ? append() : StreamReplies.await(streams.drop(name, 0), stopped);
         if (now == null || now.equals(state)) {
           Thread.sleep(pauseMillis);
           pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
@@ -120,17 +121,14 @@ public final class StreamSender {
 
     private @Nullable State append() throws IOException, InterruptedException {
       while (!inFlight.tryAcquire(MAX_PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-        requireWanted();
+        StreamReplies.requireWanted(stopped);
       }
       try {
         int wanted = refused ? MIN_PIECE_BYTES : pieceBytes;
         Bytes piece = read((int) Math.min(wanted, size - state.end()));
         long began = System.nanoTime();
         State now =
-            await(
-                streams
-                    .append(name, state.end(), piece, "", MAX_WAITING_BYTES)
-                    .toCompletableFuture());
+            StreamReplies.await(streams.append(name, state.end(), piece, "", MAX_WAITING_BYTES), stopped);
         if (now == null || System.nanoTime() - began > PIECE_NANOS) {
           pieceBytes = Math.max(MIN_PIECE_BYTES, pieceBytes / 2);
         } else if (piece.size() == pieceBytes) {
@@ -154,33 +152,6 @@ public final class StreamSender {
         at += read;
       }
       return Bytes.wrap(bytes);
-    }
-
-    /** Returns the reply, or null if Redis could not be reached. */
-    @SuppressWarnings("UnusedException") // Only the wrapper is dropped.
-    private @Nullable State await(CompletableFuture<State> reply)
-        throws IOException, InterruptedException {
-      while (true) {
-        try {
-          return reply.get(MAX_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-          requireWanted();
-        } catch (ExecutionException e) {
-          if (!(e.getCause() instanceof GleanerException failure)) {
-            throw new IllegalStateException(e.getCause());
-          }
-          if (failure.kind() != ErrorKind.TRANSIENT) {
-            throw failure;
-          }
-          return null;
-        }
-      }
-    }
-
-    private void requireWanted() throws InterruptedIOException {
-      if (stopped.getAsBoolean()) {
-        throw new InterruptedIOException("stopped");
-      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.gleaner.transfer;
 
+import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import java.io.IOException;
@@ -56,7 +57,7 @@ public final class CopyWriter implements FileRecord.Receiver {
           new Unfinished(
               record,
               target,
-              temporary,
+              new DraftFile(temporary, target),
               Files.newOutputStream(temporary, StandardOpenOption.CREATE_NEW));
     }
   }
@@ -77,12 +78,12 @@ public final class CopyWriter implements FileRecord.Receiver {
     if (file != null) {
       file.out().close();
       Files.setAttribute(
-          file.temporary(),
+          file.draft().path(),
           "unix:mode",
           (file.header().mode() & PERMISSION_BITS) | OWNER_READ_WRITE);
-      Files.setLastModifiedTime(file.temporary(), FileTime.fromMillis(file.header().modified()));
+      Files.setLastModifiedTime(file.draft().path(), FileTime.fromMillis(file.header().modified()));
       beforePlacing.accept(file.target());
-      Files.move(file.temporary(), file.target(), StandardCopyOption.ATOMIC_MOVE);
+      file.draft().commit();
       current = null;
     }
   }
@@ -93,12 +94,12 @@ public final class CopyWriter implements FileRecord.Receiver {
     current = null;
     if (file != null) {
       try (OutputStream out = file.out()) {
-        Files.deleteIfExists(file.temporary());
+        file.draft().close();
       } catch (IOException e) {
         // The file is removed with its folder.
       }
     }
   }
 
-  private record Unfinished(FileRecord header, Path target, Path temporary, OutputStream out) {}
+  private record Unfinished(FileRecord header, Path target, DraftFile draft, OutputStream out) {}
 }

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.durable;
 
+import io.gleaner.disk.BulkFile;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.GleanerException;
 import java.io.Closeable;
@@ -182,8 +183,8 @@ public final class AppendChannel implements Closeable {
    * its content was synced.
    */
   public static void syncFolder(Path folder) {
-    try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-      entries.force(true);
+    try {
+      BulkFile.syncFolder(folder);
     } catch (IOException e) {
       throw FileErrors.writing(folder, e);
     }

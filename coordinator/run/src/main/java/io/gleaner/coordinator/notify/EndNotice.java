@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.notify;
 
+import io.gleaner.retry.ReconnectDelay;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -39,7 +40,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
    */
   private static final int MAX_ATTEMPTS = 15;
 
-  private static final long MAX_PAUSE_SECONDS = 60;
+  private static final ReconnectDelay PAUSES = new ReconnectDelay(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
   /** The maximum number of failed items that the event describes in detail. */
   private static final int MAX_LISTED_FAILURES = 10;
@@ -68,7 +69,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
             "could not deliver the notification that job %s has ended (%s): trying again for about ten minutes."
                 .formatted(session.job(), refused.get()));
       }
-      pause = Duration.ofSeconds(Math.min(1L << (tries - 1), MAX_PAUSE_SECONDS));
+      pause = PAUSES.after(tries);
     }
     return false;
   }

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.output;
 
+import io.gleaner.disk.DraftFile;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.store.ResultOutput;
@@ -163,8 +164,9 @@ final class ResultFolder implements ResultSink {
   }
 
   private static Path replace(Path file, String content) throws IOException {
-    Path draft = Files.writeString(file.resolveSibling(".gleaner-draft"), content);
-    return Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    try (DraftFile draft = new DraftFile(file.resolveSibling(".gleaner-draft"), file)) {
+      return draft.commit(content);
+    }
   }
 
   /** Removes what Gleaner wrote to an item's folder, and the folder if it has nothing else. */

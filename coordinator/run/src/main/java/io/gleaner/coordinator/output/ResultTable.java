@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.output;
 
+import io.gleaner.disk.DraftFile;
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
 import io.gleaner.coordinator.durable.AppendChannel;
@@ -171,12 +172,13 @@ public final class ResultTable {
    * Writes a temporary file and renames it, so that readers see either the old or the new table.
    */
   private Rows replace(ResultLog log) {
-    Path draft = file.resolveSibling("." + file.getFileName() + ".gleaner");
-    try (AppendChannel out = new AppendChannel(draft)) {
-      try {
+    Path path = file.resolveSibling("." + file.getFileName() + ".gleaner");
+    // The channel comes first, because its lock keeps other processes away from the draft.
+    try (AppendChannel out = new AppendChannel(path);
+        DraftFile draft = new DraftFile(path, file)) {
         out.truncate(0);
         if (Files.exists(file)) {
-          keepPermissions(draft);
+          keepPermissions(path);
         }
         Rows rows = new Rows(out::append, rawCells);
         render(log, rows);
@@ -190,11 +192,8 @@ public final class ResultTable {
               StandardCopyOption.COPY_ATTRIBUTES);
           foreign = false;
         }
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        draft.commit();
         return rows;
-      } finally {
-        Files.deleteIfExists(draft);
-      }
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
     }

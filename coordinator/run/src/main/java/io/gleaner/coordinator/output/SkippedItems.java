@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.output;
 
+import io.gleaner.disk.DraftFile;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.coordinator.durable.LineReader;
@@ -74,13 +75,11 @@ public final class SkippedItems {
 
   /** Saves them durably: every run of the Job must skip the same items, while the log grows. */
   public void save(Path note) {
-    Path draft = note.resolveSibling(note.getFileName() + ".new");
-    try (AppendChannel out = new AppendChannel(draft)) {
-      out.truncate(0);
+    try (DraftFile draft = DraftFile.beside(note, note.getFileName() + ".new");
+        AppendChannel out = new AppendChannel(draft.path())) {
       out.append(skipped.toByteArray());
       out.sync();
-      Files.move(draft, note, StandardCopyOption.ATOMIC_MOVE);
-      AppendChannel.syncFolder(note.resolveSibling("."));
+      draft.commitDurably();
     } catch (IOException e) {
       throw FileErrors.writing(note, e);
     }

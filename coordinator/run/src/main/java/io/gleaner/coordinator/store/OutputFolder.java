@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.store;
 
+import io.gleaner.disk.DraftFile;
 import io.gleaner.coordinator.durable.FileErrors;
 import io.gleaner.disk.BulkFile;
 import io.gleaner.disk.DiskSpace;
@@ -77,10 +78,9 @@ public record OutputFolder(Path path) {
   }
 
   private static void copy(Path source, Path target) throws IOException {
-    Path draft = target.resolveSibling(".gleaner-copy");
-    Files.deleteIfExists(draft);
     try (InputStream in = open(source);
-        BulkFile out = new BulkFile(draft, /* stopped= */ null)) {
+        DraftFile draft = DraftFile.beside(target, ".gleaner-copy");
+        BulkFile out = new BulkFile(draft.path(), /* stopped= */ null)) {
       byte[] bytes = new byte[COPY_BYTES];
       long at = 0;
       for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
@@ -88,9 +88,7 @@ public record OutputFolder(Path path) {
         at += count;
       }
       out.sync();
-      Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(draft);
+      draft.commit();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.store;
 
+import io.gleaner.disk.DraftFile;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -64,18 +65,13 @@ final class UnnumberedResults {
         if (!Objects.equals(identity, identity(real)) || !begin(old.lines(0), uid)) {
           return;
         }
-        Path draft = real.resolveSibling("." + real.getFileName() + ".upgrade");
-        try {
-          Files.deleteIfExists(draft);
-          try (AppendChannel converted = new AppendChannel(draft)) {
-            Files.setPosixFilePermissions(draft, Files.getPosixFilePermissions(real));
+        try (DraftFile draft = DraftFile.beside(real, "." + real.getFileName() + ".upgrade")) {
+          try (AppendChannel converted = new AppendChannel(draft.path())) {
+            Files.setPosixFilePermissions(draft.path(), Files.getPosixFilePermissions(real));
             copy(old, converted, job, uid);
             converted.sync();
           }
-          Files.move(draft, real, StandardCopyOption.ATOMIC_MOVE);
-          AppendChannel.syncFolder(Objects.requireNonNull(real.getParent()));
-        } finally {
-          Files.deleteIfExists(draft);
+          draft.commitDurably();
         }
       }
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.upgrade;
 
+import io.gleaner.disk.DraftFile;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.durable.AppendChannel;
 import io.gleaner.coordinator.durable.FileErrors;
@@ -93,8 +94,8 @@ public record FolderUpgrade(StateFolder folder, String uid) {
       if (old == null) {
         return;
       }
-      Path draft = newDraft();
-      try (Spool spool = new Spool(draft)) {
+      try (DraftFile draft = draftOf("items");
+          Spool spool = new Spool(draft.path())) {
         SingleItem input = new SingleItem();
         ItemCursor recording = spool.record(input).items();
         long index = 0;
@@ -105,8 +106,8 @@ public record FolderUpgrade(StateFolder folder, String uid) {
           var unused = recording.next();
         }
         spool.sync();
+        draft.commitDurably();
       }
-      replace(draft, file("items"));
     }
   }
 
@@ -118,9 +119,9 @@ public record FolderUpgrade(StateFolder folder, String uid) {
     try (FrameReader old = FrameReader.open(file("held"), HELD_TITLE)) {
       if (old != null && !Files.exists(file("results"))) {
         DeliveredResults shown = readShown(0);
-        Path draft = newDraft();
-        try (ResultLog log =
-            ResultLog.open(draft, folder.job().value(), EarlierResults.none(uid))) {
+        try (DraftFile draft = draftOf("results");
+            ResultLog log =
+            ResultLog.open(draft.path(), folder.job().value(), EarlierResults.none(uid))) {
           long number = 0;
           for (Frame frame = old.next(); frame != null; frame = old.next()) {
             ItemResult result = heldResult(number, frame);
@@ -132,8 +133,8 @@ public record FolderUpgrade(StateFolder folder, String uid) {
             }
           }
           log.sync();
+          draft.commitDurably();
         }
-        replace(draft, file("results"));
       }
     }
     Files.deleteIfExists(file("held"));
@@ -188,15 +189,8 @@ public record FolderUpgrade(StateFolder folder, String uid) {
     return Bytes.wrap(bytes);
   }
 
-  private Path newDraft() throws IOException {
-    Path draft = folder.file("upgrade.new");
-    Files.deleteIfExists(draft);
-    return draft;
-  }
-
-  private void replace(Path draft, Path file) throws IOException {
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-    AppendChannel.syncFolder(folder.path());
+  private DraftFile draftOf(String kind) throws IOException {
+    return DraftFile.beside(file(kind), "upgrade.new");
   }
 
   private Path file(String kind) {

@@ -1,5 +1,6 @@
 package io.gleaner.worker.handler.files;
 
+import io.gleaner.transfer.StreamReplies;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ByteStreams;
@@ -129,31 +130,14 @@ final class Download {
 
   /** Makes a call, and repeats it while the ledger cannot be reached. */
   private <T> T call(Supplier<CompletionStage<T>> request) throws IOException {
-    while (true) {
-      try {
-        return await(request.get().toCompletableFuture());
-      } catch (ExecutionException e) {
-        GleanerException known = GleanerException.behind(e, GleanerException.class);
-        if (known == null || known.kind() != ErrorKind.TRANSIENT) {
-          throw new IOException(
-              known == null ? GleanerException.rootMessage(e) : known.getMessage(), e);
-        }
+    try {
+      T reply;
+      while ((reply = StreamReplies.await(request.get(), this::isGivenUp)) == null) {
+        pause();
       }
-      pause();
-    }
-  }
-
-  private <T> T await(CompletableFuture<T> reply)
-      throws ExecutionException, InterruptedIOException {
-    while (true) {
-      stopIfAsked();
-      try {
-        return reply.get(MAX_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-      } catch (TimeoutException e) {
-        // Look again whether to stop.
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+      return reply;
+    } catch (GleanerException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 
@@ -164,15 +148,12 @@ final class Download {
 
   /** Waits a little, and longer each time that nothing has arrived. */
   void pause() throws InterruptedIOException {
-    stopIfAsked();
+    StreamReplies.requireWanted(this::isGivenUp);
     pauseMillis = Math.min(MAX_PAUSE_MILLIS, pauseMillis + 1 + pauseMillis / 4);
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
   }
 
-  private void stopIfAsked() throws InterruptedIOException {
-    if (Thread.currentThread().isInterrupted()
-        || giveUp.test(Duration.ofNanos(System.nanoTime() - lastProgress))) {
-      throw new InterruptedIOException();
-    }
+  private boolean isGivenUp() {
+    return giveUp.test(Duration.ofNanos(System.nanoTime() - lastProgress));
   }
 }

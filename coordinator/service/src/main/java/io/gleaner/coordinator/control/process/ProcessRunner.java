@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.control.process;
 
+import io.gleaner.disk.DraftFile;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
@@ -234,13 +235,13 @@ public final class ProcessRunner implements ProgramRunner {
    * false if the run was already claimed.
    */
   private boolean preventStart(WorkerRecord worker) {
-    Path exit = file(worker, "exit.new");
     try {
       Files.createDirectories(folder(worker));
       Path draft = Files.writeString(file(worker, "claim.instead"), NO_PROCESS + "\n");
       Files.createLink(file(worker, "claim"), draft);
-      Files.writeString(exit, TERMINATED + "\n");
-      Files.move(exit, file(worker, "exit"), StandardCopyOption.ATOMIC_MOVE);
+      try (DraftFile exit = new DraftFile(file(worker, "exit.new"), file(worker, "exit"))) {
+        Path unused = exit.commit(TERMINATED + "\n");
+      }
       return true;
     } catch (FileAlreadyExistsException e) {
       return false;
