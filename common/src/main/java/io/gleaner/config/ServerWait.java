@@ -1,5 +1,6 @@
 package io.gleaner.config;
 
+import io.gleaner.retry.ReconnectDelay;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
@@ -18,7 +19,7 @@ public final class ServerWait {
   private static final int MAX_INTERVALS = 16;
 
   private final long deadlineNanos;
-  private final Duration retryInterval;
+  private final ReconnectDelay pauses;
   private final Consumer<String> notices;
   private boolean notified;
 
@@ -32,7 +33,7 @@ public final class ServerWait {
 
   ServerWait(Duration limit, Duration retryInterval, Consumer<String> notices) {
     this.deadlineNanos = System.nanoTime() + limit.toNanos();
-    this.retryInterval = retryInterval;
+    this.pauses = new ReconnectDelay(retryInterval, retryInterval.multipliedBy(MAX_INTERVALS));
     this.notices = notices;
   }
 
@@ -50,7 +51,7 @@ public final class ServerWait {
    */
   public <T> T connect(Supplier<T> connection, Duration overloadLimit) {
     long overloadDeadline = System.nanoTime() + overloadLimit.toNanos();
-    int intervals = 1;
+    int timeouts = 0;
     while (true) {
       try {
         return connection.get();
@@ -61,10 +62,9 @@ public final class ServerWait {
         if (e.kind() != ErrorKind.TRANSIENT || left <= 0) {
           throw e;
         }
-        intervals = timedOut ? Math.min(2 * intervals, MAX_INTERVALS) : 1;
-        long pause = intervals * retryInterval.toNanos();
-        long jitter = ThreadLocalRandom.current().nextLong(pause / 2 + 1);
-        LockSupport.parkNanos(Math.min(pause - jitter, left));
+        timeouts = timedOut ? timeouts + 1 : 0;
+        Duration pause = pauses.after(timeouts + 1, ThreadLocalRandom.current().nextDouble());
+        LockSupport.parkNanos(Math.min(pause.toNanos(), left));
         if (Thread.currentThread().isInterrupted()) {
           throw e;
         }
