@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /** The result of probing a local port with the Redis commands AUTH and PING. */
-enum RedisAnswer {
+public enum RedisAnswer {
   /** The server is ready and accepts the password. */
   READY,
   /** The server is still loading its data. */
@@ -22,7 +22,7 @@ enum RedisAnswer {
   private static final int TIMEOUT_MS = 2_000;
 
   /** Returns 127.0.0.1, on which the embedded server listens even if the machine prefers IPv6. */
-  static InetAddress loopback() throws IOException {
+  public static InetAddress loopback() throws IOException {
     return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
   }
 
@@ -30,7 +30,7 @@ enum RedisAnswer {
    * Probes a server. It uses a plain socket, because the ledger's Redis client takes longer to
    * start than the server does.
    */
-  static RedisAnswer of(URI server) {
+  public static RedisAnswer of(URI server) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(loopback(), server.getPort()), TIMEOUT_MS);
       socket.setSoTimeout(TIMEOUT_MS);

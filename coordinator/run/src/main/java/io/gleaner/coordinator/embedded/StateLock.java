@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * A file lock that gives one coordinator exclusive use of a state folder. The operating system
  * releases it if the process dies.
  */
-record StateLock(StateFolder folder, Path realPath, FileChannel channel) implements AutoCloseable {
+public record StateLock(StateFolder folder, Path realPath, FileChannel channel) implements AutoCloseable {
   private static final String LOCK = "lock";
 
   /**
@@ -30,7 +30,7 @@ record StateLock(StateFolder folder, Path realPath, FileChannel channel) impleme
    * @throws FolderInUseException if a running coordinator holds the lock
    * @throws GleanerException a configuration error if files cannot be locked there
    */
-  static synchronized StateLock take(StateFolder folder) {
+  public static synchronized StateLock take(StateFolder folder) {
     try {
       Path realPath = folder.path().toRealPath();
       if (HELD.contains(realPath)) {

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A {@link JobLog} under {@code --resume}: it keeps the lines of earlier Jobs, and appends. */
-final class ContinuedJobLog implements ResultSink {
+public final class ContinuedJobLog implements ResultSink {
   private static final Pattern IDENTITY = Pattern.compile("(?:[^\t]*\t){4}");
 
   private final AppendChannel lines;
@@ -24,7 +24,7 @@ final class ContinuedJobLog implements ResultSink {
   private final SkippedItems skipped;
   private final Set<String> listed = new HashSet<>();
 
-  ContinuedJobLog(
+  public ContinuedJobLog(
       Path file,
       Function<ItemResult, Bytes> commands,
       boolean parallelExitValues,
@@ -36,7 +36,7 @@ final class ContinuedJobLog implements ResultSink {
   }
 
   /** Notes the lines that are there, and cuts off a last one that was not written whole. */
-  void readExistingLines() {
+  public void readExistingLines() {
     byte[] header = (JobLog.HEADER + "\n").getBytes(StandardCharsets.US_ASCII);
     LineReader found = lines.lines(0);
     boolean begun = found.next();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * For a command ended by a signal, Exitval is 128 + Signal. With {@code parallelExitValues} it is 0
  * as in parallel, or -1 after a timeout.
  */
-final class JobLog implements ResultSink {
+public final class JobLog implements ResultSink {
   static final String HEADER =
       "Seq\tHost\tStarttime\tJobRuntime\tSend\tReceive\tExitval\tSignal\tCommand";
 
@@ -53,7 +53,7 @@ final class JobLog implements ResultSink {
   private @Nullable Set<String> listed;
 
   /** Opens or creates a job log. Call {@link #goOn} or {@link #keepAll} next. */
-  JobLog(Path file, Function<ItemResult, Bytes> commands, boolean parallelExitValues) {
+  public JobLog(Path file, Function<ItemResult, Bytes> commands, boolean parallelExitValues) {
     this.lines = new AppendChannel(file);
     this.commands = commands;
     this.parallelExitValues = parallelExitValues;
@@ -66,7 +66,7 @@ final class JobLog implements ResultSink {
    *
    * @param outcomes passes all of the Job's results so far to this log
    */
-  void goOn(Runnable outcomes) {
+  public void goOn(Runnable outcomes) {
     if (!isThere(HEADER)) {
       lines.append((HEADER + "\n").getBytes(StandardCharsets.US_ASCII));
     }
@@ -78,7 +78,7 @@ final class JobLog implements ResultSink {
    * Keeps all lines that are there, for a Job that an older release began: it listed outcomes that
    * the Job's results no longer have, or have without their start times. Replaces {@link #goOn}.
    */
-  void keepAll() {
+  public void keepAll() {
     Set<String> identities = new HashSet<>();
     LineReader found = earlier;
     if (found == null || !isThere(HEADER)) {
