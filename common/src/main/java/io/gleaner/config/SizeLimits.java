@@ -35,16 +35,6 @@ public final class SizeLimits {
         bytes, MAX_ITEM_BYTES, ": put larger data in a file, and use its name as the item.");
   }
 
-  /**
-   * Checks a result size limit. Returns the error text, to be printed after the option's name, or
-   * empty if the limit is valid.
-   */
-  public static Optional<String> checkResultLimit(long bytes) {
-    return bytes >= 1
-        ? Optional.empty()
-        : Optional.of("must be at least 1 byte; leave it out for no limit.");
-  }
-
   private static Optional<String> checkRange(long bytes, long max, String advice) {
     String text = max % (1 << 20) == 0 ? (max >> 20) + "MiB" : max + " bytes";
     return bytes >= 1 && bytes <= max

@@ -1,7 +1,5 @@
 package io.gleaner.item;
 
-import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,20 +47,5 @@ public record CommandStyle(
   /** Returns a copy of this style that runs the command in a shell. */
   public CommandStyle withShell() {
     return new CommandStyle(true, quote, replace, workdir, itemUse);
-  }
-
-  /**
-   * Returns the options that pass this style to {@code gleaner worker}. The list is empty for
-   * {@link #PLAIN}.
-   */
-  public List<String> workerOptions() {
-    return Stream.of(
-            shell ? "--shell" : "",
-            quote ? "--quote" : "",
-            replace == null ? "" : "--replace=" + replace,
-            workdir == null ? "" : "--workdir=" + workdir,
-            itemUse == ItemUse.ONCE ? "" : "--item-use=" + itemUse)
-        .filter(option -> !option.isEmpty())
-        .toList();
   }
 }

@@ -1,10 +1,42 @@
 package io.gleaner.options;
 
+import static io.gleaner.options.JobSettings.AS_MANY_AS_FIT;
+import static io.gleaner.options.JobSettings.CLASSPATH;
+import static io.gleaner.options.JobSettings.COLUMNS;
+import static io.gleaner.options.JobSettings.CONCURRENCY;
+import static io.gleaner.options.JobSettings.DRAIN;
+import static io.gleaner.options.JobSettings.ENV;
+import static io.gleaner.options.JobSettings.GPU_DEVICES;
+import static io.gleaner.options.JobSettings.GRACE;
+import static io.gleaner.options.JobSettings.HANDLER;
+import static io.gleaner.options.JobSettings.ITEM_CPUS;
+import static io.gleaner.options.JobSettings.ITEM_GPUS;
+import static io.gleaner.options.JobSettings.ITEM_MEMORY;
+import static io.gleaner.options.JobSettings.ITEM_TIMEOUT;
+import static io.gleaner.options.JobSettings.ITEM_USE;
+import static io.gleaner.options.JobSettings.KNOWN_KEYS;
+import static io.gleaner.options.JobSettings.LINGER;
+import static io.gleaner.options.JobSettings.MAX_CONCURRENCY;
+import static io.gleaner.options.JobSettings.MAX_RESULT;
+import static io.gleaner.options.JobSettings.OUTPUT;
+import static io.gleaner.options.JobSettings.PYTHON;
+import static io.gleaner.options.JobSettings.QUOTE;
+import static io.gleaner.options.JobSettings.REPLACE;
+import static io.gleaner.options.JobSettings.SCRATCH_FOLDER;
+import static io.gleaner.options.JobSettings.SEND;
+import static io.gleaner.options.JobSettings.SEND_INPUT;
+import static io.gleaner.options.JobSettings.SEND_OUTPUT;
+import static io.gleaner.options.JobSettings.SHELL;
+import static io.gleaner.options.JobSettings.STDIN;
+import static io.gleaner.options.JobSettings.WHEN_NEWER;
+import static io.gleaner.options.JobSettings.WORKDIR;
+
 import io.gleaner.config.SizeLimits;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.CommandStyle;
 import io.gleaner.item.CommandWords;
+import io.gleaner.options.Setting.Applier;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ItemResources;
 import java.time.Duration;
@@ -13,165 +45,133 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings with which a worker runs its items.
+ * The settings with which a worker runs its items. Any of them can be read with {@link #get}; the
+ * other accessors are shorthands, or combine several settings.
  *
- * @param concurrency the number of items that the worker runs at once
- * @param stdin whether each item is written to the command's standard input
- * @param columns whether each item is read as {@link io.gleaner.item.Columns}
- * @param itemTimeout the time limit for one attempt at an item, or null for no limit
- * @param grace the time between SIGTERM and SIGKILL
- * @param drain how long running items may continue after the worker has been asked to stop
- * @param maxResult the maximum size of an item's output in bytes, or {@link SizeLimits#UNLIMITED}
- * @param classpath the jars and folders of a Java handler, or null for a command
- * @param handler the name of the Java handler to use, {@link #STREAM} or a {@link PythonHandler},
- *     or null if none was given
- * @param output the file that the command writes for each item, or null if there is none
- * @param style how the command's words are interpreted
- * @param keys column names that some items are known to have; an item fails if it lacks one that
- *     the command uses
- * @param linger how long background processes may keep running after the command has exited
- * @param setup the resources and environment variables of each item
- * @param send the files that are copied to workers on other machines
+ * @param values the settings that differ from their defaults
  */
-public record HandlerSettings(
-    int concurrency,
-    boolean stdin,
-    boolean columns,
-    @Nullable Duration itemTimeout,
-    Duration grace,
-    Duration drain,
-    long maxResult,
-    @Nullable String classpath,
-    @Nullable String handler,
-    @Nullable OutputSettings output,
-    CommandStyle style,
-    Set<String> keys,
-    Duration linger,
-    ItemSetup setup,
-    SendSettings send) {
+public record HandlerSettings(Settings values) {
+  /** The settings of a worker that was given no options. */
+  public static final HandlerSettings DEFAULT = new HandlerSettings(Settings.NONE);
+
   /**
    * The {@link #handler} value for a stream handler: a command that is started once per slot and
    * then receives one item after another.
    */
   public static final String STREAM = "stream";
 
-  /** The default of {@link #grace}. */
-  public static final Duration GRACE = Duration.ofSeconds(2);
-
-  /** The default of {@link #drain} for a worker that runs unattended. */
-  public static final Duration DRAIN = Duration.ofSeconds(20);
-
-  /** The default of {@link #linger}. */
-  public static final Duration LINGER = Duration.ofSeconds(10);
-
-  static final int MAX_CONCURRENCY = 1000;
-
-  /** Creates the settings for a handler that is started without a shell. */
-  public HandlerSettings(
-      int concurrency,
-      boolean stdin,
-      boolean columns,
-      @Nullable Duration itemTimeout,
-      Duration grace,
-      Duration drain,
-      long maxResult,
-      @Nullable String classpath,
-      @Nullable String handler,
-      @Nullable OutputSettings output) {
-    this(
-        concurrency,
-        stdin,
-        columns,
-        itemTimeout,
-        grace,
-        drain,
-        maxResult,
-        classpath,
-        handler,
-        output,
-        CommandStyle.PLAIN,
-        Set.of(),
-        LINGER);
+  /**
+   * Drops the values that equal their defaults, so that settings with the same effect are equal.
+   */
+  public HandlerSettings {
+    values = values.withoutDefaults();
   }
 
-  /** Creates the settings for a handler whose items need no resources or variables. */
-  public HandlerSettings(
-      int concurrency,
-      boolean stdin,
-      boolean columns,
-      @Nullable Duration itemTimeout,
-      Duration grace,
-      Duration drain,
-      long maxResult,
-      @Nullable String classpath,
-      @Nullable String handler,
-      @Nullable OutputSettings output,
-      CommandStyle style,
-      Set<String> keys,
-      Duration linger) {
-    this(
-        concurrency,
-        stdin,
-        columns,
-        itemTimeout,
-        grace,
-        drain,
-        maxResult,
-        classpath,
-        handler,
-        output,
-        style,
-        keys,
-        linger,
-        ItemSetup.NONE,
-        SendSettings.NONE);
+  /** Returns the value of a setting that has a default. */
+  public <T> T get(Setting<T> setting) {
+    return values.get(setting);
+  }
+
+  /** Returns a copy in which the setting has this value. */
+  public <T> HandlerSettings with(Setting<T> setting, T value) {
+    return new HandlerSettings(values.with(setting, value));
+  }
+
+  /** Returns the number of items that the worker runs at once. */
+  public int concurrency() {
+    return get(CONCURRENCY);
+  }
+
+  /** Returns whether each item is written to the command's standard input. */
+  public boolean stdin() {
+    return get(STDIN);
+  }
+
+  /** Returns whether each item is read as {@link io.gleaner.item.Columns}. */
+  public boolean columns() {
+    return get(COLUMNS);
+  }
+
+  /** Returns the time limit for one attempt at an item, or null for no limit. */
+  public @Nullable Duration itemTimeout() {
+    return values.getOrNull(ITEM_TIMEOUT);
+  }
+
+  /** Returns the time between SIGTERM and SIGKILL. */
+  public Duration grace() {
+    return get(GRACE);
+  }
+
+  /** Returns how long running items may continue after the worker has been asked to stop. */
+  public Duration drain() {
+    return get(DRAIN);
+  }
+
+  /** Returns how long background processes may keep running after the command has exited. */
+  public Duration linger() {
+    return get(LINGER);
+  }
+
+  /** Returns the maximum size of an item's output in bytes, or {@link SizeLimits#UNLIMITED}. */
+  public long maxResult() {
+    return get(MAX_RESULT);
+  }
+
+  /** Returns the jars and folders of a Java handler, or null for a command. */
+  public @Nullable String classpath() {
+    return values.getOrNull(CLASSPATH);
   }
 
   /**
-   * Reports each setting that is invalid for this command, with a phrase that completes a sentence
-   * about it.
+   * Returns the name of the Java handler to use, {@link #STREAM} or a {@link PythonHandler}, or
+   * null if none was given.
    */
-  public void check(List<String> command, BiConsumer<Setting, String> problems) {
-    if (concurrency < 1 || concurrency > MAX_CONCURRENCY) {
-      String range = "must be between 1 and %s, not %s.".formatted(MAX_CONCURRENCY, concurrency);
-      problems.accept(Setting.CONCURRENCY, range);
-    }
-    SizeLimits.checkResultLimit(maxResult)
-        .ifPresent(why -> problems.accept(Setting.MAX_RESULT, why));
-    if (itemTimeout != null && itemTimeout.toMillis() <= 0) {
-      problems.accept(Setting.ITEM_TIMEOUT, "must be more than 0; leave it out for no limit.");
-    }
-    if (classpath != null && !command.isEmpty()) {
-      problems.accept(Setting.CLASSPATH, "names a Java handler: give that or a command, not both.");
-    }
-    setup.check(classpath != null, problems);
-    send.check(problems);
-    boolean longRunning = classpath != null || handler != null;
-    String forEach = "is for a command that is started for each item: a stream or Java handler ";
-    if (longRunning && stdin) {
-      problems.accept(Setting.STDIN, forEach + "receives its items directly.");
-    }
-    if (output == null) {
-      // If items have columns, {output} may be a column. After a dollar sign, it is a shell
-      // variable.
-      String words = String.join(" ", command).replace("$" + OutputSettings.PLACE, "");
-      if (!longRunning && !columns && words.contains(OutputSettings.PLACE)) {
-        String message =
-            "is missing, though the command has {output}: name that file, such as '{.}.jpg'.";
-        problems.accept(Setting.OUTPUT, message);
-      }
-    } else if (longRunning) {
-      problems.accept(Setting.OUTPUT, forEach + "must write its own files.");
-    } else {
-      output.validate().ifPresent(message -> problems.accept(Setting.OUTPUT, message));
-    }
+  public @Nullable String handler() {
+    return values.has(PYTHON) ? PythonHandler.NAMED + get(PYTHON) : values.getOrNull(HANDLER);
+  }
+
+  /** Returns the file that the command writes for each item, or null if there is none. */
+  public @Nullable OutputSettings output() {
+    return values.has(OUTPUT)
+        ? new OutputSettings(get(OUTPUT), values.getOrNull(WHEN_NEWER), columns(), get(SEND_OUTPUT))
+        : null;
+  }
+
+  /** Returns how the command's words are interpreted. */
+  public CommandStyle style() {
+    String replace = values.has(REPLACE) ? get(REPLACE) : null;
+    return new CommandStyle(
+        get(SHELL), get(QUOTE), replace, values.getOrNull(WORKDIR), get(ITEM_USE));
+  }
+
+  /**
+   * Returns the column names that some items are known to have. An item fails if it lacks one that
+   * the command uses.
+   */
+  public Set<String> keys() {
+    return Set.copyOf(get(KNOWN_KEYS));
+  }
+
+  /** Returns the CPUs, memory and GPUs that each item needs. */
+  public ItemResources resources() {
+    return new ItemResources(get(ITEM_CPUS), get(ITEM_MEMORY), get(ITEM_GPUS), get(GPU_DEVICES));
+  }
+
+  /** Returns the resources and environment variables of each item. */
+  public ItemSetup setup() {
+    return ItemSetup.of(resources(), get(ENV), get(AS_MANY_AS_FIT));
+  }
+
+  /** Returns the files that are copied to workers on other machines. */
+  public SendSettings send() {
+    return new SendSettings(get(SEND), get(SEND_INPUT), columns(), !get(SCRATCH_FOLDER));
   }
 
   /**
@@ -179,12 +179,12 @@ public record HandlerSettings(
    * after another.
    */
   public boolean isStream() {
-    return (classpath == null && Objects.equals(handler, STREAM)) || isPython();
+    return (classpath() == null && Objects.equals(handler(), STREAM)) || isPython();
   }
 
   /** Returns whether the handler is a Python function, and the command is its interpreter. */
   public boolean isPython() {
-    return classpath == null && PythonHandler.is(handler);
+    return classpath() == null && PythonHandler.is(handler());
   }
 
   /**
@@ -192,8 +192,8 @@ public record HandlerSettings(
    * sets a limit expects output of that size, and a filter prints about as much as it reads.
    */
   public int inlineBytes() {
-    boolean larger = maxResult != SizeLimits.UNLIMITED || stdin;
-    return larger ? (int) Math.min(maxResult, SizeLimits.MAX_INLINE_BYTES) : SizeLimits.DEFAULT;
+    boolean larger = maxResult() != SizeLimits.UNLIMITED || stdin();
+    return larger ? (int) Math.min(maxResult(), SizeLimits.MAX_INLINE_BYTES) : SizeLimits.DEFAULT;
   }
 
   /** Returns whether one worker can run this many items at once. */
@@ -203,7 +203,7 @@ public record HandlerSettings(
 
   /** How many items a {@link Chunk} should have for such a handler. */
   public int chunk() {
-    return classpath == null && handler == null ? Chunk.COMMAND_SIZE : Chunk.SIZE;
+    return classpath() == null && handler() == null ? Chunk.COMMAND_SIZE : Chunk.SIZE;
   }
 
   /**
@@ -211,7 +211,7 @@ public record HandlerSettings(
    * Java handler has no words.
    */
   public CommandWords words(List<Bytes> command) {
-    return CommandWords.of(command, stdin || isStream(), columns, style, keys);
+    return CommandWords.of(command, stdin() || isStream(), columns(), style(), keys());
   }
 
   /**
@@ -223,25 +223,26 @@ public record HandlerSettings(
    */
   public List<String> checkFirst(List<Bytes> command, Bytes item) {
     List<String> warnings = new ArrayList<>(words(command).check(item));
-    if (columns && !isStream()) {
-      setup
+    if (columns() && !isStream()) {
+      setup()
           .values()
           .forEach(
               value ->
                   warnings.addAll(
-                      CommandWords.of(List.of(value), true, true).withKeys(keys).check(item)));
+                      CommandWords.of(List.of(value), true, true).withKeys(keys()).check(item)));
     }
+    OutputSettings output = output();
     if (output != null) {
-      output.check(item, keys);
+      output.check(item, keys());
     }
-    send.checkFirst(item, keys);
+    send().checkFirst(item, keys());
     // Placeholders are not expanded in a stream handler's command, so the warnings do not apply.
     return isStream() ? List.of() : warnings;
   }
 
   /** Returns a copy that runs a different number of items at once. */
   public HandlerSettings withConcurrency(int items) {
-    return with(items, output, keys, setup.fitting(false));
+    return with(CONCURRENCY, items).with(AS_MANY_AS_FIT, false);
   }
 
   /**
@@ -249,17 +250,7 @@ public record HandlerSettings(
    * one per processor if the items' needs are not stated.
    */
   public HandlerSettings withAsManyAsFit() {
-    return withSetup(setup.fitting(true));
-  }
-
-  /** Returns a copy with other resources and environment variables for each item. */
-  public HandlerSettings withSetup(ItemSetup other) {
-    return with(concurrency, output, keys, other);
-  }
-
-  /** Returns the CPUs, memory and GPUs that each item needs. */
-  public ItemResources resources() {
-    return setup.resources();
+    return with(AS_MANY_AS_FIT, true);
   }
 
   /**
@@ -267,12 +258,12 @@ public record HandlerSettings(
    * configuration error if not even one item fits.
    */
   public HandlerSettings fittedToThisMachine(Map<String, String> env, Consumer<String> warning) {
-    if (!setup.asManyAsFit() && !resources().isStated()) {
+    if (!get(AS_MANY_AS_FIT) && !resources().isStated()) {
       return this;
     }
     Capacity capacity = Capacity.of(resources(), env);
-    if (!setup.asManyAsFit()) {
-      return withConcurrency(capacity.fit(concurrency, warning));
+    if (!get(AS_MANY_AS_FIT)) {
+      return withConcurrency(capacity.fit(concurrency(), warning));
     }
     int slots = capacity.defaultSlots(MAX_CONCURRENCY);
     while (slots > 1 && !fitsInOneWorker(slots)) {
@@ -283,7 +274,7 @@ public record HandlerSettings(
 
   /** Returns a copy with the column names that some items are known to have. */
   public HandlerSettings withKeys(Set<String> known) {
-    return with(concurrency, output, known, setup);
+    return with(KNOWN_KEYS, known.stream().sorted().toList());
   }
 
   /**
@@ -291,17 +282,18 @@ public record HandlerSettings(
    * could mean.
    */
   public Set<String> columnNames(List<Bytes> command) {
+    OutputSettings output = output();
     Stream<@Nullable String> paths =
         Stream.of(
-            style.workdir(),
+            style().workdir(),
             output == null ? null : output.file(),
             output == null ? null : output.whenNewer());
     return CommandWords.namesIn(
         Stream.of(
                 command.stream(),
                 paths.filter(Objects::nonNull).map(Bytes::utf8),
-                setup.values(),
-                send.inputs().stream().map(Bytes::utf8))
+                setup().values(),
+                send().inputs().stream().map(Bytes::utf8))
             .flatMap(some -> some)
             .toList());
   }
@@ -312,70 +304,27 @@ public record HandlerSettings(
    * settings do not allow that.
    */
   public HandlerSettings sendingOutput() {
-    return with(concurrency, output == null ? null : output.asSent(), keys, setup)
-        .withSend(send.withoutSharedFolder());
-  }
-
-  /** Returns a copy that sends other files to the workers. */
-  public HandlerSettings withSend(SendSettings files) {
-    return new HandlerSettings(
-        concurrency,
-        stdin,
-        columns,
-        itemTimeout,
-        grace,
-        drain,
-        maxResult,
-        classpath,
-        handler,
-        output,
-        style,
-        keys,
-        linger,
-        setup,
-        files);
+    HandlerSettings sending = with(SCRATCH_FOLDER, !send().isEmpty());
+    OutputSettings output = output();
+    if (output == null) {
+      return sending;
+    }
+    output.requireSendable();
+    return sending.with(SEND_OUTPUT, true);
   }
 
   /**
    * Returns a copy whose class path or Python source has a new path, because its files were copied.
    */
   public HandlerSettings withPaths(UnaryOperator<String> relocation) {
-    return new HandlerSettings(
-        concurrency,
-        stdin,
-        columns,
-        itemTimeout,
-        grace,
-        drain,
-        maxResult,
-        classpath == null ? null : relocation.apply(classpath),
-        handler != null && isPython() ? relocation.apply(handler) : handler,
-        output,
-        style,
-        keys,
-        linger,
-        setup,
-        send);
-  }
-
-  private HandlerSettings with(
-      int items, @Nullable OutputSettings files, Set<String> known, ItemSetup itemSetup) {
-    return new HandlerSettings(
-        items,
-        stdin,
-        columns,
-        itemTimeout,
-        grace,
-        drain,
-        maxResult,
-        classpath,
-        handler,
-        files,
-        style,
-        known,
-        linger,
-        itemSetup,
-        send);
+    Settings moved = withPythonAsHandler();
+    if (moved.has(CLASSPATH)) {
+      moved = moved.with(CLASSPATH, relocation.apply(moved.get(CLASSPATH)));
+    }
+    if (isPython()) {
+      moved = moved.with(HANDLER, relocation.apply(moved.get(HANDLER)));
+    }
+    return new HandlerSettings(moved);
   }
 
   /**
@@ -383,34 +332,33 @@ public record HandlerSettings(
    * plus the grace period.
    */
   public Duration maxStopTime() {
-    return drain.plus(grace);
+    return drain().plus(grace());
   }
 
   /**
    * Returns the options that pass these settings to {@code gleaner worker}, without the command.
    */
   public List<String> workerOptions() {
-    Stream<String> options =
-        Stream.of(
-            "--concurrency=" + concurrency,
-            "--grace=" + grace.toMillis() + "ms",
-            "--drain=" + drain.toMillis() + "ms",
-            maxResult == SizeLimits.UNLIMITED ? "" : "--max-result=" + maxResult,
-            stdin ? "--stdin" : "",
-            columns ? "--columns" : "",
-            itemTimeout == null ? "" : "--item-timeout=" + itemTimeout.toMillis() + "ms",
-            classpath == null ? "" : "--handler-classpath=" + classpath,
-            handler == null ? "" : "--handler=" + handler,
-            linger.equals(LINGER) ? "" : "--linger=" + linger.toMillis() + "ms");
-    return Stream.of(
-            options,
-            output == null ? Stream.<String>empty() : output.workerOptions(),
-            style.workerOptions().stream(),
-            setup.workerOptions(),
-            send.workerOptions(),
-            keys.stream().sorted().map(key -> "--known-key=" + key))
-        .flatMap(some -> some)
-        .filter(option -> !option.isEmpty())
+    return workerOptions(setting -> setting.applier() == Applier.WORKERS);
+  }
+
+  /** Returns the options that pass some of the settings, in the order of their declarations. */
+  public List<String> workerOptions(Predicate<Setting<?>> wanted) {
+    Settings passed = withPythonAsHandler().with(ENV, setup().entriesForWorkers());
+    return JobSettings.all().stream()
+        .filter(wanted)
+        .filter(setting -> passed.has(setting) || setting.isAlwaysPassed())
+        .flatMap(setting -> arguments(setting, passed))
         .toList();
+  }
+
+  private static <T> Stream<String> arguments(Setting<T> setting, Settings passed) {
+    return setting.arguments(passed.get(setting));
+  }
+
+  /** Returns the values with a Python function written as a handler, as workers are given it. */
+  private Settings withPythonAsHandler() {
+    String name = handler();
+    return name == null ? values : values.without(PYTHON).with(HANDLER, name);
   }
 }

@@ -14,10 +14,12 @@ import picocli.CommandLine.ParseResult;
  */
 public final class IneffectiveOptions {
   private final ParseResult parsed;
+  private final Settings settings;
   private final List<String> warnings = new ArrayList<>();
 
   private IneffectiveOptions(ParseResult parsed) {
     this.parsed = parsed;
+    this.settings = SettingOptions.typed(parsed.commandSpec());
   }
 
   /** Returns one warning for each option on the command line that has no effect. */
@@ -59,9 +61,12 @@ public final class IneffectiveOptions {
         "--chunk",
         single && !value("--chunk").equals("0"),
         "with --speculate, --rate, --delay or a Wait rule, which start items one by one");
-    Long tolerated = parsed.matchedOptionValue("--tolerate-failed-items", 0L);
-    Long limit = parsed.matchedOptionValue("--max-failed-items", Long.MAX_VALUE);
-    warn("--tolerate-failed-items", tolerated > limit, "above --max-failed-items");
+    Long tolerated = settings.getOrNull(JobSettings.TOLERATE_FAILED_ITEMS);
+    Long limit = settings.getOrNull(JobSettings.MAX_FAILED_ITEMS);
+    warn(
+        "--tolerate-failed-items",
+        tolerated != null && limit != null && tolerated > limit,
+        "above --max-failed-items");
   }
 
   private void checkParallelOptions() {
@@ -71,8 +76,7 @@ public final class IneffectiveOptions {
     warn(
         "--env",
         value("--on").equals("kubernetes")
-            && parsed.matchedOptionValue("--env", List.<String>of()).stream()
-                .anyMatch(variable -> !variable.contains("=")),
+            && !settings.get(JobSettings.ENV).stream().allMatch(ItemSetup::isAssignment),
         "with --on kubernetes: pods do not get this shell's variables");
     warn(
         "--tmpdir",

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,10 +102,10 @@ public record OutputSettings(
   }
 
   /**
-   * Returns a copy that sends the file's content with the result. Throws a configuration error if
-   * the path is absolute or {@code --when-newer} is set.
+   * Throws a configuration error if the file cannot be sent with the result, because its path is
+   * absolute or {@code --when-newer} is set.
    */
-  public OutputSettings asSent() {
+  void requireSendable() {
     refuseIf(
         whenNewer != null,
         "--when-newer cannot be used when output files are sent back with the results"
@@ -117,17 +116,5 @@ public record OutputSettings(
         "--output must not begin with a slash when output files are sent back with the"
             + " results (--send-output, or by workers that do not share this folder). Give a path relative to the folder in"
             + " which results are collected.");
-    return new OutputSettings(file, null, columns, true);
-  }
-
-  /**
-   * Returns the options that pass these settings to {@code gleaner worker}, except {@code
-   * --columns}. An option that is not needed appears as an empty string.
-   */
-  Stream<String> workerOptions() {
-    return Stream.of(
-        "--output=" + file,
-        whenNewer == null ? "" : "--when-newer=" + whenNewer,
-        sent ? "--send-output" : "");
   }
 }

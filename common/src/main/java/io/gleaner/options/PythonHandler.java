@@ -1,9 +1,8 @@
 package io.gleaner.options;
 
-import static io.gleaner.failure.GleanerException.refuseIf;
-
 import java.io.File;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +35,13 @@ public final class PythonHandler {
     return handler != null && handler.startsWith(PICKLED);
   }
 
-  /** Throws a configuration error unless a value of {@code --python} has the right form. */
-  static void check(String function) {
-    refuseIf(
-        !function.matches("(?U)(" + DOTTED_NAME + "|[^:]+\\.py):" + DOTTED_NAME),
-        "--python needs MODULE:FUNCTION or FILE.py:FUNCTION, as in --python tasks:resize, not '%s'."
-            .formatted(function));
+  /** Reports a value of {@code --python} that does not have the right form. */
+  static void check(String function, Consumer<String> problems) {
+    if (!function.matches("(?U)(" + DOTTED_NAME + "|[^:]+\\.py):" + DOTTED_NAME)) {
+      problems.accept(
+          "needs MODULE:FUNCTION or FILE.py:FUNCTION, as in --python tasks:resize, not '%s'."
+              .formatted(function));
+    }
   }
 
   /** Returns the file or the package with a function's source, unless it is an installed module. */

@@ -6,8 +6,6 @@ import io.gleaner.item.PathTemplate;
 import io.gleaner.item.WorkItem;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
 /**
  * The files that are copied to workers which cannot see them.
@@ -28,24 +26,6 @@ public record SendSettings(
     return files.isEmpty() && inputs.isEmpty();
   }
 
-  /** Reports each invalid setting, with a phrase that completes a sentence about it. */
-  void check(BiConsumer<Setting, String> problems) {
-    for (String file : files) {
-      if (file.isEmpty() || file.indexOf('\0') >= 0) {
-        problems.accept(Setting.SEND, "must name a file or a folder.");
-      }
-    }
-    for (String input : inputs) {
-      if (input.contains("{%}")) {
-        problems.accept(Setting.SEND_INPUT, "must not have {%}: an item may run in any slot.");
-      } else if (!new PathTemplate(input, columns).hasPlaceholder()) {
-        problems.accept(
-            Setting.SEND_INPUT,
-            "must contain a placeholder for the item, such as '{}'. Use --send for a file that all items need.");
-      }
-    }
-  }
-
   /** Throws a configuration error if a path refers to a column that no item is known to have. */
   void checkFirst(Bytes item, Set<String> keys) {
     inputs.forEach(input -> new PathTemplate(input, columns).check(item, keys));
@@ -60,22 +40,5 @@ public record SendSettings(
         .flatMap(input -> new PathTemplate(input, columns).expand(values).stream())
         .distinct()
         .toList();
-  }
-
-  /** Returns a copy for a worker that runs in a scratch folder of its own. */
-  public SendSettings withoutSharedFolder() {
-    return isEmpty() ? this : new SendSettings(files, inputs, columns, false);
-  }
-
-  /**
-   * Returns the options that pass these settings to {@code gleaner worker}, except {@code
-   * --columns}.
-   */
-  Stream<String> workerOptions() {
-    return Stream.of(
-            files.stream().map(file -> "--send=" + file),
-            inputs.stream().map(input -> "--send-input=" + input),
-            sharedFolder ? Stream.<String>empty() : Stream.of("--scratch-folder"))
-        .flatMap(options -> options);
   }
 }

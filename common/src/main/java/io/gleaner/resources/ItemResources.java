@@ -2,7 +2,6 @@ package io.gleaner.resources;
 
 import java.math.BigDecimal;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * What each item needs while it runs. An amount of 0 means that the user has not stated one.
@@ -43,17 +42,6 @@ public record ItemResources(double cpus, long memoryBytes, double gpus, List<Str
   public int itemsPerDevice() {
     // The margin keeps a rounding error from turning 1 / 0.2 into 4.
     return gpus > 0 && gpus < 1 ? (int) (1 / gpus + 1e-9) : 1;
-  }
-
-  /** Returns the options that pass these resources to {@code gleaner worker}. */
-  public List<String> workerOptions() {
-    return Stream.of(
-            cpus > 0 ? "--item-cpus=" + text(cpus) : "",
-            memoryBytes > 0 ? "--item-memory=" + memoryBytes : "",
-            gpus > 0 ? "--item-gpus=" + text(gpus) : "",
-            gpuDevices.isEmpty() ? "" : "--gpu-devices=" + String.join(",", gpuDevices))
-        .filter(option -> !option.isEmpty())
-        .toList();
   }
 
   /** Formats a number of CPUs or GPUs without an exponent or trailing zeros. */

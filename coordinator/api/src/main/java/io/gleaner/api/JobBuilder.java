@@ -2,11 +2,9 @@ package io.gleaner.api;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
-import io.gleaner.config.SizeLimits;
 import io.gleaner.coordinator.client.Caller;
 import io.gleaner.coordinator.client.JobLocator;
 import io.gleaner.coordinator.description.JobDescription;
-import io.gleaner.coordinator.description.JobPolicy;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.JobSpec;
 import io.gleaner.coordinator.launch.SlotPlan;
@@ -16,11 +14,10 @@ import io.gleaner.coordinator.launch.process.ProcessBudget;
 import io.gleaner.coordinator.launch.process.ResourceBudget;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
-import io.gleaner.options.HandlerSettings;
-import io.gleaner.options.ItemSetup;
-import io.gleaner.options.OutputSettings;
-import io.gleaner.options.SendSettings;
-import io.gleaner.resources.ItemResources;
+import io.gleaner.options.JobSettings;
+import io.gleaner.options.Naming;
+import io.gleaner.options.Setting;
+import io.gleaner.options.Settings;
 import io.gleaner.worker.handler.WorkHandler;
 import java.net.URI;
 import java.nio.file.Path;
@@ -46,35 +43,15 @@ import org.slf4j.LoggerFactory;
 public final class JobBuilder {
   private static final Logger LOG = LoggerFactory.getLogger(Gleaner.class);
 
-  /** How long running items may take to finish when the Job is closed or suspended. */
-  private static final Duration DRAIN = Duration.ofSeconds(5);
-
   private final @Nullable JobName name;
   private final Map<String, String> env = new HashMap<>(System.getenv());
   private @Nullable Items items;
   private List<String> command = List.of();
   private @Nullable Class<? extends WorkHandler> handler;
-  private boolean itemsOnStandardInput;
-  private final List<String> sentFiles = new ArrayList<>();
-  private final List<String> sentInputs = new ArrayList<>();
-  private @Nullable String output;
+  private Settings settings = Settings.NONE.with(JobSettings.DRAIN, JobSettings.ATTENDED_DRAIN);
   private int parallelism = Runtime.getRuntime().availableProcessors();
   private boolean parallelismGiven;
   private @Nullable Workers place;
-  private @Nullable Integer concurrency;
-  private double itemCpus;
-  private long itemMemory;
-  private double itemGpus;
-  private List<String> gpuDevices = List.of();
-  private final List<String> variables = new ArrayList<>();
-  private @Nullable Integer maxAttempts;
-  private @Nullable Duration retryDelay;
-  private @Nullable Duration itemTimeout;
-  private @Nullable Duration deadline;
-  private @Nullable Duration lease;
-  private @Nullable Long maxFailedItems;
-  private @Nullable Long tolerateFailedItems;
-  private long maxResultBytes = SizeLimits.UNLIMITED;
   private @Nullable Endpoints servers;
   private List<String> workerJavaOptions = List.of();
   private Consumer<JobSummary> onProgress = summary -> {};
@@ -153,8 +130,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder itemsOnStandardInput() {
-    itemsOnStandardInput = true;
-    return this;
+    return set(JobSettings.STDIN, true);
   }
 
   /**
@@ -165,8 +141,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder send(Path path) {
-    sentFiles.add(path.toString());
-    return this;
+    return add(JobSettings.SEND, path.toString());
   }
 
   /**
@@ -177,8 +152,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder sendInput(String path) {
-    sentInputs.add(Objects.requireNonNull(path));
-    return this;
+    return add(JobSettings.SEND_INPUT, path);
   }
 
   /**
@@ -189,8 +163,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder output(String path) {
-    this.output = Objects.requireNonNull(path);
-    return this;
+    return set(JobSettings.OUTPUT, path);
   }
 
   /**
@@ -238,8 +211,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder concurrency(int count) {
-    this.concurrency = count;
-    return this;
+    return set(JobSettings.CONCURRENCY, count);
   }
 
   /**
@@ -250,8 +222,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder itemCpus(double count) {
-    this.itemCpus = count;
-    return this;
+    return set(JobSettings.ITEM_CPUS, count);
   }
 
   /**
@@ -263,8 +234,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder itemMemory(long bytes) {
-    this.itemMemory = bytes;
-    return this;
+    return set(JobSettings.ITEM_MEMORY, bytes);
   }
 
   /**
@@ -275,8 +245,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder itemGpus(double count) {
-    this.itemGpus = count;
-    return this;
+    return set(JobSettings.ITEM_GPUS, count);
   }
 
   /**
@@ -288,8 +257,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder gpuDevices(String... devices) {
-    this.gpuDevices = List.of(devices);
-    return this;
+    return set(JobSettings.GPU_DEVICES, List.of(devices));
   }
 
   /**
@@ -304,8 +272,7 @@ public final class JobBuilder {
     require(
         !variable.contains("="),
         "env has '%s', which is not a variable's name.".formatted(variable));
-    variables.add(variable + "=" + Objects.requireNonNull(value));
-    return this;
+    return add(JobSettings.ENV, variable + "=" + Objects.requireNonNull(value));
   }
 
   /**
@@ -315,8 +282,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder maxAttempts(int count) {
-    this.maxAttempts = count;
-    return this;
+    return set(JobSettings.MAX_ATTEMPTS, count);
   }
 
   /**
@@ -327,8 +293,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder retryDelay(Duration delay) {
-    this.retryDelay = Objects.requireNonNull(delay);
-    return this;
+    return set(JobSettings.RETRY_DELAY, delay);
   }
 
   /**
@@ -338,8 +303,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder itemTimeout(Duration timeout) {
-    this.itemTimeout = Objects.requireNonNull(timeout);
-    return this;
+    return set(JobSettings.ITEM_TIMEOUT, timeout);
   }
 
   /**
@@ -350,8 +314,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder deadline(Duration limit) {
-    this.deadline = Objects.requireNonNull(limit);
-    return this;
+    return set(JobSettings.ACTIVE_DEADLINE, limit);
   }
 
   /**
@@ -362,8 +325,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder lease(Duration duration) {
-    this.lease = Objects.requireNonNull(duration);
-    return this;
+    return set(JobSettings.LEASE, duration);
   }
 
   /**
@@ -374,8 +336,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder maxFailedItems(long count) {
-    this.maxFailedItems = count;
-    return this;
+    return set(JobSettings.MAX_FAILED_ITEMS, count);
   }
 
   /**
@@ -385,8 +346,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder tolerateFailedItems(long count) {
-    this.tolerateFailedItems = count;
-    return this;
+    return set(JobSettings.TOLERATE_FAILED_ITEMS, count);
   }
 
   /**
@@ -396,8 +356,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder maxResultBytes(long bytes) {
-    this.maxResultBytes = bytes;
-    return this;
+    return set(JobSettings.MAX_RESULT, bytes);
   }
 
   /**
@@ -506,9 +465,20 @@ public final class JobBuilder {
         () -> AttachedJob.find(locator(), Objects.requireNonNull(known)));
   }
 
+  private <T> JobBuilder set(Setting<T> setting, T value) {
+    settings = settings.with(setting, value);
+    return this;
+  }
+
+  private JobBuilder add(Setting<List<String>> setting, String entry) {
+    List<String> entries = new ArrayList<>(settings.get(setting));
+    entries.add(entry);
+    return set(setting, List.copyOf(entries));
+  }
+
   private WorkerBackend backend(JobDescription description) {
     WorkerJvm jvm = new WorkerJvm(handler, workerJavaOptions);
-    boolean countsItems = handler == null && concurrency == null;
+    boolean countsItems = handler == null && !settings.has(JobSettings.CONCURRENCY);
     if (place != null) {
       OptionalInt count = parallelismGiven ? OptionalInt.of(parallelism) : OptionalInt.empty();
       Optional<Endpoints> configured = JobException.translating(this::locator).configured();
@@ -541,49 +511,15 @@ public final class JobBuilder {
         parallelism >= 1 && parallelism <= SlotPlan.MAX_PARALLELISM,
         "parallelism must be between 1 and %s, not %s."
             .formatted(SlotPlan.MAX_PARALLELISM, parallelism));
-    HandlerSettings settings =
-        new HandlerSettings(
-                Objects.requireNonNullElse(concurrency, 1),
-                itemsOnStandardInput,
-                format == ItemFormat.CSV,
-                itemTimeout,
-                HandlerSettings.GRACE,
-                DRAIN,
-                maxResultBytes,
-                handler == null ? null : WorkerJvm.locationOf(handler).toString(),
-                handler == null ? null : handler.getName(),
-                output == null
-                    ? null
-                    : new OutputSettings(output, null, format == ItemFormat.CSV, false))
-            .withSend(
-                new SendSettings(
-                    List.copyOf(sentFiles),
-                    List.copyOf(sentInputs),
-                    format == ItemFormat.CSV,
-                    true))
-            .withSetup(
-                new ItemSetup(
-                    new ItemResources(itemCpus, itemMemory, itemGpus, gpuDevices),
-                    variables,
-                    List.of(),
-                    /* asManyAsFit= */ false));
-    JobPolicy policy =
-        new JobPolicy(
-            lease,
-            maxAttempts,
-            retryDelay,
-            /* maxRetryDelay= */ null,
-            List.of(),
-            /* stepMicros= */ 0,
-            maxFailedItems,
-            tolerateFailedItems,
-            deadline,
-            /* maxWaitingResultBytes= */ null,
-            /* speculate= */ false,
-            /* chunk= */ null);
+    Settings all = settings.with(JobSettings.COLUMNS, format == ItemFormat.CSV);
+    if (handler != null) {
+      all =
+          all.with(JobSettings.CLASSPATH, WorkerJvm.locationOf(handler).toString())
+              .with(JobSettings.HANDLER, handler.getName());
+    }
     JobDescription description =
-        new JobDescription(format, command.stream().map(Bytes::utf8).toList(), settings, policy);
-    description.check((setting, why) -> require(false, setting.method + " " + why));
+        JobDescription.of(format, command.stream().map(Bytes::utf8).toList(), all);
+    description.check(Naming.METHOD, (method, problem) -> require(false, method + " " + problem));
     if (handler != null) {
       WorkerJvm.requireInstantiable(handler);
     }

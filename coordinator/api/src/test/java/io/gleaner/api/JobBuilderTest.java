@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.options.JobSettings;
+import io.gleaner.options.Setting;
 import io.gleaner.worker.handler.WorkContext;
 import io.gleaner.worker.handler.WorkHandler;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -63,6 +67,13 @@ class JobBuilderTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(message);
     assertThat(home).isEmptyDirectory();
+  }
+
+  @Test
+  void everyMethodThatASettingNamesExists() {
+    assertThat(Stream.of(JobBuilder.class.getMethods()).map(Method::getName))
+        .containsAll(
+            JobSettings.all().stream().map(Setting::method).filter(Objects::nonNull).toList());
   }
 
   @Test

@@ -14,8 +14,13 @@ import io.gleaner.metrics.MetricsServer;
 import io.gleaner.options.Converters;
 import io.gleaner.options.HandlerOptions;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.JobSettings;
 import io.gleaner.options.MetricsOptions;
+import io.gleaner.options.Naming;
+import io.gleaner.options.ParallelTimeout;
 import io.gleaner.options.ServerOptions;
+import io.gleaner.options.SettingOptions;
+import io.gleaner.options.SettingsCheck;
 import io.gleaner.process.LogLevels;
 import io.gleaner.process.RawArguments;
 import io.gleaner.process.ThisHost;
@@ -70,14 +75,6 @@ final class WorkerCommand implements Callable<Integer> {
   private String job = "";
 
   @Mixin private final ServerOptions servers = new ServerOptions();
-
-  @Option(
-      names = "--drain",
-      paramLabel = "D",
-      converter = Converters.OfDuration.class,
-      description =
-          "Time that running items get to finish after the worker is asked to stop. Default: 20s.")
-  private Duration drain = HandlerSettings.DRAIN;
 
   @Option(
       names = "--orphan-timeout",
@@ -137,11 +134,7 @@ final class WorkerCommand implements Callable<Integer> {
 
   @Mixin private final HandlerOptions handlerOptions = new HandlerOptions();
 
-  @Option(
-      names = "--send-output",
-      description =
-          "Send each item's --output file along with its result. Use this when results are collected on a machine that cannot see this worker's files. The file counts towards --max-result if that is given, and is saved under the directory in which results are collected.")
-  private boolean sendOutput;
+  @Mixin private final ParallelTimeout timeout = new ParallelTimeout();
 
   @Option(
       names = "--command-file",
@@ -167,9 +160,10 @@ final class WorkerCommand implements Callable<Integer> {
     }
     JobName name = new JobName(job);
     List<Bytes> command = command();
-    handlerOptions.check(
-        command.stream().map(Bytes::text).toList(),
-        "Give a command after --, or --handler-classpath.");
+    List<String> words = command.stream().map(Bytes::text).toList();
+    handlerOptions.checkCommand(words, "Give a command after --, or --handler-classpath.");
+    SettingsCheck.run(handlerOptions.values(), words, Naming.FLAG, SettingOptions::refuse);
+    timeout.applyTo(handlerOptions);
     share.check();
     allocation.check();
     GleanerException.refuseIf(firstSlot < 1, "--first-slot must be at least 1.");
@@ -178,18 +172,15 @@ final class WorkerCommand implements Callable<Integer> {
         "--orphan-timeout must be at least 1s; leave it out for no limit.");
     String worker =
         id != null ? id : ThisHost.name() + "-" + UUID.randomUUID().toString().substring(0, 8);
-    HandlerSettings given = handlerOptions.settings(drain);
+    HandlerSettings given = handlerOptions.settings();
     GleanerException.refuseIf(
         id == null && !given.send().isEmpty(),
         "--send and --send-input are options of gleaner run, for the workers that it starts on other machines.");
-    GleanerException.refuseIf(
-        sendOutput && given.output() == null,
-        "--send-output needs --output, which names the file to send.");
     if (handlerOptions.mayShare() && given.resources().isStated()) {
       given = given.withAsManyAsFit();
     }
     HandlerSettings handling =
-        (sendOutput ? given.sendingOutput() : given)
+        (given.get(JobSettings.SEND_OUTPUT) ? given.sendingOutput() : given)
             .fittedToThisMachine(
                 env, sentence -> System.err.println("gleaner worker: " + sentence));
     // A worker that writes to the coordinator's disk sees all its files.

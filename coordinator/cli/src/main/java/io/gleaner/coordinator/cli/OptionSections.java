@@ -10,12 +10,11 @@ import io.gleaner.coordinator.cli.options.PageOptions;
 import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.ProgressOptions;
 import io.gleaner.coordinator.cli.options.ResultOptions;
-import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.cli.run.FillCommand;
 import io.gleaner.coordinator.cli.run.RunCommand;
-import io.gleaner.options.HandlerOptions;
 import io.gleaner.options.MetricsOptions;
-import io.gleaner.options.ResourceOptions;
+import io.gleaner.options.Setting;
+import io.gleaner.options.Setting.Section;
 import java.lang.reflect.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,10 +60,10 @@ final class OptionSections {
             ParallelismOptions.class,
             Backends.class)
         + sections.take("Items", ItemOptions.class, CutOptions.class, BlockOptions.class)
-        + sections.take("The command", WorkOptions.class, HandlerOptions.class)
-        + sections.take("Resources and environment", ResourceOptions.class)
+        + sections.take("The command", Section.COMMAND)
+        + sections.take("Resources and environment", Section.RESOURCES)
         + sections.take("Results", ResultOptions.class)
-        + sections.take("Failures and limits", JobOptions.class)
+        + sections.take("Failures and limits", Section.FAILURES, JobOptions.class)
         + sections.take(
             "Monitoring and notifications",
             ProgressOptions.class,
@@ -87,6 +86,15 @@ final class OptionSections {
 
   private String take(String heading, Class<?>... owners) {
     return take(heading, option -> List.of(owners).contains(owner(option)));
+  }
+
+  private String take(String heading, Section section, Class<?>... owners) {
+    return take(
+        heading,
+        option ->
+            option.userObject() instanceof Setting<?> setting
+                ? setting.section() == section
+                : List.of(owners).contains(owner(option)));
   }
 
   private String take(String heading, Predicate<OptionSpec> belongs) {
@@ -115,7 +123,9 @@ final class OptionSections {
   }
 
   private static Class<?> owner(OptionSpec option) {
-    return ((Member) option.userObject()).getDeclaringClass().getNestHost();
+    return option.userObject() instanceof Member field
+        ? field.getDeclaringClass().getNestHost()
+        : Setting.class;
   }
 
   private String list(String heading, List<OptionSpec> options) {

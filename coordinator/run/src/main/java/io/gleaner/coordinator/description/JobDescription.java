@@ -5,7 +5,10 @@ import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.HandlerSettings;
-import io.gleaner.options.Setting;
+import io.gleaner.options.Naming;
+import io.gleaner.options.Setting.Applier;
+import io.gleaner.options.Settings;
+import io.gleaner.options.SettingsCheck;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -18,10 +21,23 @@ import java.util.function.BiConsumer;
  */
 public record JobDescription(
     ItemFormat format, List<Bytes> command, HandlerSettings handler, JobPolicy policy) {
-  /** Reports each invalid setting, with a phrase that completes a sentence about it. */
-  public void check(BiConsumer<Setting, String> invalid) {
-    handler.check(command.stream().map(Bytes::text).toList(), invalid);
-    policy.check(invalid);
+  /** Describes a Job with these settings, which may be invalid. */
+  public static JobDescription of(ItemFormat format, List<Bytes> command, Settings settings) {
+    return new JobDescription(
+        format,
+        command,
+        new HandlerSettings(settings.appliedBy(Applier.WORKERS)),
+        new JobPolicy(settings.appliedBy(Applier.LEDGER)));
+  }
+
+  /**
+   * Reports each invalid setting.
+   *
+   * @param invalid receives a setting's name, and a phrase that completes a sentence about it
+   */
+  public void check(Naming naming, BiConsumer<String, String> invalid) {
+    List<String> words = command.stream().map(Bytes::text).toList();
+    SettingsCheck.run(handler.values().withAll(policy.values()), words, naming, invalid);
   }
 
   /** Returns what the ledger stores for a valid description whose input is read by this rule. */

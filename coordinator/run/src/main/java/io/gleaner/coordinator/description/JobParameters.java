@@ -1,5 +1,10 @@
 package io.gleaner.coordinator.description;
 
+import static io.gleaner.options.JobSettings.COLUMNS;
+import static io.gleaner.options.JobSettings.HANDLER;
+import static io.gleaner.options.JobSettings.OUTPUT;
+import static io.gleaner.options.JobSettings.STDIN;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,10 +13,13 @@ import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.item.Bytes;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.Setting;
+import io.gleaner.options.Setting.Resuming;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 
 /**
@@ -20,6 +28,12 @@ import java.util.StringJoiner;
  * about 5% of a short run.
  */
 public final class JobParameters {
+  /**
+   * The settings of the command that have members of their own. All others that need {@code
+   * --new-command} are listed in the member {@code style}, unless they have their defaults.
+   */
+  private static final Set<Setting<?>> OWN_MEMBERS = Set.of(STDIN, COLUMNS, HANDLER, OUTPUT);
+
   private JobParameters() {}
 
   /**
@@ -48,7 +62,10 @@ public final class JobParameters {
     if (handler.columns()) {
       json.add("\"columns\":true");
     }
-    List<String> style = handler.style().workerOptions();
+    List<String> style =
+        handler.workerOptions(
+            setting ->
+                setting.resuming() == Resuming.NEW_COMMAND && !OWN_MEMBERS.contains(setting));
     if (!style.isEmpty()) {
       json.add(field("style", String.join(" ", style)));
     }

@@ -1,69 +1,92 @@
 package io.gleaner.coordinator.description;
 
-import io.gleaner.item.Chunk;
+import static io.gleaner.options.JobSettings.ACTIVE_DEADLINE;
+import static io.gleaner.options.JobSettings.CHUNK;
+import static io.gleaner.options.JobSettings.LEASE;
+import static io.gleaner.options.JobSettings.MAX_ATTEMPTS;
+import static io.gleaner.options.JobSettings.MAX_FAILED_ITEMS;
+import static io.gleaner.options.JobSettings.MAX_RETRY_DELAY;
+import static io.gleaner.options.JobSettings.MAX_WAITING_RESULTS;
+import static io.gleaner.options.JobSettings.ON_EXIT;
+import static io.gleaner.options.JobSettings.RATE;
+import static io.gleaner.options.JobSettings.RETRY_DELAY;
+import static io.gleaner.options.JobSettings.SPECULATE;
+import static io.gleaner.options.JobSettings.TOLERATE_FAILED_ITEMS;
+
 import io.gleaner.ledger.LedgerSpec;
-import io.gleaner.options.Setting;
+import io.gleaner.options.Settings;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.FailureRule;
 import io.gleaner.retry.RetryPolicy;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The rules for a Job's leases, retries and failures, as the user gave them. A null component means
- * the default; {@link #ledgerSpec} fills those in.
- *
- * @param retryDelay the delay before the second attempt, which doubles for each further one
- * @param onExit what exit codes mean; the first rule that matches applies
- * @param stepMicros the minimum time between two starts, in microseconds, or 0 for none
- * @param chunk how many items share a message, or 0 for one message each
- */
-public record JobPolicy(
-    @Nullable Duration lease,
-    @Nullable Integer maxAttempts,
-    @Nullable Duration retryDelay,
-    @Nullable Duration maxRetryDelay,
-    List<FailureRule> onExit,
-    long stepMicros,
-    @Nullable Long maxFailedItems,
-    @Nullable Long tolerateFailedItems,
-    @Nullable Duration activeDeadline,
-    @Nullable Long maxWaitingResultBytes,
-    boolean speculate,
-    @Nullable Integer chunk) {
+/** The settings that the ledger applies: the rules for a Job's leases, retries and failures. */
+public record JobPolicy(Settings values) {
+  /** The policy of a Job that was given no options. */
+  public static final JobPolicy DEFAULT = new JobPolicy(Settings.NONE);
 
-  /** Reports each invalid setting, with a phrase that completes a sentence about it. */
-  public void check(BiConsumer<Setting, String> invalid) {
-    if (lease != null && lease.compareTo(LedgerSpec.MIN_LEASE) < 0) {
-      invalid.accept(Setting.LEASE, "must be at least 3s.");
-    }
-    if (maxAttempts != null && maxAttempts < 1) {
-      invalid.accept(Setting.MAX_ATTEMPTS, "must be at least 1, not %s.".formatted(maxAttempts));
-    }
-    if (firstDelayMillis() < 0) {
-      invalid.accept(Setting.RETRY_DELAY, "must not be negative.");
-    }
-    if (maxRetryDelay != null && maxRetryDelay.toMillis() < firstDelayMillis()) {
-      invalid.accept(Setting.MAX_RETRY_DELAY, "must not be shorter than the first retry delay.");
-    }
-    if (maxFailedItems != null && maxFailedItems < 0) {
-      invalid.accept(Setting.MAX_FAILED_ITEMS, "must not be negative.");
-    }
-    if (tolerateFailedItems != null && tolerateFailedItems < 0) {
-      invalid.accept(Setting.TOLERATE_FAILED_ITEMS, "must not be negative.");
-    }
-    if (activeDeadline != null && activeDeadline.toMillis() <= 0) {
-      invalid.accept(Setting.ACTIVE_DEADLINE, "must be more than 0.");
-    }
-    if (maxWaitingResultBytes != null && maxWaitingResultBytes < 1) {
-      invalid.accept(Setting.MAX_WAITING_RESULTS, "must be at least 1 byte.");
-    }
-    if (chunk != null && (chunk < 0 || chunk > Chunk.SIZE || chunk % Byte.SIZE != 0)) {
-      invalid.accept(Setting.CHUNK, "must be a multiple of 8 up to 512, or 0 for none.");
-    }
+  /** Returns how long a worker keeps its items without a heartbeat. */
+  public Duration lease() {
+    return values.get(LEASE);
+  }
+
+  /** Returns the maximum number of attempts at an item, including the first. */
+  public int maxAttempts() {
+    return values.get(MAX_ATTEMPTS);
+  }
+
+  /** Returns the delay before the second attempt, which doubles for each further one. */
+  public Duration retryDelay() {
+    return values.get(RETRY_DELAY);
+  }
+
+  /** Returns the longest delay between two attempts, which is at least the first delay. */
+  public Duration maxRetryDelay() {
+    return Collections.max(List.of(values.get(MAX_RETRY_DELAY), retryDelay()));
+  }
+
+  /** Returns what exit codes mean. The first rule that matches applies. */
+  public List<FailureRule> onExit() {
+    return values.get(ON_EXIT);
+  }
+
+  /** Returns the minimum time between two starts in microseconds, or 0 for none. */
+  public long stepMicros() {
+    return values.get(RATE);
+  }
+
+  /** Returns how many items may fail before the Job fails at once, or null for no limit. */
+  public @Nullable Long maxFailedItems() {
+    return values.getOrNull(MAX_FAILED_ITEMS);
+  }
+
+  /** Returns how many items may fail in a Job that is complete, or null if it was not given. */
+  public @Nullable Long tolerateFailedItems() {
+    return values.getOrNull(TOLERATE_FAILED_ITEMS);
+  }
+
+  /** Returns how long the Job may run, or null for no limit. */
+  public @Nullable Duration activeDeadline() {
+    return values.getOrNull(ACTIVE_DEADLINE);
+  }
+
+  /** Returns how much output may wait to be collected before workers stop taking items. */
+  public long maxWaitingResultBytes() {
+    return values.get(MAX_WAITING_RESULTS);
+  }
+
+  /** Returns whether idle workers start second attempts at the longest-running items. */
+  public boolean speculate() {
+    return values.get(SPECULATE);
+  }
+
+  /** Returns how many items share a message, or null to let the handler decide. */
+  public @Nullable Integer chunk() {
+    return values.getOrNull(CHUNK);
   }
 
   /**
@@ -73,30 +96,21 @@ public record JobPolicy(
    * @param defaultChunk the chunk size that suits the handler
    */
   public LedgerSpec ledgerSpec(String parameters, int defaultChunk) {
-    RetryPolicy defaults = RetryPolicy.DEFAULT;
-    long longestDelay =
-        maxRetryDelay == null
-            ? Math.max(defaults.maxDelayMillis(), firstDelayMillis())
-            : maxRetryDelay.toMillis();
+    Duration deadline = activeDeadline();
     return new LedgerSpec(
         parameters,
-        lease == null ? LedgerSpec.DEFAULT_LEASE_MILLIS : lease.toMillis(),
+        lease().toMillis(),
         new RetryPolicy(
-            Objects.requireNonNullElse(maxAttempts, defaults.maxAttempts()),
-            firstDelayMillis(),
-            longestDelay,
-            new FailurePolicy(onExit)),
-        Objects.requireNonNullElse(maxFailedItems, LedgerSpec.UNSET),
-        Objects.requireNonNullElse(tolerateFailedItems, LedgerSpec.UNSET),
-        activeDeadline == null ? LedgerSpec.UNSET : activeDeadline.toMillis(),
-        Objects.requireNonNullElse(
-            maxWaitingResultBytes, LedgerSpec.DEFAULT_MAX_WAITING_RESULT_BYTES),
-        speculate,
-        speculate ? 0 : Objects.requireNonNullElse(chunk, defaultChunk),
-        stepMicros);
-  }
-
-  private long firstDelayMillis() {
-    return retryDelay == null ? RetryPolicy.DEFAULT.initialDelayMillis() : retryDelay.toMillis();
+            maxAttempts(),
+            retryDelay().toMillis(),
+            maxRetryDelay().toMillis(),
+            new FailurePolicy(onExit())),
+        Objects.requireNonNullElse(maxFailedItems(), LedgerSpec.UNSET),
+        Objects.requireNonNullElse(tolerateFailedItems(), LedgerSpec.UNSET),
+        deadline == null ? LedgerSpec.UNSET : deadline.toMillis(),
+        maxWaitingResultBytes(),
+        speculate(),
+        speculate() ? 0 : Objects.requireNonNullElse(chunk(), defaultChunk),
+        stepMicros());
   }
 }

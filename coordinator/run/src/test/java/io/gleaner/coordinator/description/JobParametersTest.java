@@ -1,15 +1,24 @@
 package io.gleaner.coordinator.description;
 
+import static io.gleaner.options.HandlerSettings.DEFAULT;
+import static io.gleaner.options.JobSettings.CLASSPATH;
+import static io.gleaner.options.JobSettings.COLUMNS;
+import static io.gleaner.options.JobSettings.HANDLER;
+import static io.gleaner.options.JobSettings.ITEM_USE;
+import static io.gleaner.options.JobSettings.OUTPUT;
+import static io.gleaner.options.JobSettings.QUOTE;
+import static io.gleaner.options.JobSettings.REPLACE;
+import static io.gleaner.options.JobSettings.SHELL;
+import static io.gleaner.options.JobSettings.WHEN_NEWER;
+import static io.gleaner.options.JobSettings.WORKDIR;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.CommandStyle.ItemUse;
 import io.gleaner.options.HandlerSettings;
-import io.gleaner.options.OutputSettings;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The texts themselves: ledgers hold those that were written before. */
@@ -20,20 +29,36 @@ class JobParametersTest {
 
   @Test
   void a_command_is_told_word_by_word_and_in_base64_where_it_is_no_text() {
-    assertThat(text(null, null))
+    assertThat(text(DEFAULT))
         .isEqualTo(
             "{\"items\":\"jsonl\",\"command\":[\"convert\",\"{} \\\"é\\\"\",\"base64:Yf8=\"],"
                 + "\"stdin\":false}");
-    assertThat(text(null, "stream")).endsWith("],\"stdin\":false,\"handler\":\"stream\"}");
-    assertThat(text(true, null, null)).endsWith("],\"stdin\":false,\"columns\":true}");
-    assertThat(text(false, null, null, new OutputSettings("{.}.jpg", "{}", false, false)))
+    assertThat(text(DEFAULT.with(HANDLER, "stream")))
+        .endsWith("],\"stdin\":false,\"handler\":\"stream\"}");
+    assertThat(text(DEFAULT.with(COLUMNS, true))).endsWith("],\"stdin\":false,\"columns\":true}");
+    assertThat(text(DEFAULT.with(OUTPUT, "{.}.jpg").with(WHEN_NEWER, "{}")))
         .endsWith("],\"stdin\":false,\"output\":\"{.}.jpg\"}");
   }
 
   @Test
+  void the_style_lists_its_options_in_the_order_of_earlier_releases() {
+    HandlerSettings style =
+        DEFAULT
+            .with(ITEM_USE, ItemUse.OMITTED)
+            .with(WORKDIR, "w")
+            .with(REPLACE, "@")
+            .with(QUOTE, true)
+            .with(SHELL, true);
+    assertThat(text(style))
+        .endsWith("\"style\":\"--shell --quote --replace=@ --workdir=w --item-use=OMITTED\"}");
+  }
+
+  @Test
   void a_java_handler_is_told_by_its_name() {
-    assertThat(text("a.jar", null)).isEqualTo("{\"items\":\"jsonl\",\"handler\":\"\"}");
-    assertThat(text("a.jar", "Thumbs")).isEqualTo("{\"items\":\"jsonl\",\"handler\":\"Thumbs\"}");
+    HandlerSettings jar = DEFAULT.with(CLASSPATH, "a.jar");
+    assertThat(text(jar)).isEqualTo("{\"items\":\"jsonl\",\"handler\":\"\"}");
+    assertThat(text(jar.with(HANDLER, "Thumbs")))
+        .isEqualTo("{\"items\":\"jsonl\",\"handler\":\"Thumbs\"}");
   }
 
   @Test
@@ -41,23 +66,7 @@ class JobParametersTest {
     assertThat(JobParameters.text(ItemFormat.LINES)).isEqualTo("{\"items\":\"lines\"}");
   }
 
-  private static String text(@Nullable String classpath, @Nullable String handler) {
-    return text(false, classpath, handler);
-  }
-
-  private static String text(
-      boolean columns, @Nullable String classpath, @Nullable String handler) {
-    return text(columns, classpath, handler, null);
-  }
-
-  private static String text(
-      boolean columns,
-      @Nullable String classpath,
-      @Nullable String handler,
-      @Nullable OutputSettings output) {
-    HandlerSettings settings =
-        new HandlerSettings(
-            1, false, columns, null, Duration.ZERO, Duration.ZERO, 1, classpath, handler, output);
+  private static String text(HandlerSettings settings) {
     return JobParameters.text(ItemFormat.JSONL, settings, COMMAND);
   }
 }

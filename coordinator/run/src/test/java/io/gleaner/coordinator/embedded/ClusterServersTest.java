@@ -24,6 +24,7 @@ import io.gleaner.coordinator.launch.cluster.PodProgram;
 import io.gleaner.coordinator.launch.cluster.RunSettings;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.JobSettings;
 import io.gleaner.process.DaemonThreads;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -151,8 +152,9 @@ class ClusterServersTest {
 
   private ClusterServers deploy(ClusterAddress address, StateFolder folder) {
     HandlerSettings handler =
-        new HandlerSettings(
-            1, false, false, null, Duration.ZERO, Duration.ZERO, 1, null, null, null);
+        HandlerSettings.DEFAULT
+            .with(JobSettings.GRACE, Duration.ZERO)
+            .with(JobSettings.DRAIN, Duration.ZERO);
     var container = new ClusterJob.ContainerSettings("perl", "Never", null, null, null);
     var pod = ClusterJob.WorkerPod.of(container, handler, List.of("true"), null, Map.of());
     ClusterBackend backend =

@@ -12,6 +12,7 @@ import io.gleaner.resources.MemorySize;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -65,10 +66,18 @@ final class ManifestSchema {
     }
   }
 
-  /** Loads the schema files from the class path. */
+  /** Loads the schema files from the class path, and adds the fields of a Job's settings. */
   ManifestSchema() {
     objects.putAll(table("kubernetes-1.36.json", new TypeReference<>() {}));
     objects.putAll(table("gleaner.json", new TypeReference<>() {}));
+    addFields("WorkQueueJobSpec", SettingFields.types(""));
+    addFields("Handler", SettingFields.types("handler."));
+  }
+
+  private void addFields(String object, Map<String, String> types) {
+    Map<String, FieldType> fields = new TreeMap<>(Objects.requireNonNull(objects.get(object)));
+    types.forEach((name, type) -> fields.put(name, FieldType.parse(type)));
+    objects.put(object, fields);
   }
 
   /**

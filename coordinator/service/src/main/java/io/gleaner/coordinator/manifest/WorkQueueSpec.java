@@ -1,12 +1,18 @@
 package io.gleaner.coordinator.manifest;
 
+import static io.gleaner.options.JobSettings.ACTIVE_DEADLINE;
+import static io.gleaner.options.JobSettings.AS_MANY_AS_FIT;
+import static io.gleaner.options.JobSettings.CLASSPATH;
+import static io.gleaner.options.JobSettings.COLUMNS;
+import static io.gleaner.options.JobSettings.CONCURRENCY;
+import static io.gleaner.options.JobSettings.HANDLER;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.Quantities;
 import io.gleaner.config.SizeLimits;
 import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.description.JobParameters;
-import io.gleaner.coordinator.description.JobPolicy;
 import io.gleaner.coordinator.input.Cleaning;
 import io.gleaner.coordinator.input.InputNotices;
 import io.gleaner.coordinator.input.InputRule;
@@ -24,17 +30,12 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.options.HandlerSettings;
-import io.gleaner.options.ItemSetup;
-import io.gleaner.options.OutputSettings;
-import io.gleaner.resources.ItemResources;
-import io.gleaner.resources.MemorySize;
-import io.gleaner.retry.FailureRule;
+import io.gleaner.options.Settings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,21 +77,20 @@ public record WorkQueueSpec(
     String named = items.path("format").asText("lines");
     ItemFormat format = ItemFormat.valueOf(named.toUpperCase(Locale.ROOT));
     int most = (int) bytes(json.path("maxItemBytes"), SizeLimits.DEFAULT);
-    HandlerSettings handler = handler(json);
+    JobDescription description =
+        describe(json, format, watched ? null : job.activeDeadlineSeconds());
+    Set<String> usedNames = description.handler().columnNames(description.command());
     List<String> command = command(json);
-    List<Bytes> words = command.stream().map(Bytes::utf8).toList();
     boolean cleaned = items.has("file") && format.isText() && !items.path("raw").asBoolean();
     ItemCut cut =
         new ItemCut(format, most)
             .with(cleaning(cleaned))
-            .with(TableRule.forCommand(null, false, handler.columnNames(words), command));
-    List<FailureRule> rules =
-        json.path("onExit").valueStream().map(rule -> FailureRule.parse(rule(rule))).toList();
+            .with(TableRule.forCommand(null, false, usedNames, command));
     return new WorkQueueSpec(
         job,
         new Items(items.path("file").textValue(), texts(items.path("list")), cut),
         command,
-        describe(json, format, rules, watched ? null : job.activeDeadlineSeconds()),
+        description,
         InputRule.RAW,
         json.path("onEnd").textValue(),
         json.path("onEndUrl").textValue());
@@ -172,78 +172,26 @@ public record WorkQueueSpec(
     return job;
   }
 
-  static HandlerSettings handler(JsonNode spec) {
-    JsonNode handler = spec.path("handler");
-    boolean columns =
-        handler.path("columns").asBoolean() || spec.at("/items/format").asText().equals("csv");
-    return new HandlerSettings(
-            (int) handler.path("concurrency").asLong(1),
-            handler.path("stdin").asBoolean(),
-            columns,
-            handler.has("itemTimeout")
-                ? duration(handler.path("itemTimeout"), Duration.ZERO)
-                : null,
-            duration(handler.path("grace"), HandlerSettings.GRACE),
-            duration(handler.path("drain"), HandlerSettings.DRAIN),
-            bytes(handler.path("maxResultBytes"), SizeLimits.UNLIMITED),
-            handler.path("classpath").textValue(),
-            handler.path("stream").asBoolean()
-                ? HandlerSettings.STREAM
-                : handler.path("name").textValue(),
-            handler.has("output")
-                ? new OutputSettings(
-                    handler.get("output").asText(),
-                    handler.path("whenNewer").textValue(),
-                    columns,
-                    false)
-                : null)
-        .withSetup(setup(spec));
-  }
-
-  private static ItemSetup setup(JsonNode spec) {
-    JsonNode handler = spec.path("handler");
-    ItemResources resources =
-        new ItemResources(
-            handler.path("itemCpus").asDouble(),
-            handler.hasNonNull("itemMemory")
-                ? MemorySize.parse(handler.get("itemMemory").asText())
-                : 0,
-            handler.path("itemGpus").asDouble(),
-            texts(handler.path("gpuDevices")));
-    List<String> variables =
-        handler
-            .path("env")
-            .propertyStream()
-            .map(it -> it.getKey() + "=" + it.getValue().asText())
-            .toList();
-    boolean counted = spec.has("parallelism") || handler.has("concurrency");
-    boolean asManyAsFit = resources.isStated() && !counted && !handler.has("classpath");
-    return new ItemSetup(resources, variables, List.of(), asManyAsFit);
-  }
-
-  /** Returns the description of a spec whose format and rules have been read. It may be invalid. */
-  static JobDescription describe(
-      JsonNode spec, ItemFormat format, List<FailureRule> rules, @Nullable Long deadlineSeconds) {
-    JobPolicy policy =
-        new JobPolicy(
-            field(spec, "lease", Quantities::duration),
-            spec.has("maxAttempts") ? spec.get("maxAttempts").asInt() : null,
-            field(spec, "retryDelay", Quantities::duration),
-            field(spec, "maxRetryDelay", Quantities::duration),
-            rules,
-            spec.has("rate") ? Quantities.stepMicros(spec.get("rate").asText()) : 0,
-            spec.has("maxFailedItems") ? spec.get("maxFailedItems").asLong() : null,
-            spec.has("tolerateFailedItems") ? spec.get("tolerateFailedItems").asLong() : null,
-            deadlineSeconds == null ? null : Duration.ofSeconds(deadlineSeconds),
-            field(spec, "maxWaitingResultBytes", Quantities::bytes),
-            spec.path("speculate").asBoolean(),
-            /* chunk= */ null);
-    return new JobDescription(
-        format, command(spec).stream().map(Bytes::utf8).toList(), handler(spec), policy);
-  }
-
-  private static <T> @Nullable T field(JsonNode spec, String name, Function<String, T> parser) {
-    return spec.has(name) ? parser.apply(spec.get(name).asText()) : null;
+  /**
+   * Returns the description of a spec whose values are well-formed. It may be invalid.
+   *
+   * @param deadlineSeconds the deadline that the ledger applies, or null for none
+   */
+  static JobDescription describe(JsonNode spec, ItemFormat format, @Nullable Long deadlineSeconds) {
+    Settings settings = SettingFields.read(spec);
+    if (deadlineSeconds != null) {
+      settings = settings.with(ACTIVE_DEADLINE, Duration.ofSeconds(deadlineSeconds));
+    }
+    if (spec.at("/items/format").asText().equals("csv")) {
+      settings = settings.with(COLUMNS, true);
+    }
+    if (spec.at("/handler/stream").asBoolean()) {
+      settings = settings.with(HANDLER, HandlerSettings.STREAM);
+    }
+    boolean counted = spec.has("parallelism") || settings.has(CONCURRENCY);
+    boolean needsStated = new HandlerSettings(settings).resources().isStated();
+    settings = settings.with(AS_MANY_AS_FIT, needsStated && !counted && !settings.has(CLASSPATH));
+    return JobDescription.of(format, command(spec).stream().map(Bytes::utf8).toList(), settings);
   }
 
   static List<String> command(JsonNode spec) {
@@ -251,15 +199,6 @@ public record WorkQueueSpec(
     return Stream.of("command", "args")
         .flatMap(part -> texts(container.path(part)).stream())
         .toList();
-  }
-
-  /** Returns an {@code onExit} rule in the syntax of {@code --on-exit}. */
-  static String rule(JsonNode rule) {
-    return rule.path("codes").asText() + "=" + rule.path("action").asText();
-  }
-
-  static Duration duration(JsonNode value, Duration fallback) {
-    return value.isMissingNode() ? fallback : Quantities.duration(value.asText());
   }
 
   static long bytes(JsonNode value, long fallback) {

@@ -11,6 +11,7 @@ import io.gleaner.coordinator.control.RetryRequest;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.notify.EndNotice.EndListener;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.options.Naming;
 import io.gleaner.retry.FailureRule;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Validates a WorkQueueJob, by the rules of a batch/v1 Job and those of {@code gleaner run}. */
-record WorkQueueValidation(ManifestField object, JsonNode spec) {
+record WorkQueueValidation(ManifestField object, ObjectNode spec) {
 
   private static final List<String> FORMATS = List.of("lines", "nul", "jsonl", "csv");
 
@@ -90,6 +91,7 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
     }
   }
 
+  /** Checks the two fields that together stand for {@code --handler}. */
   private void handler() {
     JsonNode handler = spec.path("handler");
     boolean java = handler.has("classpath");
@@ -101,23 +103,17 @@ record WorkQueueValidation(ManifestField object, JsonNode spec) {
         !java || !handler.path("stream").asBoolean(),
         "handler.stream",
         "is about commands; a Java handler is given one item after the other anyway.");
-    must(
-        !handler.has("whenNewer") || handler.has("output"),
-        "handler.whenNewer",
-        "compares a file with what output names: give that too.");
   }
 
-  /**
-   * The format and the exit rules are checked separately, and the description does not check them.
-   */
+  /** Checks the settings. The format and each exit rule are checked separately. */
   private void description() {
-    WorkQueueSpec.describe(spec, ItemFormat.LINES, List.of(), null)
-        .check((setting, why) -> wrong(setting.field, why));
+    ObjectNode withoutRules = spec.deepCopy().without("onExit");
+    WorkQueueSpec.describe(withoutRules, ItemFormat.LINES, null).check(Naming.FIELD, this::wrong);
   }
 
   private void exitRules() {
     for (ManifestField rule : object.get("spec").get("onExit").parts()) {
-      read(rule, () -> FailureRule.parse(WorkQueueSpec.rule(rule.json())));
+      read(rule, () -> FailureRule.parse(SettingFields.rule(rule.json())));
     }
   }
 

@@ -166,7 +166,7 @@ class ManifestReaderTest {
         "concurrency: 2|stream: true\\n    stdin: true|spec.handler.stdin: is for a command that is",
         "concurrency: 2|output: a.txt|spec.handler.output: must contain a placeholder for the item",
         "concurrency: 2|output: '{}'\\n    stream: true|spec.handler.output: is for a command",
-        "concurrency: 2|whenNewer: '{}'|spec.handler.whenNewer: compares a file with what output",
+        "concurrency: 2|whenNewer: '{}'|spec.handler.whenNewer: compares a file with what handler.output",
         "concurrency: 2|stream: true\\n    classpath: a.jar|spec.handler.stream: is about commands",
         "lease: 30s|onEnd: make\\n  onEndUrl: http://a|spec.onEnd: cannot be combined with onEndUrl",
         "lease: 30s|onEndUrl: a b|spec.onEndUrl: Illegal character",

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -198,7 +197,7 @@ class ItemResourcesTest {
   private Handler worker(String options, String script) {
     HandlerSettings settings =
         picocli.CommandLine.populateCommand(new HandlerOptions(), options.split(" ", -1))
-            .settings(Duration.ZERO);
+            .settings();
     Provisions provisions = Provisions.of(settings, Map.of(), new ControlGroups(root));
     List<Bytes> words =
         Stream.of("/bin/sh", write(FUNCTIONS.formatted(root) + script)).map(Bytes::utf8).toList();

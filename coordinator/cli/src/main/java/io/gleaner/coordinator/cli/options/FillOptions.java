@@ -40,7 +40,6 @@ public final class FillOptions {
     CommonOptions.require(
         onEnd == null || onEndUrl == null, "Give --on-end or --on-end-url, not both.");
     var unused = endListener();
-    job.check();
   }
 
   /** Returns the URIs among these options, which may hold passwords. */

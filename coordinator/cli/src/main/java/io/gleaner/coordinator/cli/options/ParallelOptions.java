@@ -1,22 +1,33 @@
 package io.gleaner.coordinator.cli.options;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
+import static io.gleaner.options.JobSettings.MAX_ATTEMPTS;
+import static io.gleaner.options.JobSettings.MAX_FAILED_ITEMS;
+import static io.gleaner.options.JobSettings.RATE;
+import static io.gleaner.options.JobSettings.RETRY_DELAY;
 
 import io.gleaner.config.Quantities;
 import io.gleaner.coordinator.runner.Halt;
 import io.gleaner.item.CommandWords.ReplacementValues;
 import io.gleaner.item.TextTemplate;
+import io.gleaner.options.ParallelTimeout;
+import io.gleaner.options.Setting;
+import io.gleaner.options.Settings;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options of GNU parallel that {@code run} translates into its own. The help leaves them out. */
 public final class ParallelOptions {
   private static final Pattern DELAY = Pattern.compile("(\\d{1,6}\\.?\\d*|\\.\\d+)([smhd]?)");
+
+  @Mixin private final ParallelTimeout timeout = new ParallelTimeout();
 
   @Option(names = "--retries", paramLabel = "N", hidden = true)
   private @Nullable Integer retries;
@@ -90,12 +101,14 @@ public final class ParallelOptions {
   boolean compress;
 
   /**
-   * Sets the options that these stand for. The command must have been checked first.
+   * Sets the options that these stand for. The command and the settings must have been checked
+   * first, so that an error never names an option that the user did not give.
    *
    * @param named whether the Job was given a name
    * @param slots how many items run at once
    */
   public void applyTo(FillOptions options, WorkOptions work, boolean named, int slots) {
+    timeout.applyTo(work);
     applyTo(options.job, slots);
     ResultOptions results = options.results;
     results.keepOrder |= keepOrder;
@@ -123,30 +136,38 @@ public final class ParallelOptions {
     options.check();
   }
 
-  public void applyTo(JobOptions job, int slots) {
+  void applyTo(JobOptions job, int slots) {
+    Settings given = job.values();
     if (retries != null) {
       require(retries >= 1, "--retries counts all attempts at an item, and must be at least 1.");
-      require(
-          job.maxAttempts == null,
-          "--retries and --max-attempts set the same thing: give only one of them.");
-      job.maxAttempts = retries;
-      job.retryAtOnce();
+      requireOnlyOne("--retries", MAX_ATTEMPTS, given);
+      job.set(MAX_ATTEMPTS, retries);
+      job.setIfAbsent(RETRY_DELAY, Duration.ZERO);
     }
+    long stepMicros = 0;
     if (delay != null) {
-      require(job.rate == null, "--delay and --rate set the same thing: give only one of them.");
-      job.stepMicros = delayMicros(delay);
+      requireOnlyOne("--delay", RATE, given);
+      stepMicros = delayMicros(delay);
     }
     Halt rule = Halt.parse(halt, slots);
     if (rule != null) {
-      require(
-          job.maxFailedItems == null,
-          "--halt and --max-failed-items set the same thing: give only one of them.");
+      requireOnlyOne("--halt", MAX_FAILED_ITEMS, given);
       // Retries would let other items run on for seconds after the failure that is to stop them.
-      job.maxAttempts = job.maxAttempts == null ? 1 : job.maxAttempts;
-      job.maxFailedItems = rule.maxFailedItems();
-      job.stepMicros = Math.max(job.stepMicros, rule.leastStepMicros());
+      job.setIfAbsent(MAX_ATTEMPTS, 1);
+      Long limit = rule.maxFailedItems();
+      if (limit != null) {
+        job.set(MAX_FAILED_ITEMS, limit);
+      }
+      stepMicros = Math.max(stepMicros, rule.leastStepMicros());
       job.halt = rule;
     }
+    job.setIfAbsent(RATE, stepMicros);
+  }
+
+  private static void requireOnlyOne(String option, Setting<?> setting, Settings given) {
+    require(
+        !given.has(setting),
+        "%s and %s set the same thing: give only one of them.".formatted(option, setting.flag()));
   }
 
   /** Returns whether the same command, without a Job's name, continues where this one stops. */

@@ -1,5 +1,16 @@
 package io.gleaner.coordinator.cli.options;
 
+import static io.gleaner.options.JobSettings.ATTENDED_DRAIN;
+import static io.gleaner.options.JobSettings.COLUMNS;
+import static io.gleaner.options.JobSettings.DRAIN;
+import static io.gleaner.options.JobSettings.ITEM_USE;
+import static io.gleaner.options.JobSettings.KNOWN_KEYS;
+import static io.gleaner.options.JobSettings.PYTHON;
+import static io.gleaner.options.JobSettings.SEND;
+import static io.gleaner.options.JobSettings.SEND_OUTPUT;
+import static io.gleaner.options.JobSettings.SHELL;
+import static io.gleaner.options.JobSettings.STDIN;
+
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.ShellWords;
@@ -9,6 +20,7 @@ import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.input.UsedKeys;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.CommandStyle;
 import io.gleaner.item.CommandStyle.ItemUse;
 import io.gleaner.item.CommandWords;
 import io.gleaner.item.CommandWords.ReplacementValues;
@@ -17,27 +29,28 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.options.HandlerOptions;
 import io.gleaner.options.HandlerSettings;
 import io.gleaner.options.OutputSettings;
+import io.gleaner.options.PythonHandler;
+import io.gleaner.options.Setting;
+import io.gleaner.options.Settings;
 import io.gleaner.process.ImpliedShell;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import picocli.CommandLine.Option;
+import java.util.stream.Stream;
 
 /** The options that say what runs for each item. They are passed on to the workers. */
 public final class WorkOptions extends HandlerOptions {
-  @Option(
-      names = "--drain",
-      paramLabel = "D",
-      description =
-          "How long running items may take to finish when the run is interrupted. Default: 5s.")
-  private Duration drain = Duration.ofSeconds(5);
+  /** Creates the options of {@code run}, which decides itself whether workers send their output. */
+  public WorkOptions() {
+    super(Set.of(SEND_OUTPUT));
+  }
 
   /**
    * Passes the words from the first {@code :::} on to the item options, and turns on columns if the
@@ -48,7 +61,7 @@ public final class WorkOptions extends HandlerOptions {
     items.fitCommand(this);
     items.combine(words.subList(SweepSigns.indexIn(words), words.size()));
     if (items.haveColumns() || (settings().isPython() && items.format() == ItemFormat.JSONL)) {
-      readColumns();
+      set(COLUMNS, true);
     }
   }
 
@@ -62,9 +75,10 @@ public final class WorkOptions extends HandlerOptions {
   @Override
   public List<Bytes> command() {
     List<Bytes> words = orItem(super.command().subList(0, decodedCommand().size()));
+    CommandStyle style = style();
     return settings().columns()
         ? words
-        : words.stream().map(word -> CommandWords.withoutFirstColumn(word, style())).toList();
+        : words.stream().map(word -> CommandWords.withoutFirstColumn(word, style)).toList();
   }
 
   /** Returns the column names that the placeholders of the command and its files could mean. */
@@ -74,18 +88,18 @@ public final class WorkOptions extends HandlerOptions {
 
   /** Writes each item to standard input only, as --pipe does. */
   void pipeItems() {
-    useStandardInput();
+    set(STDIN, true);
     omitItems();
   }
 
   /** Runs the command without its item, as -N0 does. */
   void omitItems() {
-    useItems(ItemUse.OMITTED);
+    set(ITEM_USE, ItemUse.OMITTED);
   }
 
   /** Repeats a word such as pre{}post for each value of an item, as -X does. */
   void repeatWords() {
-    useItems(ItemUse.PER_COLUMN);
+    set(ITEM_USE, ItemUse.PER_COLUMN);
   }
 
   /** Returns whether a shell was asked for, or the command can only be meant for one. */
@@ -98,8 +112,9 @@ public final class WorkOptions extends HandlerOptions {
     return new TextTemplate(Bytes.utf8(text), settings().columns(), style().replace());
   }
 
+  @Override
   public HandlerSettings settings() {
-    return settings(drain);
+    return values().has(DRAIN) ? super.settings() : super.settings().with(DRAIN, ATTENDED_DRAIN);
   }
 
   /**
@@ -156,7 +171,7 @@ public final class WorkOptions extends HandlerOptions {
   public void check(Map<String, String> env) {
     boolean asked = usesShell();
     if (ImpliedShell.isNeeded(decodedCommand(), style(), env)) {
-      useShell();
+      set(SHELL, true);
     }
     checkOptions();
     if (!asked && style().workdir() == null && !decodedCommand().isEmpty()) {
@@ -168,13 +183,27 @@ public final class WorkOptions extends HandlerOptions {
   public void checkWords() {
     sendPythonSource();
     if (ImpliedShell.isCertain(decodedCommand())) {
-      useShell();
+      set(SHELL, true);
     }
     checkOptions();
   }
 
+  /** Sends the source of the {@code --python} function to the workers, as {@code --send} does. */
+  private void sendPythonSource() {
+    Settings given = values();
+    if (given.has(PYTHON)) {
+      PythonHandler.source(given.get(PYTHON))
+          .filter(source -> !given.get(SEND).contains(source))
+          .ifPresent(source -> addAll(SEND, List.of(source)));
+    }
+  }
+
+  private void addAll(Setting<List<String>> setting, Collection<String> entries) {
+    set(setting, Stream.concat(values().get(setting).stream(), entries.stream()).toList());
+  }
+
   private void checkOptions() {
-    check(
+    checkCommand(
         command().stream().map(Bytes::text).toList(),
         "Give a command after --, as in: gleaner run -- ./process {}"
             + (usesShell() ? "" : "%nTo run each line as a command, add --shell.".formatted()));
@@ -188,7 +217,7 @@ public final class WorkOptions extends HandlerOptions {
     UsedKeys keys = keysToFind(items);
     if (keys.isIncomplete()) {
       items.preview(context, keys::add);
-      addKeys(keys.found());
+      addAll(KNOWN_KEYS, keys.found());
     }
     items.check(
         context,
@@ -206,7 +235,7 @@ public final class WorkOptions extends HandlerOptions {
     UsedKeys keys = keysToFind(items);
     if (keys.isIncomplete()) {
       JobFiles.keptInputs(folder).forEach(file -> Spool.peek(file, keys::add));
-      addKeys(keys.found());
+      addAll(KNOWN_KEYS, keys.found());
     }
   }
 

@@ -85,6 +85,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
     items.fitWorkers(cluster.takeMaxArgs(), 1);
     items.combine(sweep);
     options.check();
+    options.job.check();
     require(
         !(follow && noSeal),
         "--follow waits for the job's end, and with --no-seal it has none: leave one out.");

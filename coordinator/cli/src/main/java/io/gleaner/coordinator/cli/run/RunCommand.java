@@ -31,6 +31,8 @@ import io.gleaner.coordinator.send.FileSender;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.options.Naming;
+import io.gleaner.options.SettingOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -123,9 +125,10 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     options.results.watchClient();
     backends.refuseOthers();
     place.check(work, parallelism, context.env());
+    describe().check(Naming.FLAG, SettingOptions::refuse);
     // Only another worker can start an item a second time, as --speculate asks.
     boolean countsItems =
-        place.parallelismCountsItems() && work.mayShare() && !options.job.speculate;
+        place.parallelismCountsItems() && work.mayShare() && !options.job.policy().speculate();
     SlotPlan plan = parallelism.plan(work.settings(), countsItems);
     parallel.applyTo(options, work, job != null, plan.slots());
     dryRun |= parallel.dryRun;
@@ -146,9 +149,13 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     // The printed command for resuming repeats a generated name.
     StateFolder folder = folder(job != null ? job : relaunch.defaultName());
     work.learnKeptKeys(items, folder);
-    JobDescription description =
-        new JobDescription(items.format(), work.command(), work.settings(), options.job.policy());
+    JobDescription description = describe();
     return run(folder, description, place.create(description, plan, backoffLimit, this));
+  }
+
+  private JobDescription describe() {
+    return new JobDescription(
+        options.items.format(), work.command(), work.settings(), options.job.policy());
   }
 
   private int run(StateFolder folder, JobDescription description, WorkerBackend backend) {

@@ -22,7 +22,7 @@ class JobOptionsTest {
   @Test
   void aRateIsTheTimeFromOneStartToTheNext() {
     assertThat(spec("--rate=5/s")).isEqualTo(Specs.paced(Specs.of("p"), 204_000));
-    assertThatThrownBy(() -> spec("--rate=5")).hasMessageStartingWith("'5' is not a rate");
+    assertThatThrownBy(() -> spec("--rate=5")).hasMessageContaining("'--rate': '5' is not a rate");
   }
 
   @Test

@@ -14,12 +14,15 @@ import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.options.Converters;
+import io.gleaner.item.Bytes;
+import io.gleaner.options.Naming;
+import io.gleaner.options.ParallelTimeout;
+import io.gleaner.options.SettingOptions;
+import io.gleaner.options.SettingsCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -257,7 +260,7 @@ class WorkOptionsTest {
             "--max-result=64k",
             "program");
     assertThat(options.settings().workerOptions())
-        .containsExactly(
+        .containsExactlyInAnyOrder(
             "--concurrency=3",
             "--grace=60000ms",
             "--drain=5000ms",
@@ -289,20 +292,23 @@ class WorkOptionsTest {
   }
 
   private void check(String... args) {
-    parse(args).check(Map.of("PATH", folder.toString()));
+    WorkOptions work = parse(args);
+    work.check(Map.of("PATH", folder.toString()));
+    List<String> words = work.command().stream().map(Bytes::text).toList();
+    SettingsCheck.run(work.values(), words, Naming.FLAG, SettingOptions::refuse);
   }
 
   private static WorkOptions parse(String... args) {
     Parsed parsed = new Parsed();
-    new CommandLine(parsed)
-        .registerConverter(Duration.class, new Converters.OfDuration())
-        .parseArgs(args);
+    new CommandLine(parsed).parseArgs(args);
+    parsed.timeout.applyTo(parsed.work);
     return parsed.work;
   }
 
   @Command
   private static final class Parsed {
     @Mixin private final WorkOptions work = new WorkOptions();
+    @Mixin private final ParallelTimeout timeout = new ParallelTimeout();
   }
 
   private static int workers(WorkOptions work, int items) {

@@ -12,6 +12,7 @@ import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.Specs;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.JobSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -70,17 +71,7 @@ final class Jobs {
   }
 
   static HandlerSettings handler() {
-    return new HandlerSettings(
-        1,
-        false,
-        false,
-        null,
-        HandlerSettings.GRACE,
-        HandlerSettings.DRAIN,
-        1024,
-        null,
-        null,
-        null);
+    return HandlerSettings.DEFAULT.with(JobSettings.MAX_RESULT, 1024L);
   }
 
   static ClusterJob of(List<String> command) {

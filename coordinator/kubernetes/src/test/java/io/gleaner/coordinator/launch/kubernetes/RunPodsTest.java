@@ -15,7 +15,7 @@ import io.gleaner.coordinator.launch.bundle.ProgramBundle;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.options.HandlerSettings;
-import io.gleaner.options.ItemSetup;
+import io.gleaner.options.JobSettings;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.MemorySize;
 import java.util.List;
@@ -157,9 +157,7 @@ class RunPodsTest {
 
   @Test
   void exportedVariablesTravelInTheSecret() {
-    HandlerSettings handler =
-        Jobs.handler()
-            .withSetup(new ItemSetup(ItemResources.NONE, List.of(), List.of("TOKEN"), false));
+    HandlerSettings handler = Jobs.handler().with(JobSettings.ENV, List.of("TOKEN"));
     ClusterJob job = JOB.withPod(pod(handler, Map.of("TOKEN", "t0ps3cret", "OTHER", "x")));
 
     Job built = JobResources.of(job);
@@ -193,7 +191,10 @@ class RunPodsTest {
     HandlerSettings handler =
         Jobs.handler()
             .withConcurrency(3)
-            .withSetup(new ItemSetup(needs, List.of(), List.of(), false));
+            .with(JobSettings.ITEM_CPUS, needs.cpus())
+            .with(JobSettings.ITEM_MEMORY, needs.memoryBytes())
+            .with(JobSettings.ITEM_GPUS, needs.gpus())
+            .with(JobSettings.GPU_DEVICES, needs.gpuDevices());
     RunPods pods =
         new RunPods(JOB.withPod(pod(handler, Map.of())), Jobs.settings(template, handler, false));
     return podOf(pods.forImage(ImageFacts.OWN_WORKER)).getContainers().get(0);

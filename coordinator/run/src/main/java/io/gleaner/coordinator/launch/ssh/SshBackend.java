@@ -13,7 +13,6 @@ import io.gleaner.coordinator.launch.bundle.JavaRuntime;
 import io.gleaner.coordinator.launch.bundle.ProgramBundle;
 import io.gleaner.coordinator.launch.process.StartedWorker;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.Executables;
 import java.net.URI;
@@ -25,7 +24,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -130,9 +128,7 @@ public record SshBackend(
 
   /** A host is not given up while its leases last, because its items could still be committed. */
   private Duration maxSilence() {
-    Duration lease =
-        Objects.requireNonNullElse(
-            description.policy().lease(), Duration.ofMillis(LedgerSpec.DEFAULT_LEASE_MILLIS));
+    Duration lease = description.policy().lease();
     return Collections.max(List.of(MIN_SILENCE, lease.plusSeconds(5)));
   }
 

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.launch.WorkerBackendContract;
 import io.gleaner.item.Bytes;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.JobSettings;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -26,12 +27,12 @@ class LocalBackendTest extends WorkerBackendContract {
   @Override
   protected WorkerBackend backend() {
     HandlerSettings handler =
-        new HandlerSettings(
-            1, false, false, null, Duration.ofSeconds(5), Duration.ZERO, 1, null, null, null);
-    JobPolicy policy =
-        new JobPolicy(null, null, null, null, List.of(), 0, null, null, null, null, false, null);
+        HandlerSettings.DEFAULT
+            .with(JobSettings.GRACE, Duration.ofSeconds(5))
+            .with(JobSettings.DRAIN, Duration.ZERO);
     return new LocalBackend(
-        new JobDescription(ItemFormat.LINES, List.of(Bytes.utf8("true")), handler, policy),
+        new JobDescription(
+            ItemFormat.LINES, List.of(Bytes.utf8("true")), handler, JobPolicy.DEFAULT),
         SlotPlan.ofWorkers(WORKERS, handler),
         6,
         job -> new WorkerProgram(List.of("sh", "-c", WORKER, folder.toString())));

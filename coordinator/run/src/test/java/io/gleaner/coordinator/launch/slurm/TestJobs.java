@@ -6,6 +6,7 @@ import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.launch.gateway.GatewayAddress;
 import io.gleaner.item.Bytes;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.JobSettings;
 import java.time.Duration;
 import java.util.List;
 
@@ -23,9 +24,10 @@ final class TestJobs {
 
   static JobDescription stoppingWithin(Duration grace) {
     HandlerSettings handler =
-        new HandlerSettings(1, false, false, null, grace, Duration.ZERO, 1, null, null, null);
-    JobPolicy policy =
-        new JobPolicy(null, null, null, null, List.of(), 0, null, null, null, null, false, null);
-    return new JobDescription(ItemFormat.LINES, List.of(Bytes.utf8("true")), handler, policy);
+        HandlerSettings.DEFAULT
+            .with(JobSettings.GRACE, grace)
+            .with(JobSettings.DRAIN, Duration.ZERO);
+    return new JobDescription(
+        ItemFormat.LINES, List.of(Bytes.utf8("true")), handler, JobPolicy.DEFAULT);
   }
 }

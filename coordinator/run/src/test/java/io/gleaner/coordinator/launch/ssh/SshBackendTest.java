@@ -9,6 +9,7 @@ import io.gleaner.coordinator.launch.WorkerBackendContract;
 import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.item.Bytes;
 import io.gleaner.options.HandlerSettings;
+import io.gleaner.options.JobSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -55,15 +56,15 @@ class SshBackendTest extends WorkerBackendContract {
   @Override
   protected WorkerBackend backend() {
     HandlerSettings handler =
-        new HandlerSettings(
-            1, false, false, null, Duration.ofSeconds(5), Duration.ZERO, 1, null, null, null);
-    JobPolicy policy =
-        new JobPolicy(null, null, null, null, List.of(), 0, null, null, null, null, false, null);
+        HandlerSettings.DEFAULT
+            .with(JobSettings.GRACE, Duration.ofSeconds(5))
+            .with(JobSettings.DRAIN, Duration.ZERO);
     String ssh = home.resolve("ssh").toString();
     Path common =
         Path.of(HostAgent.class.getProtectionDomain().getCodeSource().getLocation().getPath());
     return new SshBackend(
-        new JobDescription(ItemFormat.LINES, List.of(Bytes.utf8("true")), handler, policy),
+        new JobDescription(
+            ItemFormat.LINES, List.of(Bytes.utf8("true")), handler, JobPolicy.DEFAULT),
         new SshSettings(
             SshHost.parseAll(List.of(ssh + " one", ssh + " two")),
             "",
