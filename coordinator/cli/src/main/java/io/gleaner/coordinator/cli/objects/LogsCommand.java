@@ -90,13 +90,18 @@ public final class LogsCommand extends CommonOptions implements Runnable {
           "Begin each line with its worker's name. This is the default for a Job with several workers.")
   private boolean prefixed;
 
-  // A worker has exactly one container, so these two options of kubectl select nothing else.
-  @Option(names = "--all-containers", hidden = true)
+  // Scripts that were written for kubectl may give these two.
+  @Option(
+      names = "--all-containers",
+      hidden = true,
+      description = "Has no effect, because a worker has exactly one container.")
   boolean allContainers;
 
   @Option(
       names = {"-c", "--container"},
-      hidden = true)
+      paramLabel = "NAME",
+      hidden = true,
+      description = "Has no effect, because a worker has exactly one container.")
   @Nullable String container;
 
   @Mixin private final SelectorOption selector = new SelectorOption();

@@ -31,12 +31,14 @@ public final class BlockOptions {
               + " input. With -N K, a block has K lines.")
   private boolean pipe;
 
-  @Option(names = "--spreadstdin", hidden = true)
+  @Option(names = "--spreadstdin", hidden = true, description = "The same as --pipe.")
   private boolean pipeAlias;
 
   @Option(
       names = {"--pipepart", "--pipe-part"},
-      hidden = true)
+      hidden = true,
+      description =
+          "Like --pipe, but a block ends after its size is reached, and by default a file is divided according to the number of slots.")
   private boolean pipePart;
 
   @Option(
@@ -48,13 +50,24 @@ public final class BlockOptions {
   @Option(
       names = {"--block-size", "--blocksize"},
       paramLabel = "SIZE",
-      hidden = true)
+      hidden = true,
+      description = "The same as --block.")
   private @Nullable String sizeAlias;
 
-  @Option(names = "--recstart", paramLabel = "TEXT", hidden = true)
+  @Option(
+      names = "--recstart",
+      paramLabel = "TEXT",
+      hidden = true,
+      description =
+          "With --pipe, the text with which each record begins. A block holds whole records.")
   private @Nullable String recordStart;
 
-  @Option(names = "--recend", paramLabel = "TEXT", hidden = true)
+  @Option(
+      names = "--recend",
+      paramLabel = "TEXT",
+      hidden = true,
+      description =
+          "With --pipe, the text with which each record ends. Default: the end of a line, unless --recstart is given.")
   private @Nullable String recordEnd;
 
   boolean enabled() {

@@ -47,10 +47,17 @@ public final class CutOptions {
 
   @Option(
       names = {"-C", "--col-sep"},
-      hidden = true)
+      paramLabel = "REGEX",
+      hidden = true,
+      description = "The same as --colsep.")
   private @Nullable String separatorAlias;
 
-  @Option(names = "--header", paramLabel = ":", hidden = true)
+  @Option(
+      names = "--header",
+      paramLabel = ":",
+      hidden = true,
+      description =
+          "Take the names of the columns from the first line. With --pipe, the value may be a number of lines, which are repeated at the start of each block.")
   private @Nullable String header;
 
   @Option(
@@ -59,7 +66,7 @@ public final class CutOptions {
       description = "Ignore the first N lines of each file, such as a title above a table.")
   private int skipRows;
 
-  @Option(names = "--skip-first-line", hidden = true)
+  @Option(names = "--skip-first-line", hidden = true, description = "Like --skip-rows 1.")
   private boolean skipFirstLine;
 
   @Option(
@@ -93,22 +100,37 @@ public final class CutOptions {
               + " command once for each line without passing the line.")
   private @Nullable Integer maxArgs;
 
-  @Option(names = "--max-replace-args", paramLabel = "K", hidden = true)
+  @Option(
+      names = "--max-replace-args",
+      paramLabel = "K",
+      hidden = true,
+      description = "The same as -N.")
   private @Nullable Integer maxArgsAlias;
 
   @Option(
       names = {"-L", "--max-lines"},
       paramLabel = "K",
-      hidden = true)
+      hidden = true,
+      description = "Give each command K lines. With --pipe, never separate a group of K lines.")
   private @Nullable Integer maxLines;
 
-  @Option(names = "-X", hidden = true)
+  @Option(
+      names = "-X",
+      hidden = true,
+      description = "Like -m, but repeat a word such as x{}y for each item.")
   private boolean fillAndRepeat;
 
-  @Option(names = "-m", hidden = true)
+  @Option(
+      names = "-m",
+      hidden = true,
+      description = "Give each command many items, and divide the items among the slots.")
   private boolean fillAndSpread;
 
-  @Option(names = "--xargs", hidden = true)
+  @Option(
+      names = "--xargs",
+      hidden = true,
+      description =
+          "Give each command as many items as fit, without dividing them among the slots.")
   private boolean fill;
 
   @Mixin private final BlockOptions blocks = new BlockOptions();
@@ -320,7 +342,8 @@ public final class CutOptions {
     @Option(
         names = {"-d", "--delimiter"},
         paramLabel = "TEXT",
-        hidden = true)
+        hidden = true,
+        description = "Split the input into items at TEXT instead of at the ends of lines.")
     private @Nullable String delimiter;
 
     @Option(

@@ -51,12 +51,18 @@ public final class ItemOptions {
           "Read items from this file, one per line; - is standard input. Several files give all combinations of their lines. Default: standard input.")
   private List<String> files = new ArrayList<>();
 
-  @Option(names = "--arg-file", paramLabel = "FILE", hidden = true)
+  @Option(
+      names = "--arg-file",
+      paramLabel = "FILE",
+      hidden = true,
+      description = "The same as --items.")
   private List<String> filesAlias = new ArrayList<>();
 
   @Option(
       names = {"--link", "--xapply"},
-      hidden = true)
+      hidden = true,
+      description =
+          "Pair the values of several lists by position, instead of running every combination.")
   private boolean link;
 
   @Mixin private final CutOptions cutting = new CutOptions();

@@ -23,53 +23,79 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options of GNU parallel that {@code run} translates into its own. The help leaves them out. */
+/**
+ * Options of GNU parallel that {@code run} translates into its own settings and options. The
+ * reference lists them, but the help leaves them out.
+ */
 public final class ParallelOptions {
   private static final Pattern DELAY = Pattern.compile("(\\d{1,6}\\.?\\d*|\\.\\d+)([smhd]?)");
 
   @Mixin private final ParallelTimeout timeout = new ParallelTimeout();
 
-  @Option(names = "--retries", paramLabel = "N", hidden = true)
+  @Option(
+      names = "--retries",
+      paramLabel = "N",
+      hidden = true,
+      description = "Like --max-attempts, but --retry-delay defaults to 0.")
   private @Nullable Integer retries;
 
   @Option(
       names = {"--halt", "--halt-on-error", "--haltonerror"},
       paramLabel = "WHEN",
-      hidden = true)
+      hidden = true,
+      description =
+          "Fail the Job when items fail: now,fail=N stops the running items, and soon,fail=N lets them finish. N may be a percentage. Each item then has one attempt by default. Default: never.")
   private String halt = "never";
 
-  @Option(names = "--delay", paramLabel = "SECONDS", hidden = true)
+  @Option(
+      names = "--delay",
+      paramLabel = "SECONDS",
+      hidden = true,
+      description = "Wait this many seconds, or this duration, between the starts of two attempts.")
   private @Nullable String delay;
 
   @Option(
       names = {"--tagstring", "--tag-string"},
       paramLabel = "TEXT",
-      hidden = true)
+      hidden = true,
+      description =
+          "Like --tag, but prefix each output line with TEXT, which may contain placeholders.")
   private @Nullable String tagString;
 
-  @Option(names = "-t", hidden = true)
+  @Option(
+      names = "-t",
+      hidden = true,
+      description = "Print each command on standard error when it ends.")
   private boolean commandsToStandardError;
 
-  @Option(names = "-v", hidden = true)
+  @Option(
+      names = "-v",
+      hidden = true,
+      description = "Print each command on standard output before its output.")
   private boolean commandsToStandardOutput;
 
-  @Option(names = "--resume", hidden = true)
+  @Option(
+      names = "--resume",
+      hidden = true,
+      description = "Skip the items that --joblog lists, or resume the Job that --job names.")
   private boolean resume;
 
   @Option(
       names = {"--resume-failed", "--resumefailed"},
-      hidden = true)
+      hidden = true,
+      description = "Like --resume, but also run the items that failed.")
   private boolean resumeFailed;
 
   @Option(
       names = {"--dryrun", "--dr"},
-      hidden = true)
+      hidden = true,
+      description = "The same as --dry-run.")
   public boolean dryRun;
 
-  @Option(names = "--keeporder", hidden = true)
+  @Option(names = "--keeporder", hidden = true, description = "The same as --keep-order.")
   private boolean keepOrder;
 
-  @Option(names = "--jl", paramLabel = "FILE", hidden = true)
+  @Option(names = "--jl", paramLabel = "FILE", hidden = true, description = "The same as --joblog.")
   private @Nullable Path jobLog;
 
   /** These ask for what Gleaner always does. An array, because picocli allows those to repeat. */
@@ -87,17 +113,19 @@ public final class ParallelOptions {
         "--nonotice",
         "--nn"
       },
-      hidden = true)
+      hidden = true,
+      description = "These options of GNU parallel are accepted and have no effect.")
   boolean[] alwaysInEffect = {};
 
   // These two concern parallel's temporary files. IneffectiveOptions warns of them.
   @Option(
       names = {"--tmpdir", "--tempdir"},
       paramLabel = "DIR",
-      hidden = true)
+      hidden = true,
+      description = "Ignored with a warning.")
   @Nullable String temporaryFolder;
 
-  @Option(names = "--compress", hidden = true)
+  @Option(names = "--compress", hidden = true, description = "Ignored with a warning.")
   boolean compress;
 
   /**

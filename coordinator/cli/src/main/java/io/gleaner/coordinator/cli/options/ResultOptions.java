@@ -53,7 +53,8 @@ public final class ResultOptions {
   /** GNU parallel's other names for it. An array, because picocli allows those to repeat. */
   @Option(
       names = {"-u", "--ungroup", "--lb", "--line-buffered", "--linebuffer", "--linebuffered"},
-      hidden = true)
+      hidden = true,
+      description = "The same as --line-buffer.")
   private boolean[] lineBufferAliases = {};
 
   @Option(

@@ -66,19 +66,24 @@ public final class SshOptions implements BackendOptions {
   private @Nullable Duration maxWait;
 
   // GNU parallel's names.
-  @Option(names = "--sshlogin", paramLabel = "HOSTS", hidden = true)
+  @Option(
+      names = "--sshlogin",
+      paramLabel = "HOSTS",
+      hidden = true,
+      description = "The same as --ssh.")
   private final List<String> parallelLists = new ArrayList<>();
 
   @Option(
       names = {"--sshloginfile", "--slf"},
       paramLabel = "FILE",
-      hidden = true)
+      hidden = true,
+      description = "The same as --ssh-file.")
   private final List<Path> parallelFiles = new ArrayList<>();
 
-  /** There is only one connection to each host anyway. */
   @Option(
       names = {"-M", "--controlmaster"},
-      hidden = true)
+      hidden = true,
+      description = "Has no effect, because each host has only one connection anyway.")
   boolean sharesConnections;
 
   private @Nullable SshSettings settings;
