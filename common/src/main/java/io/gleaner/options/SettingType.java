@@ -47,7 +47,9 @@ public abstract class SettingType<T> {
       new Single<>("D", "duration", Quantities::duration) {
         @Override
         String format(Duration value) {
-          return value.toMillis() + "ms";
+          // A number in a duration has at most nine digits, which is 11 days in milliseconds.
+          long days = value.toMillis() > 999_999_999 ? value.toDays() : 0;
+          return (days == 0 ? "" : days + "d") + value.minusDays(days).toMillis() + "ms";
         }
 
         @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.config.JobName;
+import io.gleaner.config.Quantities;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.input.ItemCursor;
@@ -190,6 +191,14 @@ class WorkOptionsTest {
     assertRefused("The placeholder {..} of parallel's --plus", "--shell", "program {..}");
     assertThatCode(() -> check("program", "{..}", "{=a=}")).doesNotThrowAnyException();
     assertThatCode(() -> check("program ${#x} {#} {%} {1..3}")).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"999999999ms", "11d14h", "30d1ms", "36500d"})
+  void a_worker_reads_a_duration_of_any_length(String duration) {
+    WorkOptions run = parse("--item-timeout", duration, "program");
+    WorkOptions worker = parse(run.settings().workerOptions().toArray(String[]::new));
+    assertThat(worker.settings().itemTimeout()).isEqualTo(Quantities.duration(duration));
   }
 
   @Test
