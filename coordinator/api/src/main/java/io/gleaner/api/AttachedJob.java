@@ -2,7 +2,7 @@ package io.gleaner.api;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.client.ItemCancellation;
-import io.gleaner.coordinator.client.JobControl;
+import io.gleaner.coordinator.client.JobAttachment;
 import io.gleaner.coordinator.client.JobLocator;
 import io.gleaner.coordinator.client.JobRetry;
 import io.gleaner.coordinator.client.JobScaling;
@@ -11,7 +11,7 @@ import io.gleaner.coordinator.client.ResultReader;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.WorkersElsewhere;
-import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.runner.PollingLoop;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ExitCode;
@@ -142,7 +142,7 @@ final class AttachedJob implements Job {
           ask(
               (servers, session) -> {
                 servers.requireRun(session.summary());
-                return new JobRunner(session, stop, (job, total) -> {}, line -> {})
+                return new PollingLoop(session, stop, (job, total) -> {}, line -> {})
                     .watch(workers());
               });
       if (end.view().isOver()) {
@@ -165,22 +165,22 @@ final class AttachedJob implements Job {
 
   @Override
   public void suspend() {
-    control(JobControl::suspend);
+    control(JobAttachment::suspend);
   }
 
   @Override
   public void suspendAfterRunningItems() {
-    control(JobControl::drain);
+    control(JobAttachment::drain);
   }
 
   @Override
   public void resume() {
-    control(JobControl::resume);
+    control(JobAttachment::resume);
   }
 
   @Override
   public void cancel() {
-    control(JobControl::cancel);
+    control(JobAttachment::cancel);
   }
 
   @Override
@@ -189,11 +189,11 @@ final class AttachedJob implements Job {
     ItemCancellation unused = ask((servers, session) -> ItemCancellation.of(session, checked));
   }
 
-  private void control(Consumer<JobControl> action) {
+  private void control(Consumer<JobAttachment> action) {
     boolean unused =
         ask(
             (servers, session) -> {
-              action.accept(new JobControl(servers, session));
+              action.accept(new JobAttachment(servers, session));
               return true;
             });
   }

@@ -6,7 +6,6 @@ import io.gleaner.coordinator.client.Caller;
 import io.gleaner.coordinator.client.ItemCancellation;
 import io.gleaner.coordinator.client.JobLocator;
 import io.gleaner.coordinator.client.JobServers;
-import io.gleaner.coordinator.client.LastSeen;
 import io.gleaner.coordinator.collect.Collector;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.description.JobDescription;
@@ -17,10 +16,11 @@ import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.report.MissingResults;
 import io.gleaner.coordinator.runner.JobRun;
-import io.gleaner.coordinator.runner.RunListener;
+import io.gleaner.coordinator.runner.RunOwner;
 import io.gleaner.coordinator.runner.ScaleClient;
 import io.gleaner.coordinator.send.FileSender;
 import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.LastSeen;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
@@ -379,7 +379,7 @@ final class StartedJob implements Job, ResultIterator.Source {
   }
 
   /** Passes the run's reports to the caller, and remembers the last error of a worker. */
-  private static final class Listener implements RunListener {
+  private static final class Listener implements RunOwner {
     private static final String WORKER_ERROR = "gleaner worker: ";
 
     private final Caller caller;

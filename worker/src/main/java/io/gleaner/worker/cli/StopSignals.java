@@ -49,14 +49,14 @@ record StopSignals(
   }
 
   /** Starts a thread that stops the worker once its run is gone. */
-  void watch(RunWatch watch, Ledger ledger) {
-    DaemonThreads.start("watch-run", () -> awaitRun(watch, ledger));
+  void watch(OrphanDetector detector, Ledger ledger) {
+    DaemonThreads.start("watch-run", () -> awaitRun(detector, ledger));
   }
 
-  private void awaitRun(RunWatch watch, Ledger ledger) {
+  private void awaitRun(OrphanDetector detector, Ledger ledger) {
     String reason;
     try {
-      reason = watch.awaitEnd(ledger);
+      reason = detector.awaitEnd(ledger);
     } catch (InterruptedException e) {
       throw new IllegalStateException("this private thread must never be interrupted", e);
     }

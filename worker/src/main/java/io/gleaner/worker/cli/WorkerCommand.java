@@ -196,8 +196,8 @@ final class WorkerCommand implements Callable<Integer> {
     long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();
     Endpoints endpoints = endpoints(name);
     StateFolder joined = servers.endpoints(env).isEmpty() ? StateFolder.of(name, env) : null;
-    Optional<RunWatch> watch =
-        RunWatch.of(orphanTimeout, endpoints, joined, launched || !uid.isEmpty());
+    Optional<OrphanDetector> detector =
+        OrphanDetector.of(orphanTimeout, endpoints, joined, launched || !uid.isEmpty());
     WorkerRun run =
         new WorkerRun(
             name,
@@ -217,7 +217,7 @@ final class WorkerCommand implements Callable<Integer> {
     return run.run(
             wait,
             System.err,
-            (running, handler, ledger) -> work(running, handling, handler, ledger, watch))
+            (running, handler, ledger) -> work(running, handling, handler, ledger, detector))
         .code();
   }
 
@@ -238,13 +238,13 @@ final class WorkerCommand implements Callable<Integer> {
       HandlerSettings handling,
       Handler handler,
       RedisLedger ledger,
-      Optional<RunWatch> watch)
+      Optional<OrphanDetector> detector)
       throws InterruptedException {
     CompletableFuture<ExitCode> ended = new CompletableFuture<>();
     allocation.applyTo(running);
     StopSignals signals = new StopSignals(running, handler, handling, terminationLog, ended);
     signals.listen(launched);
-    watch.ifPresent(run -> signals.watch(run, ledger));
+    detector.ifPresent(it -> signals.watch(it, ledger));
     ExitCode code = ExitCode.ERROR;
     try (MetricsServer metricsServer = metrics.serve(running::metrics)) {
       share.check(ledger);

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.fill.Republisher;
 import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.LastSeen;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.launch.OpenJob;
 import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.LastSeen;
 import io.gleaner.coordinator.session.LedgerCalls;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.failure.GleanerException;

@@ -7,7 +7,7 @@ import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.job.JobCondition.ConditionType;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.runner.PollingLoop;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.store.ResultLog;
@@ -162,7 +162,7 @@ public final class ResultReader implements AutoCloseable {
           Collector.showNow(session, results);
         };
     try (WorkerPool pool = workers.apply(servers, session)) {
-      JobSummary end = new JobRunner(session, stop, onPoll, line -> {}).awaitEnd(pool);
+      JobSummary end = new PollingLoop(session, stop, onPoll, line -> {}).awaitEnd(pool);
       while (!results.claim() && session.summary().waitingResults() > 0) {
         // Another process on this machine is collecting, and has not reached the last results yet.
         stop.goOnOrThrow(POLL_INTERVAL);

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.jobs.WatchedJob;
+import io.gleaner.coordinator.cli.jobs.AttachedOverview;
 import io.gleaner.coordinator.cli.objects.CreateCommand;
 import io.gleaner.coordinator.cli.objects.ListedObjects;
 import io.gleaner.coordinator.cli.objects.ObjectSelection;
@@ -128,7 +128,7 @@ final class GleanerCommand {
         .use(
             job,
             servers -> {
-              try (WatchedJob seen = new WatchedJob(servers, "report")) {
+              try (AttachedOverview seen = new AttachedOverview(servers, "report")) {
                 Files.writeString(file, HtmlReport.of(seen.lookToEnd()));
                 context.say("%s shows job %s.".formatted(file, job));
               } catch (IOException e) {

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.input.ItemDigest;
-import io.gleaner.coordinator.page.Watched.OfJob;
+import io.gleaner.coordinator.page.PageSource.OfJob;
 import io.gleaner.coordinator.picture.FailedItems;
 import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.picture.Timeline.Block;

@@ -54,7 +54,7 @@ public final class PageServer implements AutoCloseable {
 
   private final HttpServer server;
   private final String key;
-  private final Watched watched;
+  private final PageSource source;
 
   /**
    * The browsers that have not received the final snapshot, each with a timer after which it counts
@@ -62,18 +62,18 @@ public final class PageServer implements AutoCloseable {
    */
   private final Map<String, StopSignal> viewers = new ConcurrentHashMap<>();
 
-  private PageServer(HttpServer server, String key, Watched watched) {
+  private PageServer(HttpServer server, String key, PageSource source) {
     this.server = server;
     this.key = key;
-    this.watched = watched;
+    this.source = source;
   }
 
   /**
    * Starts serving at an address. Port 0 means {@link #PORT} or the next free one. Throws a
    * configuration error if it cannot listen there.
    */
-  public static PageServer start(InetSocketAddress address, String key, Watched watched) {
-    PageServer made = new PageServer(listen(address), key, watched);
+  public static PageServer start(InetSocketAddress address, String key, PageSource source) {
+    PageServer made = new PageServer(listen(address), key, source);
     made.server.setExecutor(Executors.newCachedThreadPool(DaemonThreads.named("page")));
     made.server.createContext("/", made::answer);
     made.server.start();
@@ -138,8 +138,8 @@ public final class PageServer implements AutoCloseable {
 
   private void look(HttpExchange exchange) throws IOException {
     try {
-      Watched.Sight sight = watched.look(asked(exchange, "at"));
-      Watched.OfJob job = sight instanceof Watched.OfJob ofJob ? ofJob : null;
+      PageSource.Sight sight = source.look(asked(exchange, "at"));
+      PageSource.OfJob job = sight instanceof PageSource.OfJob ofJob ? ofJob : null;
       answer(exchange, 200, job == null ? sight : HtmlReport.json(job, asked(exchange, "failed")));
       note(asked(exchange, "client"), job != null && job.last());
     } catch (GleanerException e) {
@@ -154,7 +154,7 @@ public final class PageServer implements AutoCloseable {
       return;
     }
     try {
-      List<String> lines = watched.log(asked(exchange, "at"), Long.parseLong(item));
+      List<String> lines = source.log(asked(exchange, "at"), Long.parseLong(item));
       answer(exchange, 200, Map.of("lines", lines));
     } catch (GleanerException e) {
       refuse(exchange, 503, String.valueOf(e.getMessage()));
@@ -175,7 +175,7 @@ public final class PageServer implements AutoCloseable {
       JsonNode request = JSON.readTree(in.readNBytes(MAX_BODY_BYTES));
       String action = request.path("action").asText();
       String said =
-          watched.act(request.path("at").asText(), action, request.path("count").asInt(-1));
+          source.act(request.path("at").asText(), action, request.path("count").asInt(-1));
       boolean gone = action.equals("delete");
       answer(exchange, 200, JSON.createObjectNode().put("said", said).put("gone", gone));
     } catch (JsonProcessingException e) {

@@ -50,7 +50,7 @@ public final class JobRun implements AutoCloseable {
   private SendSettings send = SendSettings.NONE;
   private volatile JobSession session;
   private volatile @Nullable Filler filler;
-  private volatile @Nullable JobRunner runner;
+  private volatile @Nullable PollingLoop runner;
   private volatile @Nullable WorkerPool pool;
 
   private JobRun(
@@ -130,8 +130,8 @@ public final class JobRun implements AutoCloseable {
    * Fills the Job, keeps its workers running and collects its results, until the Job has ended or
    * the run is stopped. An error is thrown only after all workers have ended.
    */
-  public JobRunner.End execute(
-      ItemSource input, Results results, WorkerBackend backend, RunListener listener) {
+  public PollingLoop.End execute(
+      ItemSource input, Results results, WorkerBackend backend, RunOwner listener) {
     StopSignal over = new StopSignal();
     StopToken whileRunning = time -> !over.requested() && stop.pause(time) && !over.requested();
     FileSender sender =
@@ -161,14 +161,15 @@ public final class JobRun implements AutoCloseable {
   }
 
   /** Waits for the workers of a Job that has ended, without filling or collecting anything. */
-  public JobSummary awaitWorkers(WorkerBackend backend, RunListener listener) {
-    return withWorkers(backend, listener, JobRunner::watch);
+  public JobSummary awaitWorkers(WorkerBackend backend, RunOwner listener) {
+    return withWorkers(backend, listener, PollingLoop::watch);
   }
 
   private <T> T withWorkers(
-      WorkerBackend backend, RunListener listener, BiFunction<JobRunner, WorkerPool, T> work) {
-    JobRunner running =
-        new JobRunner(session, stop, listener::progress, listener::workerNotice).scaledBy(scaling);
+      WorkerBackend backend, RunOwner listener, BiFunction<PollingLoop, WorkerPool, T> work) {
+    PollingLoop running =
+        new PollingLoop(session, stop, listener::progress, listener::workerNotice)
+            .scaledBy(scaling);
     runner = running;
     try (LogCollector logs = LogCollector.start(session, job.files());
         WorkerPool workers = backend.start(job, running)) {
@@ -212,7 +213,7 @@ public final class JobRun implements AutoCloseable {
    * @param timeout how long to wait for the thread, or zero for no limit
    */
   public void endFiller(Duration timeout) {
-    JobRunner running = runner;
+    PollingLoop running = runner;
     if (running != null) {
       running.endFiller(timeout);
     }
@@ -220,7 +221,7 @@ public final class JobRun implements AutoCloseable {
 
   /** Prepares another call of {@link #execute}, after the Job was reopened by a retry. */
   public void refresh() {
-    JobRunner running = runner;
+    PollingLoop running = runner;
     if (running != null) {
       // Two fillers must not read new items from one input.
       running.awaitFiller();
@@ -236,7 +237,7 @@ public final class JobRun implements AutoCloseable {
 
   /** Returns the Job's state as of a moment ago, or an empty list before the workers start. */
   public List<JobSummary> seen() {
-    JobRunner running = runner;
+    PollingLoop running = runner;
     return running == null ? List.of() : running.seen();
   }
 

@@ -7,7 +7,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.launch.WorkersElsewhere;
-import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.runner.PollingLoop;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.MemoryServers;
 import io.gleaner.ledger.Claim;
@@ -215,7 +215,7 @@ class AuditTest {
   /** As {@code gleaner wait} does it. */
   private JobSummary awaitEnd(StopToken stopToken) {
     LostItemsCheck lost = new LostItemsCheck(stage.queue.admin(), stage.notices::add);
-    return new JobRunner(stage.attach("wait"), new StopSignal(), (job, total) -> {}, line -> {})
+    return new PollingLoop(stage.attach("wait"), new StopSignal(), (job, total) -> {}, line -> {})
         .pacedBy(stopToken)
         .awaitEnd(new WorkersElsewhere(lost, said -> {}, () -> {}));
   }

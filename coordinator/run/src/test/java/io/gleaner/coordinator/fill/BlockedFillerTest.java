@@ -6,7 +6,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.runner.PollingLoop;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.MemoryServers;
 import io.gleaner.coordinator.session.QueueAccess;
@@ -43,8 +43,8 @@ class BlockedFillerTest {
       Filler filler =
           new Filler(
               session, access, MemoryServers.input(5), stage.files, stop, stage.notices::add);
-      JobRunner runner = new JobRunner(session, stop, (job, total) -> {}, stage.notices::add);
-      CompletableFuture<JobRunner.End> end =
+      PollingLoop runner = new PollingLoop(session, stop, (job, total) -> {}, stage.notices::add);
+      CompletableFuture<PollingLoop.End> end =
           CompletableFuture.supplyAsync(
               () ->
                   runner.run(

@@ -21,8 +21,8 @@ class PageServerTest {
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   private final HttpClient client = HttpClient.newHttpClient();
-  private final Watched watched =
-      new Watched() {
+  private final PageSource watched =
+      new PageSource() {
         @Override
         public Sight look(String at) {
           if (at.equals("gone")) {

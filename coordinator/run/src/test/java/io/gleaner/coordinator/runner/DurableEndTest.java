@@ -21,7 +21,7 @@ class DurableEndTest {
     JobSession session = stage.open("watcher");
     endsAndIsLost(session);
     JobSummary end =
-        new JobRunner(session, new StopSignal(), (job, total) -> {}, line -> {})
+        new PollingLoop(session, new StopSignal(), (job, total) -> {}, line -> {})
             .pacedBy(stage.stopToken())
             .awaitEnd(new WorkersElsewhere(job -> Optional.empty(), said -> {}, () -> {}));
     assertThat(end.view().reason()).isEqualTo("second");

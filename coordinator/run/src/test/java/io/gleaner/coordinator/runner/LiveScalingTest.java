@@ -41,7 +41,8 @@ class LiveScalingTest {
   private final List<String> notices = new CopyOnWriteArrayList<>();
   private final List<FakeWorker> workers = new CopyOnWriteArrayList<>();
   private final List<Map<String, Integer>> told = new CopyOnWriteArrayList<>();
-  private final JobRunner runner = new JobRunner(session, stop, (job, total) -> {}, notices::add);
+  private final PollingLoop runner =
+      new PollingLoop(session, stop, (job, total) -> {}, notices::add);
   private final FutureTask<Boolean> run = new FutureTask<>(this::run, true);
 
   @TempDir private Path logs;

@@ -31,8 +31,8 @@ class LostContactTest {
   private final StopSignal stop = new StopSignal();
   private final List<String> notices = new CopyOnWriteArrayList<>();
   private final FakeBackend backend = new FakeBackend(1);
-  private final JobRunner runner =
-      new JobRunner(servers.attach("run"), stop, (job, total) -> {}, notices::add);
+  private final PollingLoop runner =
+      new PollingLoop(servers.attach("run"), stop, (job, total) -> {}, notices::add);
   private Future<JobSummary> run;
 
   @BeforeEach

@@ -40,8 +40,8 @@ class SuspendedRunTest {
   private final StopSignal stop = new StopSignal();
   private final ExecutorService threads = Executors.newSingleThreadExecutor();
   private final JobSession person = stage.open("person");
-  private final JobRunner runner =
-      new JobRunner(stage.attach("run"), stop, (job, total) -> {}, line -> {});
+  private final PollingLoop runner =
+      new PollingLoop(stage.attach("run"), stop, (job, total) -> {}, line -> {});
   private Future<WorkerPool.Status> end;
 
   @BeforeEach

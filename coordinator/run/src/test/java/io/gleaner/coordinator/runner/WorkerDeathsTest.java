@@ -42,8 +42,8 @@ class WorkerDeathsTest {
   private final StopSignal stop = new StopSignal();
   private final List<String> notices = new CopyOnWriteArrayList<>();
   private final List<FakeWorker> workers = new CopyOnWriteArrayList<>();
-  private final JobRunner runner =
-      new JobRunner(servers.attach("run"), stop, (job, total) -> {}, notices::add);
+  private final PollingLoop runner =
+      new PollingLoop(servers.attach("run"), stop, (job, total) -> {}, notices::add);
   private final FutureTask<Boolean> run = new FutureTask<>(this::run, true);
   @TempDir private Path logs;
 

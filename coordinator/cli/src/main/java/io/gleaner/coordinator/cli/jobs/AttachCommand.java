@@ -16,7 +16,7 @@ import io.gleaner.coordinator.output.OutputPrinter.OutputClosedException;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.report.FailureTally;
 import io.gleaner.coordinator.report.Progress;
-import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.runner.PollingLoop;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.store.ResultLog;
@@ -131,7 +131,7 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
               "showing only the progress, because %s collects the results."
                   .formatted(seen.leader()));
           try (WorkerPool workers = watch(servers, other)) {
-            last = new JobRunner(other, stop, (state, total) -> {}, line -> {}).awaitEnd(workers);
+            last = new PollingLoop(other, stop, (state, total) -> {}, line -> {}).awaitEnd(workers);
           }
         }
       }

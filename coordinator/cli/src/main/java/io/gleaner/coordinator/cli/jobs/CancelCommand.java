@@ -5,7 +5,7 @@ import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.client.ItemCancellation;
-import io.gleaner.coordinator.client.JobControl;
+import io.gleaner.coordinator.client.JobAttachment;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.Verdict;
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -83,7 +83,7 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
     try (JobSession session = attach(servers)) {
       JobSummary before = session.summary();
       requireActiveOrCancelled(before);
-      new JobControl(servers, session).cancel();
+      new JobAttachment(servers, session).cancel();
       if (before.view().suspended()) {
         // A suspended Kubernetes Job would never end.
         try (AppliedCluster applied = cluster.applied(servers, session.uid()).orElse(null)) {

@@ -6,7 +6,7 @@ import io.gleaner.coordinator.picture.FailedItems.FailedItem;
 import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.picture.WorkerAtWork.Running;
 import io.gleaner.coordinator.report.JobScreen;
-import io.gleaner.coordinator.session.JobWatch;
+import io.gleaner.coordinator.session.OverviewReader;
 import io.gleaner.coordinator.terminal.Terminal;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** The screen of {@code top} that asks for an item, and then follows its log. */
-record LogScreen(FullScreen screen, JobWatch watch) {
+record LogScreen(FullScreen screen, OverviewReader reader) {
   private static final Duration EVERY = Duration.ofMillis(500);
   private static final int MAX_DIGITS = 10;
   private static final char DELETE = 0x7f;
@@ -25,7 +25,7 @@ record LogScreen(FullScreen screen, JobWatch watch) {
     int back = 0;
     while (item > 0) {
       Terminal.Window window = screen.window();
-      List<String> log = JobScreen.wrapped(watch.log(item), window.columns());
+      List<String> log = JobScreen.wrapped(reader.log(item), window.columns());
       int page = Math.max(1, window.rows() - 2);
       back = Math.max(0, Math.min(back, log.size() - page));
       List<String> shown = log.subList(Math.max(0, log.size() - back - page), log.size() - back);

@@ -4,7 +4,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.FullScreen;
 import io.gleaner.coordinator.client.ControlPlane;
-import io.gleaner.coordinator.client.JobControl;
+import io.gleaner.coordinator.client.JobAttachment;
 import io.gleaner.coordinator.client.JobLocator;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.Verdict;
@@ -16,7 +16,7 @@ import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.report.JobScreen;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.JobWatch;
+import io.gleaner.coordinator.session.OverviewReader;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.terminal.Texts;
@@ -79,12 +79,12 @@ public final class TopCommand extends CommonOptions implements Runnable {
 
   private void watch(JobServers servers) {
     applied = servers.haveApplied();
-    try (WatchedJob seen = new WatchedJob(servers, "top")) {
+    try (AttachedOverview seen = new AttachedOverview(servers, "top")) {
       servers.requireRun(seen.session.summary());
       JobOverview last =
           Terminal.isStandardOutput()
-              ? onScreen(seen.watch(), new Keys(servers, seen.session, applied))
-              : inLines(seen.watch());
+              ? onScreen(seen.reader(), new Keys(servers, seen.session, applied))
+              : inLines(seen.reader());
       context.say(Verdict.sentence(last.job()));
     } catch (IOException e) {
       throw GleanerException.configuration("The terminal cannot be used: " + e.getMessage());
@@ -92,11 +92,11 @@ public final class TopCommand extends CommonOptions implements Runnable {
   }
 
   /** Shows the Job in full-screen mode until it ends or the user quits. */
-  private JobOverview onScreen(JobWatch watch, Keys keys) throws IOException {
+  private JobOverview onScreen(OverviewReader reader, Keys keys) throws IOException {
     try (FullScreen screen = FullScreen.open(context.lines())) {
       String said = "";
       while (true) {
-        JobOverview picture = watch.look();
+        JobOverview picture = reader.look();
         if (picture.job().ended()) {
           return picture;
         }
@@ -112,7 +112,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
           return picture;
         }
         if (key == 'l') {
-          new LogScreen(screen, watch).show(picture);
+          new LogScreen(screen, reader).show(picture);
         }
         said = key == 0 ? "" : keys.press(key, picture);
       }
@@ -120,12 +120,12 @@ public final class TopCommand extends CommonOptions implements Runnable {
   }
 
   /** Shows the Job as plain lines, for a pipe or a file. */
-  private JobOverview inLines(JobWatch watch) {
+  private JobOverview inLines(OverviewReader reader) {
     PrintStream out = context.lines();
     Progress progress = context.progress(out, false);
     StopSignal never = new StopSignal();
     while (true) {
-      JobOverview picture = watch.look();
+      JobOverview picture = reader.look();
       JobSummary job = picture.job();
       progress.update(job, picture.total());
       if (job.ended() || out.checkError() || !never.pause(EVERY)) {
@@ -181,7 +181,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
      * Suspends or resumes the Job. With {@code finish}, running items end before it is suspended.
      */
     private String toggleSuspension(JobSummary job, boolean finish) {
-      JobControl control = new JobControl(servers, session);
+      JobAttachment control = new JobAttachment(servers, session);
       String items = Texts.count(job.running(), "running item");
       if (job.view().suspended() || (finish && job.view().draining())) {
         control.resume();

@@ -68,8 +68,8 @@ public final class CoordinatorCommand extends CommonOptions implements Runnable 
             ThisHost.name());
     ProcessRunner runner = new ProcessRunner(folder.createFolder("workers"), context.env(), clock);
     try (ControlPlane open = ControlPlane.at(servers, "coordinator");
-        WatchedObjects watched = new WatchedObjects(open, servers, context, new HashMap<>());
-        PageServer serving = page.wanted() ? page.serve(watched, context) : null) {
+        ObjectsPage source = new ObjectsPage(open, servers, context, new HashMap<>());
+        PageServer serving = page.wanted() ? page.serve(source, context) : null) {
       CoordinatorService service =
           new CoordinatorService(
               open.objects(), open.workers(), runner, queues, clock, context::say);

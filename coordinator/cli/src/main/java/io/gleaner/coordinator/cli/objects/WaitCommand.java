@@ -18,7 +18,7 @@ import io.gleaner.coordinator.fill.LostItemsCheck;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.coordinator.report.Progress;
-import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.runner.PollingLoop;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.failure.ExitCode;
@@ -152,7 +152,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
           };
       JobSummary end;
       try (WorkerPool workers = cluster.workers(servers, session, lost)) {
-        end = new JobRunner(session, stop, onPoll, line -> {}).awaitEnd(workers);
+        end = new PollingLoop(session, stop, onPoll, line -> {}).awaitEnd(workers);
       } finally {
         progress.end();
       }

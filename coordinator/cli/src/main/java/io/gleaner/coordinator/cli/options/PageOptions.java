@@ -6,7 +6,7 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.page.PageServer;
-import io.gleaner.coordinator.page.Watched;
+import io.gleaner.coordinator.page.PageSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -39,8 +39,8 @@ public final class PageOptions {
   }
 
   /** Starts serving the page, and prints its link. */
-  public PageServer serve(Watched watched, CliContext context) {
-    PageServer server = PageServer.start(address(), key(context.env()), watched);
+  public PageServer serve(PageSource source, CliContext context) {
+    PageServer server = PageServer.start(address(), key(context.env()), source);
     context.say("watch it at " + server.link());
     return server;
   }

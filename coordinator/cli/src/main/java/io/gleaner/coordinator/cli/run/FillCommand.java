@@ -17,7 +17,7 @@ import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.report.FailureTally;
 import io.gleaner.coordinator.runner.JobRun;
-import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.runner.PollingLoop;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ExitCode;
@@ -161,7 +161,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
         (open, listener) -> cluster.workers(servers, run.session, seen -> Optional.empty());
     try (Results collected = results(run)) {
       FailureTally failures = run.failures(collected);
-      JobRunner.End end = run.work(input, collected, workers, line -> {});
+      PollingLoop.End end = run.work(input, collected, workers, line -> {});
       // A reader that closed the pipe early is no failure, unless a signal killed it.
       if (!end.job().view().isOver() || (!end.shown() && run.interruption.signalled())) {
         return run.interruption.code;

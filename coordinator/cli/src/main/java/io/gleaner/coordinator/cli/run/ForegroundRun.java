@@ -20,8 +20,8 @@ import io.gleaner.coordinator.report.MissingResults;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.report.RunSummary;
 import io.gleaner.coordinator.runner.JobRun;
-import io.gleaner.coordinator.runner.JobRunner;
-import io.gleaner.coordinator.runner.RunListener;
+import io.gleaner.coordinator.runner.PollingLoop;
+import io.gleaner.coordinator.runner.RunOwner;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.terminal.Terminal;
@@ -98,7 +98,7 @@ final class ForegroundRun {
           say("the job is suspended: it waits for gleaner resume %s.".formatted(session.job()));
         }
         try (ItemSource input = open()) {
-          JobRunner.End end = work(input, collected, backend, progress::tell);
+          PollingLoop.End end = work(input, collected, backend, progress::tell);
           if (end.job().ended()) {
             MemoryAdvice.of(collected.log(), handler.resources().memoryBytes())
                 .ifPresent(this::say);
@@ -131,10 +131,10 @@ final class ForegroundRun {
   }
 
   /** Executes the run, and meanwhile shows its progress, its page and its metrics. */
-  JobRunner.End work(
+  PollingLoop.End work(
       ItemSource input, Results results, WorkerBackend backend, Consumer<String> workerNotices) {
-    RunListener listener =
-        new RunListener() {
+    RunOwner listener =
+        new RunOwner() {
           @Override
           public void progress(JobSummary job, OptionalLong total) {
             progress.update(job, total, run.checked());

@@ -9,7 +9,7 @@ import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.report.JobScreen;
 import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.JobWatch;
+import io.gleaner.coordinator.session.OverviewReader;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.log.LogFolder;
 import java.time.Duration;
@@ -34,8 +34,8 @@ record ProgressDetails(StopSignal over, Thread drawing) implements AutoCloseable
     }
     JobHistory history = new JobHistory();
     results.tell(history);
-    JobWatch watch =
-        new JobWatch(
+    OverviewReader reader =
+        new OverviewReader(
             session, OptionalLong::empty, () -> history, new LogFolder(results.attempts()));
     StopSignal over = new StopSignal();
     Runnable hide = () -> progress.details(List.of());
@@ -44,7 +44,7 @@ record ProgressDetails(StopSignal over, Thread drawing) implements AutoCloseable
           Duration pause = EVERY;
           while (over.pause(pause)) {
             long began = System.nanoTime();
-            progress.details(Terminal.isInForeground() ? lines(watch.look()) : List.of());
+            progress.details(Terminal.isInForeground() ? lines(reader.look()) : List.of());
             // Reading large failed items is slow, so at most a fifth of the time is spent on it.
             pause = EVERY.plusNanos(4 * (System.nanoTime() - began));
           }

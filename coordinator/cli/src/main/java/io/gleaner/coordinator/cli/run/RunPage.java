@@ -4,12 +4,12 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.page.PageServer;
-import io.gleaner.coordinator.page.Watched;
-import io.gleaner.coordinator.page.Watched.OfJob;
+import io.gleaner.coordinator.page.PageSource;
+import io.gleaner.coordinator.page.PageSource.OfJob;
 import io.gleaner.coordinator.picture.JobHistory;
 import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.JobWatch;
+import io.gleaner.coordinator.session.OverviewReader;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobView;
 import java.util.ArrayList;
@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Supplies the web page of a run, and performs the actions of its buttons. */
-final class RunPage implements Watched, AutoCloseable {
+final class RunPage implements PageSource, AutoCloseable {
   private final JobSession session;
-  private final JobWatch watch;
+  private final OverviewReader reader;
   private final StopSignal stop;
   private final PageServer server;
   private volatile boolean over;
@@ -27,13 +27,16 @@ final class RunPage implements Watched, AutoCloseable {
 
   /** Starts serving the page. Call it before collecting begins. */
   RunPage(
-      ForegroundRun run, Results results, ItemSource input, Function<Watched, PageServer> serve) {
+      ForegroundRun run,
+      Results results,
+      ItemSource input,
+      Function<PageSource, PageServer> serve) {
     JobHistory history = new JobHistory();
     // The history gets the results of earlier runs first, and then each new one as it is collected.
     results.recall(history);
     results.tell(history);
     session = run.session;
-    watch = new JobWatch(session, input::total, () -> history, run.files.logs());
+    reader = new OverviewReader(session, input::total, () -> history, run.files.logs());
     stop = run.interruption.stop;
     server = serve.apply(this);
   }
@@ -41,7 +44,7 @@ final class RunPage implements Watched, AutoCloseable {
   @Override
   public Sight look(String at) {
     boolean last = over;
-    JobOverview picture = watch.share(last);
+    JobOverview picture = reader.share(last);
     if (!picture.job().ended() && (last || stop.requested())) {
       // The ledger cannot tell this, because the run leads the Job until it exits.
       return new OfJob(picture, last ? "Stopped" : "Stopping", List.of(), last);
@@ -56,7 +59,7 @@ final class RunPage implements Watched, AutoCloseable {
         actions.add("retry");
       }
       JobView view = picture.job().view();
-      actions.addAll(Watched.suspensionActions(view.suspended(), view.draining()));
+      actions.addAll(PageSource.suspensionActions(view.suspended(), view.draining()));
       actions.add("stop");
     }
     return actions;
@@ -64,7 +67,7 @@ final class RunPage implements Watched, AutoCloseable {
 
   @Override
   public List<String> log(String at, long item) {
-    return watch.log(item);
+    return reader.log(item);
   }
 
   @Override

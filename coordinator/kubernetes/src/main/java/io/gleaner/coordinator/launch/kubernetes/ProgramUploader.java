@@ -6,7 +6,7 @@ import io.gleaner.coordinator.launch.bundle.Bundle;
 import io.gleaner.coordinator.launch.cluster.Cluster.WorkerProblem;
 import io.gleaner.coordinator.launch.cluster.ClusterServer;
 import io.gleaner.coordinator.launch.cluster.ProgressDeadline;
-import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.runner.PollingLoop;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
@@ -35,7 +35,7 @@ final class ProgramUploader implements AutoCloseable {
   private final Consumer<String> notices;
   private final StopSignal closed = new StopSignal();
   private final Set<String> reported = new HashSet<>();
-  private final InstantSource clock = JobRunner.steadyClock();
+  private final InstantSource clock = PollingLoop.steadyClock();
   private ProgressDeadline quiet = new ProgressDeadline(QUIET_PERIOD);
   private @Nullable Thread thread;
   private volatile boolean failing;

@@ -8,7 +8,7 @@ import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.coordinator.launch.cluster.Cluster;
 import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
 import io.gleaner.coordinator.launch.cluster.ClusterConnector;
-import io.gleaner.coordinator.runner.JobRunner;
+import io.gleaner.coordinator.runner.PollingLoop;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -71,7 +71,7 @@ public final class ClusterOptions {
       }
     }
     return cluster.map(
-        there -> new AppliedCluster(there, job, uid, context::say, JobRunner.steadyClock()));
+        there -> new AppliedCluster(there, job, uid, context::say, PollingLoop.steadyClock()));
   }
 
   /**

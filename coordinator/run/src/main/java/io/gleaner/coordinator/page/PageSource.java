@@ -8,7 +8,7 @@ import java.util.List;
  * Supplies what a {@link PageServer} shows, and performs the actions of its buttons. Methods are
  * called by several threads, and may wait for servers.
  */
-public interface Watched {
+public interface PageSource {
   /**
    * Returns the current view.
    *

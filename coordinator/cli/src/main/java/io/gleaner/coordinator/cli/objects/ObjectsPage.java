@@ -4,7 +4,7 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.cli.jobs.WatchedJob;
+import io.gleaner.coordinator.cli.jobs.AttachedOverview;
 import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.control.Kind;
@@ -14,9 +14,9 @@ import io.gleaner.coordinator.control.client.LabelSelector;
 import io.gleaner.coordinator.control.client.ObjectEditor;
 import io.gleaner.coordinator.control.client.ObjectNames;
 import io.gleaner.coordinator.display.Table;
-import io.gleaner.coordinator.page.Watched;
-import io.gleaner.coordinator.page.Watched.OfJob;
-import io.gleaner.coordinator.session.JobWatch;
+import io.gleaner.coordinator.page.PageSource;
+import io.gleaner.coordinator.page.PageSource.OfJob;
+import io.gleaner.coordinator.session.OverviewReader;
 import io.gleaner.failure.GleanerException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.Map;
 
 /** Supplies the coordinator's web page with all applied objects. */
-record WatchedObjects(
-    ControlPlane objects, Endpoints servers, CliContext context, Map<String, WatchedJob> open)
-    implements Watched, AutoCloseable {
+record ObjectsPage(
+    ControlPlane objects, Endpoints servers, CliContext context, Map<String, AttachedOverview> open)
+    implements PageSource, AutoCloseable {
   @Override
   public Sight look(String at) {
     if (at.isEmpty()) {
@@ -34,7 +34,7 @@ record WatchedObjects(
     }
     StoredObject object = objects.object(key(at));
     if (object.key().kind() == Kind.WORK_QUEUE_JOB && object.status().has("items")) {
-      return new OfJob(watch(object).share(false), actions(object), false);
+      return new OfJob(reader(object).share(false), actions(object), false);
     }
     return new InWords(object.name(), status(object), objects.describe(object), actions(object));
   }
@@ -76,7 +76,7 @@ record WatchedObjects(
             suspended
                 && object.finishesRunningItems()
                 && !object.status().at("/items/suspended").asBoolean();
-        actions.addAll(Watched.suspensionActions(suspended, draining));
+        actions.addAll(PageSource.suspensionActions(suspended, draining));
       } else {
         actions.add(suspended ? "resume" : "suspend");
       }
@@ -90,7 +90,7 @@ record WatchedObjects(
 
   @Override
   public List<String> log(String at, long item) {
-    return watch(objects.object(key(at))).log(item);
+    return reader(objects.object(key(at))).log(item);
   }
 
   @Override
@@ -118,16 +118,16 @@ record WatchedObjects(
     return ObjectNames.applied(List.of(at)).get(0);
   }
 
-  private synchronized JobWatch watch(StoredObject object) {
-    open.values().removeIf(WatchedJob::closeIfLeft);
+  private synchronized OverviewReader reader(StoredObject object) {
+    open.values().removeIf(AttachedOverview::closeIfLeft);
     JobName job = new JobName(object.name());
     JobServers own = new JobServers(job, servers, null, () -> {}, context);
-    return open.computeIfAbsent(object.uid(), uid -> new WatchedJob(own, "page")).watch();
+    return open.computeIfAbsent(object.uid(), uid -> new AttachedOverview(own, "page")).reader();
   }
 
   @Override
   public synchronized void close() {
-    open.values().forEach(WatchedJob::close);
+    open.values().forEach(AttachedOverview::close);
     open.clear();
   }
 }

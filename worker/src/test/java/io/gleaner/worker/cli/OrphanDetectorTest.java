@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
-class RunWatchTest {
+class OrphanDetectorTest {
   private static final Duration SHORT = Duration.ofMillis(40);
   private static final long LEAD_MILLIS = 10_000;
 
@@ -39,7 +39,7 @@ class RunWatchTest {
 
   @Test
   void aRunIsGoneOnceItsLeadHasExpired() throws Exception {
-    Future<String> end = watching(new RunWatch(SHORT, true, () -> false));
+    Future<String> end = watching(new OrphanDetector(SHORT, true, () -> false));
 
     server.advance(LEAD_MILLIS);
 
@@ -49,7 +49,7 @@ class RunWatchTest {
   @Test
   void aWatchThatNeedsNoLeaderEndsOnlyWhenTheLedgerIsSilent() throws Exception {
     server.advance(LEAD_MILLIS);
-    Future<String> end = watching(new RunWatch(SHORT, false, () -> false));
+    Future<String> end = watching(new OrphanDetector(SHORT, false, () -> false));
 
     server.cut("the tunnel is closed");
 
@@ -58,7 +58,7 @@ class RunWatchTest {
 
   @Test
   void theStateFolderIsBelievedOnlyWhileTheLedgerIsSilent() throws Exception {
-    Future<String> end = watching(new RunWatch(SHORT, false, () -> true));
+    Future<String> end = watching(new OrphanDetector(SHORT, false, () -> true));
 
     server.cut("the server has stopped");
 
@@ -71,15 +71,15 @@ class RunWatchTest {
     Endpoints configured = Endpoints.of("amqp://localhost", "redis://localhost");
     Endpoints inCluster = Endpoints.of("redis://servers", "redis://servers");
 
-    assertThat(RunWatch.of(null, tunnel, null, false).map(RunWatch::timeout))
-        .contains(RunWatch.TUNNEL_TIMEOUT);
-    assertThat(RunWatch.of(null, tunnel, null, true)).isEmpty();
-    assertThat(RunWatch.of(null, configured, null, false)).isEmpty();
-    assertThat(RunWatch.of(null, inCluster, null, false)).isEmpty();
+    assertThat(OrphanDetector.of(null, tunnel, null, false).map(OrphanDetector::timeout))
+        .contains(OrphanDetector.TUNNEL_TIMEOUT);
+    assertThat(OrphanDetector.of(null, tunnel, null, true)).isEmpty();
+    assertThat(OrphanDetector.of(null, configured, null, false)).isEmpty();
+    assertThat(OrphanDetector.of(null, inCluster, null, false)).isEmpty();
   }
 
   /** Starts a watch, and checks that it outlasts its timeout while all is well. */
-  private Future<String> watching(RunWatch watch) {
+  private Future<String> watching(OrphanDetector watch) {
     Future<String> end = threads.submit(() -> watch.awaitEnd(ledger));
     Awaitility.await().during(SHORT.multipliedBy(5)).until(() -> !end.isDone());
     return end;

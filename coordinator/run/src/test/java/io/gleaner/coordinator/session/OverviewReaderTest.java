@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
-class JobWatchTest {
+class OverviewReaderTest {
   private final MemoryServers stage = new MemoryServers();
 
   @Test
@@ -34,8 +34,8 @@ class JobWatchTest {
     try (JobSession session = stage.open("here");
         LedgerCalls worker = stage.connect()) {
       stage.filler(session, MemoryServers.input(3)).fill(true);
-      JobWatch watch =
-          new JobWatch(
+      OverviewReader watch =
+          new OverviewReader(
               session,
               OptionalLong::empty,
               JobHistory::new,

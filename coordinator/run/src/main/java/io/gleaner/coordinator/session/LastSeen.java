@@ -1,8 +1,6 @@
-package io.gleaner.coordinator.client;
+package io.gleaner.coordinator.session;
 
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.session.JobFiles;
-import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;

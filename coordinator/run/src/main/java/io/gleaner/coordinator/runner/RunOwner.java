@@ -4,7 +4,7 @@ import io.gleaner.ledger.JobSummary;
 import java.util.OptionalLong;
 
 /** Receives what happens during a {@link JobRun}. Calls come from several threads. */
-public interface RunListener {
+public interface RunOwner {
   /** Reports the Job's state several times a second, with the number of items once it is known. */
   default void progress(JobSummary job, OptionalLong total) {}
 

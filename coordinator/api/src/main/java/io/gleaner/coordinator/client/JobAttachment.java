@@ -2,12 +2,13 @@ package io.gleaner.coordinator.client;
 
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.LastSeen;
 
 /**
  * Suspends, resumes and cancels a Job from outside its run. An applied Job is suspended and resumed
  * by editing its object, because its coordinator would undo a change made only in the ledger.
  */
-public record JobControl(JobServers servers, JobSession session) {
+public record JobAttachment(JobServers servers, JobSession session) {
   /** Suspends the Job at once, which interrupts its running items. */
   public void suspend() {
     if (servers.haveApplied()) {

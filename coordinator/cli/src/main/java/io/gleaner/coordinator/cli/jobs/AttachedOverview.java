@@ -6,7 +6,7 @@ import io.gleaner.coordinator.picture.JobHistory;
 import io.gleaner.coordinator.picture.JobOverview;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.JobWatch;
+import io.gleaner.coordinator.session.OverviewReader;
 import io.gleaner.ledger.ResultPage;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -15,21 +15,21 @@ import java.util.concurrent.TimeUnit;
  * A read-only view of a Job. Its statistics come from the log of results, if that is on this
  * machine.
  */
-public final class WatchedJob implements AutoCloseable {
+public final class AttachedOverview implements AutoCloseable {
   private static final long PAGE_BYTES = 4L << 20;
   private static final long LEFT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   final JobSession session;
   private final JobHistory history = new JobHistory();
-  private final JobWatch watch;
+  private final OverviewReader reader;
   private final Results kept;
-  private volatile long watchedAt = System.nanoTime();
+  private volatile long usedAt = System.nanoTime();
 
-  public WatchedJob(JobServers servers, String role) {
+  public AttachedOverview(JobServers servers, String role) {
     session = servers.attach(role);
     try {
       JobFiles files = servers.collectedFiles(session.uid());
-      watch = new JobWatch(session, OptionalLong::empty, this::history, files.logs());
+      reader = new OverviewReader(session, OptionalLong::empty, this::history, files.logs());
       kept = files.followResults(files.results());
     } catch (RuntimeException e) {
       session.close();
@@ -37,14 +37,14 @@ public final class WatchedJob implements AutoCloseable {
     }
   }
 
-  public JobWatch watch() {
-    watchedAt = System.nanoTime();
-    return watch;
+  public OverviewReader reader() {
+    usedAt = System.nanoTime();
+    return reader;
   }
 
   /** Closes this view if it has not been used for a while, and returns whether it did. */
   public boolean closeIfLeft() {
-    boolean left = System.nanoTime() - watchedAt > LEFT_NANOS;
+    boolean left = System.nanoTime() - usedAt > LEFT_NANOS;
     if (left) {
       close();
     }
@@ -70,7 +70,7 @@ public final class WatchedJob implements AutoCloseable {
       page.stream().forEach(known);
       rest = page.rest();
     }
-    return watch.look();
+    return reader.look();
   }
 
   @Override

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * and drives a {@link WorkerPool}. Background threads publish the items, check for lost ones, and
  * collect and print the results.
  */
-public final class JobRunner implements WorkerListener {
+public final class PollingLoop implements WorkerListener {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final JobSession session;
@@ -64,7 +64,7 @@ public final class JobRunner implements WorkerListener {
   private boolean isolationAnnounced;
 
   /**
-   * Creates a runner without starting it.
+   * Creates a loop without starting it.
    *
    * @param stop ends the run before the Job has ended
    * @param progress receives the Job's state at every poll, with the number of items once it is
@@ -72,7 +72,7 @@ public final class JobRunner implements WorkerListener {
    * @param notices receives what workers write to standard error, and the reason if the run stops
    *     by itself
    */
-  public JobRunner(
+  public PollingLoop(
       JobSession session,
       StopSignal stop,
       BiConsumer<JobSummary, OptionalLong> progress,
@@ -84,13 +84,13 @@ public final class JobRunner implements WorkerListener {
   }
 
   /** Replaces the wait between two polls. Tests use this to control the loop. */
-  public JobRunner pacedBy(StopToken other) {
+  public PollingLoop pacedBy(StopToken other) {
     pacing = other;
     return this;
   }
 
-  /** Makes this runner answer requests to scale its pool. Only the Job's leader may do that. */
-  JobRunner scaledBy(LiveScaling requests) {
+  /** Makes this loop answer requests to scale its pool. Only the Job's leader may do that. */
+  PollingLoop scaledBy(LiveScaling requests) {
     scaling = requests;
     return this;
   }

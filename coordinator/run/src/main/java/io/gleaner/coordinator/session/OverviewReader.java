@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Takes read-only snapshots of a Job for display. {@link #look} is not thread-safe. */
-public final class JobWatch {
+public final class OverviewReader {
   private static final long MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
   private static final long LOCK_TIMEOUT_SECONDS = 2;
   private static final int MAX_LEASED_ITEMS = 5_000;
@@ -47,12 +47,12 @@ public final class JobWatch {
   private @Nullable ItemLog openLog;
 
   /**
-   * Creates a watch that has not read the Job yet.
+   * Creates a reader that has not read the Job yet.
    *
    * @param total supplies the number of items, which may be known before the ledger has it
    * @param history supplies the Job's history, which may be empty
    */
-  public JobWatch(
+  public OverviewReader(
       JobSession session,
       Supplier<OptionalLong> total,
       Supplier<JobHistory> history,

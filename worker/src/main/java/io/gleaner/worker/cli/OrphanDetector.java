@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     leads the Job
  * @param knownGone says, without asking the ledger, that the run's servers have ended for good
  */
-record RunWatch(Duration timeout, boolean needsLeader, BooleanSupplier knownGone) {
+record OrphanDetector(Duration timeout, boolean needsLeader, BooleanSupplier knownGone) {
   /** The default timeout of a worker that reaches a run's embedded server through a tunnel. */
   static final Duration TUNNEL_TIMEOUT = Duration.ofMinutes(1);
 
@@ -40,30 +40,30 @@ record RunWatch(Duration timeout, boolean needsLeader, BooleanSupplier knownGone
   }
 
   /**
-   * Returns the watch that a worker needs, or empty if it is to wait for its servers forever.
+   * Returns the detector that a worker needs, or empty if it is to wait for its servers forever.
    *
    * @param timeout the value of --orphan-timeout, or null if it was not given
    * @param joined the state folder in which the worker found the servers, or null if they were
    *     given to it
    * @param launched whether Gleaner started the worker, and so decides when it stops
    */
-  static Optional<RunWatch> of(
+  static Optional<OrphanDetector> of(
       @Nullable Duration timeout,
       Endpoints servers,
       @Nullable StateFolder joined,
       boolean launched) {
     BooleanSupplier knownGone = () -> joined != null && !EmbeddedRun.remains(joined, servers);
     if (timeout != null) {
-      return Optional.of(new RunWatch(timeout, true, knownGone));
+      return Optional.of(new OrphanDetector(timeout, true, knownGone));
     }
     if (joined != null) {
-      return Optional.of(new RunWatch(FOREVER, false, knownGone));
+      return Optional.of(new OrphanDetector(FOREVER, false, knownGone));
     }
     // Only an embedded server holds both the queue and the ledger on a loopback address.
     String host = String.valueOf(servers.ledger().getHost());
     boolean tunnel = servers.brokerIsRedis() && host.matches("localhost|127\\.[0-9.]+|\\[::1]");
     return tunnel && !launched
-        ? Optional.of(new RunWatch(TUNNEL_TIMEOUT, false, knownGone))
+        ? Optional.of(new OrphanDetector(TUNNEL_TIMEOUT, false, knownGone))
         : Optional.empty();
   }
 
