@@ -4,18 +4,12 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.client.ItemCancellation;
 import io.gleaner.coordinator.client.JobAttachment;
 import io.gleaner.coordinator.client.JobLocator;
-import io.gleaner.coordinator.client.JobRetry;
-import io.gleaner.coordinator.client.JobScaling;
-import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.ResultReader;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.WorkersElsewhere;
-import io.gleaner.coordinator.runner.PollingLoop;
-import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ExitCode;
-import io.gleaner.queue.amqp.QueueType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +66,7 @@ final class AttachedJob implements Job {
 
   @Override
   public JobSummary summary() {
-    return new JobSummary(ask((servers, session) -> session.summary()));
+    return new JobSummary(ask(job -> job.session().summary()));
   }
 
   @Override
@@ -104,8 +98,9 @@ final class AttachedJob implements Job {
       @Override
       public Map<Long, String> errorOutput(Set<Long> indexes) {
         return ask(
-            (servers, session) ->
-                ResultIterator.errorOutput(session, Objects.requireNonNull(reader.log()), indexes));
+            job ->
+                ResultIterator.errorOutput(
+                    job.session(), Objects.requireNonNull(reader.log()), indexes));
       }
 
       @Override
@@ -140,10 +135,9 @@ final class AttachedJob implements Job {
     try {
       var end =
           ask(
-              (servers, session) -> {
-                servers.requireRun(session.summary());
-                return new PollingLoop(session, stop, (job, total) -> {}, line -> {})
-                    .watch(workers());
+              job -> {
+                job.servers().requireRun(job.session().summary());
+                return job.watch(workers(), stop, (state, total) -> {});
               });
       if (end.view().isOver()) {
         return Optional.of(new JobSummary(end));
@@ -186,41 +180,17 @@ final class AttachedJob implements Job {
   @Override
   public void cancelItems(long... indexes) {
     List<Long> checked = StartedJob.checked(indexes);
-    ItemCancellation unused = ask((servers, session) -> ItemCancellation.of(session, checked));
-  }
-
-  private void control(Consumer<JobAttachment> action) {
-    boolean unused =
-        ask(
-            (servers, session) -> {
-              action.accept(new JobAttachment(servers, session));
-              return true;
-            });
+    ItemCancellation unused = ask(job -> ItemCancellation.of(job.session(), checked));
   }
 
   @Override
   public void scale(int parallelism) {
-    String unused = ask((servers, session) -> JobScaling.scale(servers, session, parallelism));
+    String unused = ask(job -> job.scale(parallelism));
   }
 
   @Override
   public void retry() {
-    startedHere()
-        .ifPresentOrElse(
-            StartedJob::retry,
-            () -> {
-              String unused =
-                  ask(
-                      (servers, session) -> {
-                        var job = session.summary();
-                        if (job.ended() || !session.isLedByAnother(job) || servers.haveApplied()) {
-                          return new JobRetry(servers, QueueType.QUORUM).retry(List.of());
-                        }
-                        // The run that leads the Job publishes the items.
-                        session.retry();
-                        return "";
-                      });
-            });
+    startedHere().ifPresentOrElse(StartedJob::retry, () -> control(JobAttachment::retry));
   }
 
   @Override
@@ -242,18 +212,14 @@ final class AttachedJob implements Job {
     return new WorkersElsewhere(job -> Optional.empty(), locator.caller()::say, () -> {});
   }
 
-  private <T> T ask(BiFunction<JobServers, JobSession, T> question) {
+  private void control(Consumer<JobAttachment> action) {
     requireOpen();
+    JobException.translating(() -> locator.attach(name, "attach", closed, action));
+  }
+
+  private <T> T ask(Function<JobAttachment, T> question) {
     List<T> answers = new ArrayList<>();
-    JobException.translating(
-        () ->
-            locator.use(
-                name,
-                servers -> {
-                  try (JobSession session = servers.attach("attach", closed)) {
-                    answers.add(question.apply(servers, session));
-                  }
-                }));
+    control(job -> answers.add(question.apply(job)));
     return answers.get(answers.size() - 1);
   }
 

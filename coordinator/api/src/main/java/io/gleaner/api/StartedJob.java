@@ -5,8 +5,9 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.client.Caller;
 import io.gleaner.coordinator.client.ItemCancellation;
 import io.gleaner.coordinator.client.JobLocator;
-import io.gleaner.coordinator.client.JobServers;
-import io.gleaner.coordinator.collect.Collector;
+import io.gleaner.coordinator.client.NamedJobHome;
+import io.gleaner.coordinator.client.RunRequest;
+import io.gleaner.coordinator.concurrent.CloseStack;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.description.JobParameters;
@@ -14,16 +15,18 @@ import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.report.MissingResults;
+import io.gleaner.coordinator.runner.JobHome;
 import io.gleaner.coordinator.runner.JobRun;
+import io.gleaner.coordinator.runner.RunEnd;
 import io.gleaner.coordinator.runner.RunOwner;
 import io.gleaner.coordinator.runner.ScaleClient;
 import io.gleaner.coordinator.send.FileSender;
+import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.LastSeen;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
 import io.gleaner.queue.amqp.QueueType;
 import java.nio.file.Path;
@@ -35,13 +38,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A Job that this JVM runs. It holds the servers, the lead and the results until it is closed. */
+/** The handle of a Job that this JVM runs. It takes its {@link JobRun} to the end on a thread. */
 final class StartedJob implements Job, ResultIterator.Source {
   private static final String ROLE = "run";
   private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
@@ -57,32 +59,16 @@ final class StartedJob implements Job, ResultIterator.Source {
 
   private static final Set<Path> CLAIMED = ConcurrentHashMap.newKeySet();
 
-  private final JobServers servers;
   private final JobRun run;
-  private final Results results;
-  private final ItemSource input;
-  private final WorkerBackend backend;
-  private final Listener listener;
+  private final Owner owner;
   private final StopSignal stop;
-  private final Resources resources;
+  private final CloseStack resources;
   private final ScaleClient scaler;
   private volatile @Nullable Task task;
 
-  private StartedJob(
-      JobServers servers,
-      JobRun run,
-      Results results,
-      ItemSource input,
-      WorkerBackend backend,
-      Listener listener,
-      StopSignal stop,
-      Resources resources) {
-    this.servers = servers;
+  private StartedJob(JobRun run, Owner owner, StopSignal stop, CloseStack resources) {
     this.run = run;
-    this.results = results;
-    this.input = input;
-    this.backend = backend;
-    this.listener = listener;
+    this.owner = owner;
     this.stop = stop;
     this.resources = resources;
     this.scaler = ScaleClient.of(run.session());
@@ -115,53 +101,22 @@ final class StartedJob implements Job, ResultIterator.Source {
     GleanerException.refuseIf(
         !CLAIMED.add(folder.path()),
         "Job %s is already open in this program: close it first, or attach to it.".formatted(name));
-    Resources resources = new Resources();
+    CloseStack resources = new CloseStack();
     resources.add(() -> CLAIMED.remove(folder.path()));
-    // A new Job that fails to start leaves nothing behind.
-    AtomicBoolean discard = new AtomicBoolean(!folder.exists());
     try {
       StopSignal stop = new StopSignal();
-      resources.add(backend::close);
-      backend.prepare(name, stop);
-      resources.add(() -> forgetIf(discard.get(), locator, name));
-      JobServers servers = locator.forRun(name, backend, stop);
-      resources.add(servers::close);
-      JobRun run =
-          servers.openRun(
-              ROLE,
-              QueueType.QUORUM,
-              /* newCommand= */ false,
-              stop,
-              earlier -> description.ledgerSpec(earlier.inputRule(new InputRule(true, 0, false))));
+      boolean isNew = !folder.exists();
+      JobHome home = new NamedJobHome(locator, name, isNew, servers -> request(description));
+      JobRun run = JobRun.open(home, backend, stop);
       resources.add(run::close);
-      run.send(description.handler().send());
-      JobSession session = run.session();
-      discard.compareAndSet(true, session.opened().created());
-      resources.add(() -> leave(run, discard.get()));
-      run.compareWithEarlierRuns(description, backend, caller.env(), /* newCommand= */ false)
-          .ifPresent(caller::say);
-      LastSeen.remove(folder);
-      session.lead(run.files());
-      Results results = run.files().openResults(run.files().results());
-      resources.add(results::close);
-      MissingResults.of(results.log(), session.summary(), description.handler().output())
-          .forEach(caller::say);
-      ItemSource input =
-          items.open(
-              run.files(), JobParameters.inputRule(session.spec().parameters()), caller::say);
-      resources.add(input::close);
+      // A new Job that fails to start leaves nothing behind.
+      run.discardOnClose(isNew && run.session().opened().created());
+      Owner owner = new Owner(caller, items, run.session().spec(), progress);
+      run.adopt(owner, description, caller.env(), /* newCommand= */ false).ifPresent(caller::say);
+      var unused = run.start(owner);
+      run.discardOnClose(given == null);
 
-      discard.set(given == null);
-      StartedJob job =
-          new StartedJob(
-              servers,
-              run,
-              results,
-              input,
-              backend,
-              new Listener(caller, progress),
-              stop,
-              resources);
+      StartedJob job = new StartedJob(run, owner, stop, resources);
       resources.add(
           () -> job.stopRun(description.handler().maxStopTime().plus(backend.stopOverhead())));
       job.begin();
@@ -180,18 +135,12 @@ final class StartedJob implements Job, ResultIterator.Source {
     return Optional.ofNullable(OPEN.get(folder.path()));
   }
 
-  private static void leave(JobRun run, boolean discard) {
-    if (discard) {
-      run.delete();
-    } else {
-      LastSeen.write(run.files().folder(), run.session());
-    }
-  }
-
-  private static void forgetIf(boolean discard, JobLocator locator, JobName name) {
-    if (discard) {
-      locator.forget(name);
-    }
+  private static RunRequest request(JobDescription description) {
+    return new RunRequest(
+        ROLE,
+        QueueType.QUORUM,
+        /* newCommand= */ false,
+        earlier -> description.ledgerSpec(earlier.inputRule(new InputRule(true, 0, false))));
   }
 
   private void begin() {
@@ -199,22 +148,17 @@ final class StartedJob implements Job, ResultIterator.Source {
   }
 
   private void execute() {
-    if (run.session().summary().ended()) {
-      // A caller who gives other items under this name must not be told that they are done.
-      run.filler(input, listener::notice).requireSameInput();
-      Collector.showAll(run.session(), results);
-    } else {
-      try {
-        while (!run.execute(input, results, backend, listener).job().ended()) {
-          // Unless the run was stopped, a retry has reopened the Job just as it ended.
-          stop.goOnOrThrow(Duration.ZERO);
-          run.refresh();
-        }
-      } catch (GleanerException e) {
-        throw listener.withWorkerError(e);
+    try {
+      RunEnd end = run.runToEnd(owner);
+      while (!end.job().ended()) {
+        // Unless the run was stopped, a retry has reopened the Job just as it ended.
+        stop.goOnOrThrow(Duration.ZERO);
+        end = run.runAgain(owner);
       }
+    } catch (GleanerException e) {
+      throw owner.withWorkerError(e);
     }
-    requireAllResults(results.log(), run.session().summary());
+    requireAllResults(run.results().log(), run.session().summary());
   }
 
   /** Throws if some results are not in the log, because another machine has collected them. */
@@ -227,7 +171,7 @@ final class StartedJob implements Job, ResultIterator.Source {
 
   @Override
   public String name() {
-    return servers.job().value();
+    return run.session().job().value();
   }
 
   @Override
@@ -250,12 +194,12 @@ final class StartedJob implements Job, ResultIterator.Source {
   @Override
   public ResultLog log() {
     requireOpen();
-    return results.log();
+    return run.results().log();
   }
 
   @Override
   public Map<Long, String> errorOutput(Set<Long> indexes) {
-    return ResultIterator.errorOutput(session(), results.log(), indexes);
+    return ResultIterator.errorOutput(session(), run.results().log(), indexes);
   }
 
   @Override
@@ -378,17 +322,39 @@ final class StartedJob implements Job, ResultIterator.Source {
     }
   }
 
-  /** Passes the run's reports to the caller, and remembers the last error of a worker. */
-  private static final class Listener implements RunOwner {
+  /**
+   * Supplies the caller's items, passes the run's reports to the caller, and remembers the last
+   * error of a worker.
+   */
+  private static final class Owner implements RunOwner {
     private static final String WORKER_ERROR = "gleaner worker: ";
 
     private final Caller caller;
+    private final Items items;
+    private final LedgerSpec spec;
     private final Consumer<JobSummary> progress;
     private volatile String workerError = "";
 
-    Listener(Caller caller, Consumer<JobSummary> progress) {
+    Owner(Caller caller, Items items, LedgerSpec spec, Consumer<JobSummary> progress) {
       this.caller = caller;
+      this.items = items;
+      this.spec = spec;
       this.progress = progress;
+    }
+
+    @Override
+    public ItemSource openInput(JobFiles files) {
+      return items.open(files, JobParameters.inputRule(spec.parameters()), caller::say);
+    }
+
+    @Override
+    public Results openResults(JobFiles files) {
+      return files.openResults(files.results());
+    }
+
+    @Override
+    public boolean comparesInput() {
+      return true;
     }
 
     @Override

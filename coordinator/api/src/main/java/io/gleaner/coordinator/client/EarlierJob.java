@@ -36,7 +36,7 @@ public record EarlierJob(
       return new EarlierJob(stored, Optional.empty(), queue);
     }
     if (stored.isPresent()) {
-      try (JobSession session = servers.attach(role, stop)) {
+      try (JobSession session = servers.session(role, stop)) {
         // Another run may have replaced the Job in the meantime.
         if (session.uid().equals(stored.get().uid())) {
           session.lead();

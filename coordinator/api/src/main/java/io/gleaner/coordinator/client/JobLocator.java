@@ -66,13 +66,29 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
     }
   }
 
+  /** Attaches to an existing Job and does some work with it, which {@link #use} may repeat. */
+  public void attach(JobName job, String role, Consumer<JobAttachment> work) {
+    attach(job, role, new StopSignal(), work);
+  }
+
+  /** Like {@link #attach(JobName, String, Consumer)}, with a token that ends its waits. */
+  public void attach(JobName job, String role, StopToken stop, Consumer<JobAttachment> work) {
+    use(
+        job,
+        servers -> {
+          try (JobAttachment attached = servers.attach(role, stop)) {
+            work.accept(attached);
+          }
+        });
+  }
+
   /**
    * Returns the configured servers, or else starts private ones for a run of the Job. They are in
    * the cluster if its workers are, and otherwise wherever the Job's data already is.
    *
    * @param backend a backend that has been prepared
    */
-  public JobServers forRun(JobName job, WorkerBackend backend, StopToken stop) {
+  JobServers forRun(JobName job, WorkerBackend backend, StopToken stop) {
     if (configured.isPresent()) {
       return shared(job);
     }
@@ -85,7 +101,7 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
    * Removes a Job's state folder and its server in a cluster, unless a run is using them. If that
    * server cannot be deleted, the folder is kept and the user is told.
    */
-  public void forget(JobName job) {
+  void forget(JobName job) {
     try {
       ClusterServers.forget(folder(job), clusters());
       EmbeddedServers.forget(folder(job));

@@ -43,7 +43,7 @@ public record JobRetry(JobServers servers, QueueType type) {
     if (servers.haveApplied()) {
       return askCoordinator(indexes);
     }
-    try (JobSession session = servers.attach("retry");
+    try (JobSession session = servers.session("retry", new StopSignal());
         QueueAccess queue = servers.queue(type, "retry")) {
       JobSummary seen = session.summary();
       if (seen.view().phase() == Phase.COMPLETE && seen.failed() == 0) {
@@ -129,7 +129,7 @@ public record JobRetry(JobServers servers, QueueType type) {
    * yet.
    */
   private void requireFailed(List<Long> indexes) {
-    try (JobSession session = servers.attach("retry")) {
+    try (JobSession session = servers.session("retry", new StopSignal())) {
       Set<Long> failed =
           new HashSet<>(session.read(ledger -> ledger.indexesAwaiting(PendingStep.REPUBLISH)));
       failed.addAll(session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL)));

@@ -8,8 +8,6 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.embedded.PrivateServers;
-import io.gleaner.coordinator.launch.OpenJob;
-import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.LastSeen;
@@ -18,7 +16,6 @@ import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
-import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.ledger.redis.StoredJob;
@@ -27,7 +24,6 @@ import io.gleaner.queue.amqp.QueueType;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,7 +141,7 @@ public record JobServers(
     }
   }
 
-  private LedgerCalls ledger(String role, StopToken stopToken) {
+  LedgerCalls ledger(String role, StopToken stopToken) {
     // Stop retrying once the servers have ended permanently.
     StopToken whileUp =
         duration -> {
@@ -193,48 +189,18 @@ public record JobServers(
     }
   }
 
-  /** Opens a session for an existing Job, or throws a configuration error if there is none. */
-  public JobSession attach(String role) {
+  /** Attaches to the existing Job, or throws a configuration error if there is none. */
+  public JobAttachment attach(String role) {
     return attach(role, new StopSignal());
   }
 
-  public JobSession attach(String role, StopToken stopToken) {
+  public JobAttachment attach(String role, StopToken stopToken) {
+    return new JobAttachment(this, session(role, stopToken));
+  }
+
+  JobSession session(String role, StopToken stopToken) {
     return ledger(role, stopToken)
         .handOver(calls -> JobSession.attach(calls, job, caller.holder()));
-  }
-
-  /**
-   * Creates the Job, or finds it in the ledger, and opens a run of it.
-   *
-   * @param role names this process's connections on the servers
-   * @param newCommand whether an existing Job may continue with another command
-   * @param spec chooses what the ledger stores, given what the name already has
-   */
-  public JobRun openRun(
-      String role,
-      QueueType type,
-      boolean newCommand,
-      StopSignal stop,
-      Function<EarlierJob, LedgerSpec> spec) {
-    Function<QueueAccess, JobSession> opener =
-        queue ->
-            ledger(role, stop)
-                .handOver(
-                    calls -> {
-                      LedgerSpec chosen =
-                          spec.apply(
-                              EarlierJob.find(
-                                  this, calls.read(LedgerReading::summary), queue, role, stop));
-                      queue.createFor(job, calls);
-                      return JobSession.open(calls, job, chosen, newCommand, caller.holder());
-                    });
-    return JobRun.open(queue(type, role), opener, this::locate, own(), stop);
-  }
-
-  private OpenJob locate(JobSession session) {
-    JobFiles files = files(session.uid()).prepare();
-    boolean afterCrash = !session.opened().created() && LastSeen.read(files.folder()).isEmpty();
-    return new OpenJob(job, session.uid(), endpoints, files, afterCrash);
   }
 
   /** Returns the Job's state folder, which need not exist. */

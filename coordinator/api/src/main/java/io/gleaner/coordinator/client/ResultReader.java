@@ -7,7 +7,6 @@ import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.job.JobCondition.ConditionType;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.runner.PollingLoop;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.store.ResultLog;
@@ -128,10 +127,11 @@ public final class ResultReader implements AutoCloseable {
   }
 
   private ExitCode collect(JobServers servers, StopSignal stop) {
-    try (JobSession session = servers.attach("results", stop)) {
+    try (JobAttachment attached = servers.attach("results", stop)) {
+      JobSession session = attached.session();
       Results results = open(servers.files(session.uid()).takeOver());
       JobSummary summary =
-          follow && !servers.own() ? awaitEnd(servers, session, stop, results) : session.summary();
+          follow && !servers.own() ? awaitEnd(attached, stop, results) : session.summary();
       lead(session, results);
       if (summary.ended() && summary.view().quiescent()) {
         Collector.showAll(session, results);
@@ -154,15 +154,15 @@ public final class ResultReader implements AutoCloseable {
     }
   }
 
-  private JobSummary awaitEnd(
-      JobServers servers, JobSession session, StopSignal stop, Results results) {
+  private JobSummary awaitEnd(JobAttachment attached, StopSignal stop, Results results) {
+    JobSession session = attached.session();
     BiConsumer<JobSummary, OptionalLong> onPoll =
         (seen, total) -> {
           lead(session, results);
           Collector.showNow(session, results);
         };
-    try (WorkerPool pool = workers.apply(servers, session)) {
-      JobSummary end = new PollingLoop(session, stop, onPoll, line -> {}).awaitEnd(pool);
+    try (WorkerPool pool = workers.apply(attached.servers(), session)) {
+      JobSummary end = attached.awaitEnd(pool, stop, onPoll);
       while (!results.claim() && session.summary().waitingResults() > 0) {
         // Another process on this machine is collecting, and has not reached the last results yet.
         stop.goOnOrThrow(POLL_INTERVAL);

@@ -9,7 +9,6 @@ import io.gleaner.coordinator.cli.objects.ListedObjects;
 import io.gleaner.coordinator.cli.objects.ObjectSelection;
 import io.gleaner.coordinator.cli.objects.SelectorOption;
 import io.gleaner.coordinator.client.ControlPlane;
-import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.WorkerRecord;
@@ -91,23 +90,21 @@ final class GleanerCommand {
               description =
                   "Expected number of items. Sealing fails if the Job has a different number. Default: the number published so far.")
           @Nullable Long total) {
-    common.locator().use(job, servers -> seal(servers, total));
+    common.locator().attach(job, "seal", attached -> seal(attached.session(), total));
   }
 
-  private void seal(JobServers servers, @Nullable Long total) {
-    JobName job = servers.job();
-    try (JobSession session = servers.attach("seal")) {
-      long wanted = total == null ? session.summary().mark() : total;
-      LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Seal(token, wanted));
-      if (reply instanceof LedgerReply.SealRefused refused) {
-        throw GleanerException.configuration(
-            refused.total() >= 0
-                ? "Job %s is sealed already, with %s items.".formatted(job, refused.mark())
-                : "Job %s cannot be sealed with %s items: %s were filled."
-                    .formatted(job, wanted, refused.mark()));
-      }
-      context.say("job %s is sealed with %s items.".formatted(job, wanted));
+  private void seal(JobSession session, @Nullable Long total) {
+    JobName job = session.job();
+    long wanted = total == null ? session.summary().mark() : total;
+    LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Seal(token, wanted));
+    if (reply instanceof LedgerReply.SealRefused refused) {
+      throw GleanerException.configuration(
+          refused.total() >= 0
+              ? "Job %s is sealed already, with %s items.".formatted(job, refused.mark())
+              : "Job %s cannot be sealed with %s items: %s were filled."
+                  .formatted(job, wanted, refused.mark()));
     }
+    context.say("job %s is sealed with %s items.".formatted(job, wanted));
   }
 
   @Command(

@@ -1,270 +1,364 @@
 package io.gleaner.coordinator.runner;
 
-import io.gleaner.coordinator.collect.LogCollector;
-import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.collect.Collector;
+import io.gleaner.coordinator.concurrent.CloseStack;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.description.CommandSources;
 import io.gleaner.coordinator.description.JobDescription;
 import io.gleaner.coordinator.fill.Filler;
-import io.gleaner.coordinator.fill.Republisher;
 import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.launch.OpenJob;
 import io.gleaner.coordinator.launch.WorkerBackend;
-import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.notify.EndNotice;
+import io.gleaner.coordinator.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.send.FileSender;
+import io.gleaner.coordinator.report.MissingResults;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.session.LastSeen;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.coordinator.session.ResultSources;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.options.SendSettings;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BiFunction;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of an open Job. It wires the filler, the workers and the collector together, for the
- * command line, the manifest service and the Java API alike.
+ * The life of a Job in the process that runs it, for the command line, the Java API and the
+ * manifest service alike. A caller takes these steps, and supplies only a {@link JobHome} and a
+ * {@link RunOwner}:
  *
- * <p>One thread calls {@link #execute}. Any thread may use the session, ask for progress and kill
- * the workers.
+ * <ol>
+ *   <li>{@link #open} prepares the backend, gets the servers, and creates or finds the Job.
+ *   <li>{@link #adopt} checks that the run continues what earlier runs began. An applied Job skips
+ *       this step, because its object cannot change in that way.
+ *   <li>{@link #start} takes the lead, and opens the results and the input.
+ *   <li>{@link #runToEnd} fills the Job, runs its workers and collects its results.
+ *   <li>{@link #tellEnd} sends the end notification, if there is one.
+ *   <li>{@link #close} keeps or deletes the Job, and releases everything in reverse order.
+ * </ol>
+ *
+ * <p>A process that starts no workers uses {@link #openToFill}, {@link #startFilling} and {@link
+ * #follow} instead of the first four steps.
+ *
+ * <p>One thread at a time takes the steps. Any thread may use the session, ask for progress and
+ * kill the workers.
  */
 public final class JobRun implements AutoCloseable {
-  private static final Duration JOINED_WORKERS_TIMEOUT = Duration.ofSeconds(3);
+  private static final String NOT_STARTED = "the run has not started";
+  private static final WorkerBackend NO_WORKERS =
+      (job, listener) -> {
+        throw new IllegalStateException("Job " + job.name() + " was opened only to be filled.");
+      };
 
-  private final QueueAccess queue;
-  private final OpenJob job;
-  private final boolean ownsServers;
-  private final StopSignal stop;
-  private final LiveScaling scaling = new LiveScaling();
-  private SendSettings send = SendSettings.NONE;
-  private volatile JobSession session;
-  private volatile @Nullable Filler filler;
-  private volatile @Nullable PollingLoop runner;
-  private volatile @Nullable WorkerPool pool;
+  private final JobHome home;
+  private final WorkerBackend backend;
+  private final RunPipeline pipeline;
+  private final CloseStack resources;
+  private final CloseStack inputAndResults = new CloseStack();
+
+  /** Whether closing deletes the Job and its state folder. */
+  private final AtomicBoolean discard;
+
+  private @Nullable JobDescription adopted;
+  private @Nullable ItemSource input;
+  private volatile @Nullable Results results;
+
+  /** The Job's state when the run started or reopened it. */
+  private @Nullable JobSummary found;
 
   private JobRun(
-      QueueAccess queue, JobSession session, OpenJob job, boolean ownsServers, StopSignal stop) {
-    this.queue = queue;
-    this.session = session;
-    this.job = job;
-    this.ownsServers = ownsServers;
-    this.stop = stop;
-    session.calls().subscribe(scaling);
+      JobHome home,
+      WorkerBackend backend,
+      RunPipeline pipeline,
+      CloseStack resources,
+      AtomicBoolean discard) {
+    this.home = home;
+    this.backend = backend;
+    this.pipeline = pipeline;
+    this.resources = resources;
+    this.discard = discard;
   }
 
   /**
-   * Opens a Job. The run closes the queue and the session, also if opening fails.
+   * Creates the Job, or finds it in the ledger. The run closes the backend, also if opening fails.
+   * A Job whose home is new is discarded on closing, until {@link #discardOnClose} says otherwise.
    *
-   * @param opener creates the Job in the ledger, or finds it there
-   * @param locator says where the opened Job's servers and files are
-   * @param ownsServers whether the servers end with this process
    * @param stop ends the run before the Job has ended
    */
-  public static JobRun open(
-      QueueAccess queue,
-      Function<QueueAccess, JobSession> opener,
-      Function<JobSession, OpenJob> locator,
-      boolean ownsServers,
-      StopSignal stop) {
-    JobSession session = null;
+  public static JobRun open(JobHome home, WorkerBackend backend, StopSignal stop) {
+    AtomicBoolean discard = new AtomicBoolean(home.isNew());
+    CloseStack resources = new CloseStack();
+    resources.add(
+        () -> {
+          if (discard.get()) {
+            home.forget();
+          }
+        });
+    resources.add(backend::close);
     try {
-      session = opener.apply(queue);
-      return new JobRun(queue, session, locator.apply(session), ownsServers, stop);
+      backend.prepare(home.job(), stop);
+      JobHome.Servers servers = home.connect(backend, stop);
+      resources.add(servers::close);
+      QueueAccess queue = servers.queue();
+      resources.add(queue::close);
+      JobSession session = servers.open(queue);
+      resources.add(session::close);
+      RunPipeline pipeline =
+          new RunPipeline(queue, session, servers.locate(session), servers.endWithRun(), stop);
+      return new JobRun(home, backend, pipeline, resources, discard);
     } catch (RuntimeException e) {
-      try (queue;
-          JobSession opened = session) {
+      try (resources) {
         throw e;
       }
+    }
+  }
+
+  /** Opens a Job like {@link #open}, for a process that leaves starting the workers to others. */
+  public static JobRun openToFill(JobHome home, StopSignal stop) {
+    return open(home, NO_WORKERS, stop);
+  }
+
+  /**
+   * Makes sure that the results of earlier runs are not taken for those of this one, and marks the
+   * state folder as being in use until the run is closed. Throws a configuration error if the
+   * results were made in another folder, and returns a notice if they were made with other scripts
+   * or variables.
+   *
+   * @param newCommand whether the user accepts such changes
+   */
+  public Optional<String> adopt(
+      RunOwner owner, JobDescription description, Map<String, String> env, boolean newCommand) {
+    resources.add(() -> leave(owner));
+    pipeline.send(description.handler().send());
+    backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand));
+    Optional<String> notice =
+        ResultSources.compare(
+            files(), session().summary(), CommandSources.of(description, env), newCommand);
+    LastSeen.remove(files().folder());
+    adopted = description;
+    return notice;
+  }
+
+  /**
+   * Waits until this process leads the Job, and opens the results and the input. Returns the state
+   * in which it found the Job.
+   */
+  public JobSummary start(RunOwner owner) {
+    lead();
+    Results opened = openResults(owner);
+    JobSummary job = session().summary();
+    found = job;
+    if (adopted != null) {
+      MissingResults.of(opened.log(), job, adopted.handler().output()).forEach(owner::notice);
+    }
+    owner.found(job);
+    if (!job.ended() || owner.comparesInput()) {
+      openInput(owner);
+    }
+    return job;
+  }
+
+  /**
+   * Fills the Job, keeps its workers running and collects its results, until the Job has ended or
+   * the run is stopped. An error is thrown only after all workers have ended. If the Job had ended
+   * already, only its results are collected and shown.
+   */
+  public RunEnd runToEnd(RunOwner owner) {
+    JobSummary before = Objects.requireNonNull(found, NOT_STARTED);
+    if (!before.ended()) {
+      return work(owner, backend);
+    }
+    compareInput(owner);
+    if (home.isApplied()) {
+      JobSummary end = pipeline.awaitWorkers(backend, owner);
+      Collector.showNow(session(), results());
+      return new RunEnd(end, /* shown= */ true);
+    }
+    return new RunEnd(before, Collector.showAll(session(), results()));
+  }
+
+  /** Continues after {@link #runToEnd}, when another thread or process has reopened the Job. */
+  public RunEnd runAgain(RunOwner owner) {
+    pipeline.refresh();
+    return work(owner, backend);
+  }
+
+  /** Puts all failed items of a Job that has ended back, and prepares another {@link #runToEnd}. */
+  public void reopen() {
+    pipeline.putBackFailed();
+    pipeline.refresh();
+    found = session().summary();
+  }
+
+  /** Opens the input, waits until this process leads the Job, and returns the input's filler. */
+  public Filler startFilling(RunOwner owner) {
+    openInput(owner);
+    lead();
+    return pipeline.filler(input(), owner::notice);
+  }
+
+  /**
+   * Waits until this process leads the Job, and returns a filler, for a caller that only publishes
+   * items and has nothing to do with the results.
+   */
+  public Filler startFilling(ItemSource items, Consumer<String> notices) {
+    session().lead();
+    return pipeline.filler(items, notices);
+  }
+
+  /**
+   * Fills the Job and collects its results like {@link #runToEnd}, after {@link
+   * #startFilling(RunOwner)}. If the results cannot be opened, as when their file holds those of an
+   * earlier Job, a Job that was just created is deleted again.
+   *
+   * @param workers watches the workers that others keep running
+   */
+  public RunEnd follow(RunOwner owner, WorkerBackend workers) {
+    if (session().summary().ended()) {
+      compareInput(owner);
+    }
+    try {
+      Results unused = openResults(owner);
+    } catch (RuntimeException e) {
+      if (session().opened().created()) {
+        session().delete();
+      }
+      throw e;
+    }
+    return work(owner, workers);
+  }
+
+  /** Closes the input and the results, which completes the files that results are written to. */
+  public void finish() {
+    inputAndResults.close();
+  }
+
+  /**
+   * Completes the results of a Job that has ended, and then sends its end notification unless an
+   * earlier run has done so. Returns false if it could not be delivered.
+   */
+  public boolean tellEnd(EndListener listener, StopToken stop, Consumer<String> notices) {
+    finish();
+    return new EndNotice(listener, stop, notices).tell(session());
+  }
+
+  /** Sets whether {@link #close} deletes an adopted Job and its state folder, or keeps them. */
+  public void discardOnClose(boolean wanted) {
+    discard.set(wanted);
+  }
+
+  /** Returns whether the Job is deleted on closing, or has been. */
+  public boolean isDiscarded() {
+    return discard.get();
+  }
+
+  @Override
+  public void close() {
+    try (resources) {
+      finish();
     }
   }
 
   /** Returns the connection to the Job's ledger. */
   public JobSession session() {
-    return session;
+    return pipeline.session();
   }
 
   /** Returns the Job's files on this machine. */
   public JobFiles files() {
-    return job.files();
+    return pipeline.files();
+  }
+
+  /** Returns the results that the run has opened. */
+  public Results results() {
+    return Objects.requireNonNull(results, NOT_STARTED);
+  }
+
+  /** Returns the Job's state as of a moment ago, or an empty list before the workers start. */
+  public List<JobSummary> seen() {
+    return pipeline.seen();
+  }
+
+  /** Returns how many items were compared with an earlier run's input, while that is under way. */
+  public OptionalLong checked() {
+    return pipeline.checked();
+  }
+
+  /** Kills the workers without waiting for them. */
+  public void killWorkers() {
+    pipeline.killWorkers();
   }
 
   /**
-   * Makes sure that the results of earlier runs are not taken for those of this one. Throws a
-   * configuration error if they were made in another folder, and returns a notice if they were made
-   * with other scripts or variables.
-   *
-   * @param newCommand whether the user accepts such changes
-   */
-  public Optional<String> compareWithEarlierRuns(
-      JobDescription description,
-      WorkerBackend backend,
-      Map<String, String> env,
-      boolean newCommand) {
-    backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand));
-    return ResultSources.compare(
-        files(), session.summary(), CommandSources.of(description, env), newCommand);
-  }
-
-  /** Makes {@link #execute} send these files to the workers that ask for them. */
-  public void send(SendSettings files) {
-    send = files;
-  }
-
-  /** Returns a filler for a caller that only publishes the items, or only compares them. */
-  public Filler filler(ItemSource input, Consumer<String> notices) {
-    return new Filler(session, queue, input, job.files(), stop, notices);
-  }
-
-  /**
-   * Fills the Job, keeps its workers running and collects its results, until the Job has ended or
-   * the run is stopped. An error is thrown only after all workers have ended.
-   */
-  public PollingLoop.End execute(
-      ItemSource input, Results results, WorkerBackend backend, RunOwner listener) {
-    StopSignal over = new StopSignal();
-    StopToken whileRunning = time -> !over.requested() && stop.pause(time) && !over.requested();
-    FileSender sender =
-        send.isEmpty() ? null : new FileSender(send, Path.of(""), session.calls(), input);
-    Filler items =
-        new Filler(
-            session,
-            queue,
-            sender == null ? input : sender.input(),
-            job.files(),
-            whileRunning,
-            listener::notice);
-    filler = items;
-    try (sender) {
-      return withWorkers(
-          backend,
-          listener,
-          (running, workers) -> {
-            if (sender != null) {
-              Thread unused = Background.run("file-sender", sender::serve, running::failed);
-            }
-            return running.run(items, results, workers);
-          });
-    } finally {
-      over.request();
-    }
-  }
-
-  /** Waits for the workers of a Job that has ended, without filling or collecting anything. */
-  public JobSummary awaitWorkers(WorkerBackend backend, RunOwner listener) {
-    return withWorkers(backend, listener, PollingLoop::watch);
-  }
-
-  private <T> T withWorkers(
-      WorkerBackend backend, RunOwner listener, BiFunction<PollingLoop, WorkerPool, T> work) {
-    PollingLoop running =
-        new PollingLoop(session, stop, listener::progress, listener::workerNotice)
-            .scaledBy(scaling);
-    runner = running;
-    try (LogCollector logs = LogCollector.start(session, job.files());
-        WorkerPool workers = backend.start(job, running)) {
-      pool = workers;
-      scaling.restore(workers);
-      try {
-        T end = work.apply(running, workers);
-        if (ownsServers) {
-          awaitJoinedWorkers();
-        }
-        return end;
-      } catch (StoppedException e) {
-        if (ownsServers) {
-          // The ledger is gone, so the workers could not commit what they are still running.
-          workers.killAll();
-        }
-        throw e;
-      }
-    }
-  }
-
-  /**
-   * Gives workers that joined the run by themselves a moment to learn that the Job has ended. They
-   * cannot once the servers have stopped, and would exit with an error.
-   */
-  private void awaitJoinedWorkers() {
-    long deadline = System.nanoTime() + JOINED_WORKERS_TIMEOUT.toNanos();
-    JobSummary seen = session.summary();
-    while (seen.ended()
-        && seen.workers().stream().anyMatch(seen::isLive)
-        && System.nanoTime() - deadline < 0
-        && stop.pause(Duration.ofMillis(20))) {
-      seen = session.summary();
-    }
-  }
-
-  /**
-   * Ends the filler's thread after {@link #execute}. A program that is about to exit need not call
+   * Ends the filler's thread after {@link #runToEnd}. A program that is about to exit need not call
    * this, and should not if its input is a terminal or a pipe, whose reads cannot be interrupted.
    *
    * @param timeout how long to wait for the thread, or zero for no limit
    */
   public void endFiller(Duration timeout) {
-    PollingLoop running = runner;
-    if (running != null) {
-      running.endFiller(timeout);
+    pipeline.endFiller(timeout);
+  }
+
+  private void lead() {
+    if (home.isApplied()) {
+      session().lead();
+    } else {
+      session().lead(files());
     }
   }
 
-  /** Prepares another call of {@link #execute}, after the Job was reopened by a retry. */
-  public void refresh() {
-    PollingLoop running = runner;
-    if (running != null) {
-      // Two fillers must not read new items from one input.
-      running.awaitFiller();
-    }
-    session = session.refreshed();
+  private Results openResults(RunOwner owner) {
+    Results opened = owner.openResults(files());
+    inputAndResults.add(opened::close);
+    results = opened;
+    return opened;
   }
 
-  /** Puts all failed items of a Job that has ended back, and prepares another {@link #execute}. */
-  public void reopen() {
-    String unused = new Republisher(session, queue, session.calls().retry()).retry(List.of());
-    refresh();
+  private void openInput(RunOwner owner) {
+    ItemSource opened = owner.openInput(files());
+    inputAndResults.add(opened::close);
+    input = opened;
   }
 
-  /** Returns the Job's state as of a moment ago, or an empty list before the workers start. */
-  public List<JobSummary> seen() {
-    PollingLoop running = runner;
-    return running == null ? List.of() : running.seen();
+  private ItemSource input() {
+    return Objects.requireNonNull(input, NOT_STARTED);
   }
 
-  /** Returns how many items were compared with an earlier run's input, while that is under way. */
-  public OptionalLong checked() {
-    Filler items = filler;
-    return items == null ? OptionalLong.empty() : items.checked();
-  }
-
-  /** Kills the workers without waiting for them. */
-  public void killWorkers() {
-    WorkerPool workers = pool;
-    if (workers != null) {
-      workers.killAll();
+  private void compareInput(RunOwner owner) {
+    if (owner.comparesInput()) {
+      pipeline.filler(input(), owner::notice).requireSameInput();
     }
   }
 
-  /** Deletes the Job's queue and its ledger entries. Its files are left to the caller. */
-  public void delete() {
-    queue.admin().delete();
-    session.delete();
+  private RunEnd work(RunOwner owner, WorkerBackend workers) {
+    return owner.whileWorking(
+        input(), results(), () -> pipeline.execute(input(), results(), workers, owner));
   }
 
-  @Override
-  public void close() {
-    try (queue) {
-      session.close();
+  /** Deletes a discarded Job from the servers, or else notes its state in its folder. */
+  private void leave(RunOwner owner) {
+    try {
+      if (discard.get()) {
+        pipeline.deleteQueue();
+        session().delete();
+        return;
+      }
+    } catch (GleanerException e) {
+      owner.notDeleted(e);
+      discard.set(false);
+    }
+    // A run that was refused leaves the folder as it was, which may show that another was killed.
+    if (adopted != null) {
+      LastSeen.write(files().folder(), session());
+      owner.kept();
     }
   }
 }

@@ -96,17 +96,11 @@ public final class PollingLoop implements WorkerListener {
   }
 
   /**
-   * The outcome of a run: the Job's state after the last worker ended, and whether all results were
-   * printed.
-   */
-  public record End(JobSummary job, boolean shown) {}
-
-  /**
    * Fills the Job, runs its workers, and collects and prints its results, until the Job ends or the
    * run is stopped. The caller must not use {@code results} meanwhile. An error from any of these
    * steps is thrown after all workers have ended.
    */
-  public End run(Filler items, Results results, WorkerPool workers) {
+  public RunEnd run(Filler items, Results results, WorkerPool workers) {
     StopSignal over = new StopSignal();
     Collector collector = new Collector(session, results, this::failed);
     inputTotal = items::total;
@@ -123,7 +117,7 @@ public final class PollingLoop implements WorkerListener {
         Background.join(filling, Duration.ZERO);
       }
     }
-    return new End(end, collector.finish(stop));
+    return new RunEnd(end, collector.finish(stop));
   }
 
   /**

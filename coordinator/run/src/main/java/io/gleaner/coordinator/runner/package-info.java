@@ -1,4 +1,4 @@
-/** Wires filling, workers and collecting together, and runs a Job to its end. */
+/** The life of a Job: {@code JobRun} opens it, runs it to its end and cleans up. */
 @NullMarked
 package io.gleaner.coordinator.runner;
 

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.runner.PollingLoop;
+import io.gleaner.coordinator.runner.RunEnd;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.MemoryServers;
 import io.gleaner.coordinator.session.QueueAccess;
@@ -44,7 +45,7 @@ class BlockedFillerTest {
           new Filler(
               session, access, MemoryServers.input(5), stage.files, stop, stage.notices::add);
       PollingLoop runner = new PollingLoop(session, stop, (job, total) -> {}, stage.notices::add);
-      CompletableFuture<PollingLoop.End> end =
+      CompletableFuture<RunEnd> end =
           CompletableFuture.supplyAsync(
               () ->
                   runner.run(

@@ -6,6 +6,7 @@ import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.ProgressOptions;
 import io.gleaner.coordinator.cli.options.ResultOptions;
 import io.gleaner.coordinator.cli.relaunch.Handover;
+import io.gleaner.coordinator.client.JobAttachment;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.ResultReader;
 import io.gleaner.coordinator.client.Verdict;
@@ -16,7 +17,6 @@ import io.gleaner.coordinator.output.OutputPrinter.OutputClosedException;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.report.FailureTally;
 import io.gleaner.coordinator.report.Progress;
-import io.gleaner.coordinator.runner.PollingLoop;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.store.ResultLog;
@@ -63,8 +63,7 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
     options.watchClient();
     String left = "no longer following job %s; its run was not stopped.".formatted(job);
     Interruption interruption = Interruption.listen(context, LONGEST_STOP, () -> left).quietly();
-    Progress progress =
-        options.hasClient() ? context.progress().forClient() : progressOptions.of(context);
+    Progress progress = progressOptions.of(context, options);
     interruption.during(progress, () -> {});
     try {
       return interruption
@@ -122,16 +121,16 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
       if (servers.own() || servers.haveApplied()) {
         return;
       }
-      try (JobSession other = servers.attach("attach", stop)) {
-        JobSummary seen = other.summary();
+      try (JobAttachment other = servers.attach("attach", stop)) {
+        JobSummary seen = other.session().summary();
         collectedElsewhere =
             servers.hasRun(seen) && !Files.exists(servers.files(seen.uid()).results());
         if (collectedElsewhere) {
           progress.tell(
               "showing only the progress, because %s collects the results."
                   .formatted(seen.leader()));
-          try (WorkerPool workers = watch(servers, other)) {
-            last = new PollingLoop(other, stop, (state, total) -> {}, line -> {}).awaitEnd(workers);
+          try (WorkerPool workers = watch(servers, other.session())) {
+            last = other.awaitEnd(workers, stop, (state, total) -> {});
           }
         }
       }

@@ -26,7 +26,7 @@ public final class AttachedOverview implements AutoCloseable {
   private volatile long usedAt = System.nanoTime();
 
   public AttachedOverview(JobServers servers, String role) {
-    session = servers.attach(role);
+    session = servers.attach(role).session();
     try {
       JobFiles files = servers.collectedFiles(session.uid());
       reader = new OverviewReader(session, OptionalLong::empty, this::history, files.logs());

@@ -80,10 +80,11 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
   }
 
   private void cancelJob(JobServers servers) {
-    try (JobSession session = attach(servers)) {
+    try (JobAttachment attached = attach(servers)) {
+      JobSession session = attached.session();
       JobSummary before = session.summary();
       requireActiveOrCancelled(before);
-      new JobAttachment(servers, session).cancel();
+      attached.cancel();
       if (before.view().suspended()) {
         // A suspended Kubernetes Job would never end.
         try (AppliedCluster applied = cluster.applied(servers, session.uid()).orElse(null)) {
@@ -111,7 +112,8 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
   }
 
   private void cancelItems(JobServers servers) {
-    try (JobSession session = attach(servers)) {
+    try (JobAttachment attached = attach(servers)) {
+      JobSession session = attached.session();
       ItemCancellation result =
           ItemCancellation.of(session, numbers.stream().map(number -> number - 1).toList());
       if (result.tooLate()) {
@@ -123,7 +125,7 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
     }
   }
 
-  private static JobSession attach(JobServers servers) {
+  private static JobAttachment attach(JobServers servers) {
     if (servers.summary("cancel", new StopSignal()).isEmpty()) {
       // Such an object has not started, or has no items.
       servers.requireNotApplied("delete", Kind.WORK_QUEUE_JOB, Kind.JOB, Kind.CRON_JOB);

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.item.OneLine;
@@ -38,20 +37,18 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
 
   @Override
   public void run() {
-    locator().use(job, this::list);
+    locator().attach(job, "dead-letters", attached -> list(attached.session()));
   }
 
-  private void list(JobServers servers) {
-    try (JobSession session = servers.attach("dead-letters")) {
-      List<NumberedDeadLetter> page;
-      do {
-        page = session.read(ledger -> ledger.deadLetters(from, 1_000));
-        for (NumberedDeadLetter letter : page) {
-          context.println(format == Format.JSON ? json(letter) : row(letter));
-          from = letter.index() + 1;
-        }
-      } while (!page.isEmpty());
-    }
+  private void list(JobSession session) {
+    List<NumberedDeadLetter> page;
+    do {
+      page = session.read(ledger -> ledger.deadLetters(from, 1_000));
+      for (NumberedDeadLetter letter : page) {
+        context.println(format == Format.JSON ? json(letter) : row(letter));
+        from = letter.index() + 1;
+      }
+    } while (!page.isEmpty());
   }
 
   private static String row(NumberedDeadLetter numbered) {

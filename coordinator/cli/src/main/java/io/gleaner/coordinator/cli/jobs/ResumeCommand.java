@@ -4,6 +4,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
 import io.gleaner.coordinator.cli.relaunch.RestartOptions;
 import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobAttachment;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.control.ObjectKey;
 import io.gleaner.coordinator.session.JobSession;
@@ -36,8 +37,10 @@ public final class ResumeCommand extends Suspension implements Callable<Integer>
     if (servers.haveApplied()) {
       servers.suspendApplied(false);
     } else {
-      try (JobSession session = servers.attach("resumed");
-          AppliedCluster applied = cluster.applied(servers, session.uid()).orElse(null)) {
+      try (JobAttachment attached = servers.attach("resumed");
+          AppliedCluster applied =
+              cluster.applied(servers, attached.session().uid()).orElse(null)) {
+        JobSession session = attached.session();
         // The ledger is resumed first, because new pods would exit on seeing the suspension.
         session.suspend(false);
         if (applied != null) {

@@ -3,11 +3,9 @@ package io.gleaner.coordinator.cli.jobs;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.client.ControlPlane;
-import io.gleaner.coordinator.client.JobScaling;
-import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.client.JobAttachment;
 import io.gleaner.coordinator.control.Kind;
 import io.gleaner.coordinator.control.ObjectKey;
-import io.gleaner.coordinator.session.JobSession;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -41,7 +39,7 @@ public final class ScaleCommand extends CommonOptions implements Runnable {
     String first = words.get(0);
     // A word that names an object type is taken for that type, as in the other commands.
     if (words.size() == 1 && !first.contains("/") && Kind.named(first).isEmpty()) {
-      locator().use(new JobName(first), this::scale);
+      locator().attach(new JobName(first), "scale", this::scale);
       return;
     }
     try (ControlPlane open = controlPlane()) {
@@ -53,10 +51,7 @@ public final class ScaleCommand extends CommonOptions implements Runnable {
     }
   }
 
-  private void scale(JobServers servers) {
-    try (JobSession session = servers.attach("scale")) {
-      String phrase = JobScaling.scale(servers, session, parallelism);
-      context.say("job %s is scaled to %s.".formatted(servers.job(), phrase));
-    }
+  private void scale(JobAttachment job) {
+    context.say("job %s is scaled to %s.".formatted(job.session().job(), job.scale(parallelism)));
   }
 }

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.cli.jobs;
 
 import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
 import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobAttachment;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.Verdict;
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -65,7 +66,8 @@ public final class SuspendCommand extends Suspension implements Runnable {
       report(servers, running);
       return;
     }
-    try (JobSession session = servers.attach("suspend")) {
+    try (JobAttachment attached = servers.attach("suspend")) {
+      JobSession session = attached.session();
       JobSummary before = session.summary();
       requireActive(before, "suspend");
       try (AppliedCluster applied = cluster.applied(servers, session.uid()).orElse(null)) {

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli.objects;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobAttachment;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.Kind;
@@ -14,7 +15,6 @@ import io.gleaner.coordinator.control.client.WaitCondition;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.launch.cluster.ClusterServer;
 import io.gleaner.coordinator.manifest.Manifest;
-import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
@@ -182,13 +182,8 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
     if (there) {
       // The ledger is deleted first, which stops the workers. If the command is killed before the
       // queues are gone, repeating it deletes them.
-      try (JobSession session = servers.attach("delete")) {
-        int workers = session.summary().workers().size();
-        require(
-            workers == 0 || force,
-            "Job %s has registered workers (%s): stop them first, or give --force."
-                .formatted(name, workers));
-        session.delete();
+      try (JobAttachment attached = servers.attach("delete")) {
+        attached.delete(force);
       }
     } else {
       servers.requireNotApplied("delete", Kind.JOB, Kind.CRON_JOB);

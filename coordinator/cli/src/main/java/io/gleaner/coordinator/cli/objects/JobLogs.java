@@ -52,7 +52,7 @@ final class JobLogs {
 
   void print(JobLocator locator) {
     try {
-      locator.use(job, this::print);
+      locator.attach(job, "logs", attached -> print(attached.servers(), attached.session()));
     } catch (JobLocator.ServersEndedException e) {
       if (!job.isGenerated()) {
         throw e;
@@ -63,30 +63,28 @@ final class JobLogs {
     }
   }
 
-  private void print(JobServers servers) {
-    try (JobSession session = servers.attach("logs")) {
-      JobFiles files = servers.collectedFiles(session.uid());
-      LogView logs = view(files);
-      StopSignal never = new StopSignal();
-      boolean last;
-      do {
-        // The state is read first, so that nothing which was logged before the end is missed.
-        JobSummary summary = session.summary();
-        requireItem(summary);
-        last = !follow || servers.own() || isOver(session, summary, logs);
-        logs.update(session.logFeed(), () -> leases(servers, session));
-        if (last) {
-          logs.finish();
-        }
-        out.release();
-        stdout.flush();
-      } while (!last && never.pause(POLL_INTERVAL));
-      if (!logs.hasShownAny()) {
-        context.say(nothingFound());
+  private void print(JobServers servers, JobSession session) {
+    JobFiles files = servers.collectedFiles(session.uid());
+    LogView logs = view(files);
+    StopSignal never = new StopSignal();
+    boolean last;
+    do {
+      // The state is read first, so that nothing which was logged before the end is missed.
+      JobSummary summary = session.summary();
+      requireItem(summary);
+      last = !follow || servers.own() || isOver(session, summary, logs);
+      logs.update(session.logFeed(), () -> leases(servers, session));
+      if (last) {
+        logs.finish();
       }
-      if (follow && servers.own() && !session.summary().ended()) {
-        context.say("job %s is not running now.%s".formatted(job, servers.toGoOn()));
-      }
+      out.release();
+      stdout.flush();
+    } while (!last && never.pause(POLL_INTERVAL));
+    if (!logs.hasShownAny()) {
+      context.say(nothingFound());
+    }
+    if (follow && servers.own() && !session.summary().ended()) {
+      context.say("job %s is not running now.%s".formatted(job, servers.toGoOn()));
     }
   }
 

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.options.ProgressOptions;
 import io.gleaner.coordinator.client.ControlPlane;
+import io.gleaner.coordinator.client.JobAttachment;
 import io.gleaner.coordinator.client.JobServers;
 import io.gleaner.coordinator.client.Verdict;
 import io.gleaner.coordinator.collect.CollectorHint;
@@ -18,7 +19,6 @@ import io.gleaner.coordinator.fill.LostItemsCheck;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.coordinator.report.Progress;
-import io.gleaner.coordinator.runner.PollingLoop;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.failure.ExitCode;
@@ -140,7 +140,8 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
     // Starting the embedded servers may have used up the timeout, but they answer at once, so it is
     // not applied to them.
     try (QueueAccess queue = servers.queue("wait");
-        JobSession session = servers.attach("wait", servers.own() ? new StopSignal() : stop)) {
+        JobAttachment attached = servers.attach("wait", servers.own() ? new StopSignal() : stop)) {
+      JobSession session = attached.session();
       servers.requireRun(session.summary());
       Progress progress = told.of(context);
       LostItemsCheck lost = new LostItemsCheck(queue.admin(), progress::tell);
@@ -152,7 +153,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
           };
       JobSummary end;
       try (WorkerPool workers = cluster.workers(servers, session, lost)) {
-        end = new PollingLoop(session, stop, onPoll, line -> {}).awaitEnd(workers);
+        end = attached.awaitEnd(workers, stop, onPoll);
       } finally {
         progress.end();
       }

@@ -37,6 +37,11 @@ public final class ProgressOptions {
     }
   }
 
+  /** Returns the display for a command with results. A client of those has its own format. */
+  public Progress of(CliContext context, ResultOptions results) {
+    return results.hasClient() ? context.progress().forClient() : of(context);
+  }
+
   public Progress of(CliContext context) {
     return format == ProgressFormat.JSON ? context.progress().asJson() : context.progress();
   }

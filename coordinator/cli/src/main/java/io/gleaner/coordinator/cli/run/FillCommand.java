@@ -6,20 +6,12 @@ import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ItemOptions;
-import io.gleaner.coordinator.cli.options.ResultOptions;
 import io.gleaner.coordinator.cli.options.SweepSigns;
 import io.gleaner.coordinator.client.JobServers;
-import io.gleaner.coordinator.client.Verdict;
+import io.gleaner.coordinator.client.NamedJobHome;
+import io.gleaner.coordinator.client.RunRequest;
 import io.gleaner.coordinator.description.JobParameters;
-import io.gleaner.coordinator.fill.Filler;
-import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.launch.WorkerBackend;
-import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.report.FailureTally;
 import io.gleaner.coordinator.runner.JobRun;
-import io.gleaner.coordinator.runner.PollingLoop;
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerSpec;
@@ -116,78 +108,16 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   private ExitCode run(Interruption interruption) {
     LedgerSpec spec =
         options.job.policy().ledgerSpec(JobParameters.text(options.items.format()), Chunk.SIZE);
-    try (JobServers servers = locator().shared(job);
-        JobRun open =
-            new ListUpdate(
-                    options, servers, context, interruption, Optional.empty(), Optional.empty())
-                .open("fill", spec, false)) {
-      JobSession session = open.session();
-      ForegroundRun run = new ForegroundRun(options, context, open, interruption);
-      try (ItemSource input = run.open()) {
-        session.lead(run.files);
-        interruption.during(run.progress, () -> {});
-        if (!follow) {
-          return fill(run.filler(input), run);
-        }
-        if (session.summary().ended() && !options.items.typed()) {
-          run.filler(input).requireSameInput();
-        }
-        return run.tellEnd(follow(run, input, servers), () -> "the same command.");
-      }
-    }
-  }
-
-  private ExitCode fill(Filler filler, ForegroundRun run) {
-    filler.whenMarked(run.progress::filling);
-    Filler.FillResult filled;
-    try {
-      filled = filler.fill(!noSeal);
-      if (missing && filled.complete()) {
-        filler.publishMissing("As you asked, %s");
-      }
-    } finally {
-      run.progress.end();
-    }
-    if (!filled.complete()) {
-      return run.interruption.code;
-    }
-    String items = Texts.count(filled.items(), "item");
-    context.say("job %s has %s and is %ssealed.".formatted(job, items, noSeal ? "not " : ""));
-    return ExitCode.COMPLETE;
-  }
-
-  private ExitCode follow(ForegroundRun run, ItemSource input, JobServers servers) {
-    WorkerBackend workers =
-        (open, listener) -> cluster.workers(servers, run.session, seen -> Optional.empty());
-    try (Results collected = results(run)) {
-      FailureTally failures = run.failures(collected);
-      PollingLoop.End end = run.work(input, collected, workers, line -> {});
-      // A reader that closed the pipe early is no failure, unless a signal killed it.
-      if (!end.job().view().isOver() || (!end.shown() && run.interruption.signalled())) {
-        return run.interruption.code;
-      }
-      failures.summary(end.job().failed()).ifPresent(context::say);
-      context.say(Verdict.sentence(end.job()));
-      return Verdict.exitCode(end.job());
-    }
-  }
-
-  /**
-   * Opens the destinations of results. If they are refused, as when they hold an earlier Job's
-   * results, a Job that was just created is deleted again.
-   */
-  private Results results(ForegroundRun run) {
-    try {
-      ResultOptions.ShownJob shown = ResultOptions.ShownJob.of(run.files, context);
-      // The next --update needs this machine's own log of what was done.
-      return options.items.update
-          ? options.results.openForRun(shown)
-          : options.results.openForFill(shown);
-    } catch (RuntimeException e) {
-      if (run.session.opened().created()) {
-        run.session.delete();
-      }
-      throw e;
+    JobServers servers = locator().shared(job);
+    RunRequest request =
+        new ListUpdate(options, servers, context, interruption, Optional.empty(), Optional.empty())
+            .request("fill", spec, /* newCommand= */ false);
+    try (JobRun run = JobRun.openToFill(NamedJobHome.on(servers, request), interruption.stop)) {
+      ForegroundFill shown = new ForegroundFill(options, context, run, interruption);
+      return follow
+          ? shown.follow(
+              (open, listener) -> cluster.workers(servers, run.session(), seen -> Optional.empty()))
+          : shown.fill(!noSeal, missing);
     }
   }
 }

@@ -5,23 +5,12 @@ import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ResultOptions;
 import io.gleaner.coordinator.client.Verdict;
-import io.gleaner.coordinator.collect.Collector;
-import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.fill.Filler;
-import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.launch.WorkerBackend;
-import io.gleaner.coordinator.notify.EndNotice;
-import io.gleaner.coordinator.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.embedded.ClusterServers;
 import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.report.FailureTally;
-import io.gleaner.coordinator.report.JobMetrics;
 import io.gleaner.coordinator.report.MemoryAdvice;
-import io.gleaner.coordinator.report.MissingResults;
-import io.gleaner.coordinator.report.Progress;
 import io.gleaner.coordinator.report.RunSummary;
 import io.gleaner.coordinator.runner.JobRun;
-import io.gleaner.coordinator.runner.PollingLoop;
-import io.gleaner.coordinator.runner.RunOwner;
+import io.gleaner.coordinator.runner.RunEnd;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.terminal.Terminal;
@@ -31,26 +20,18 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.metrics.MetricsServer;
 import io.gleaner.options.HandlerSettings;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * Runs an open Job in the foreground: shows its progress and results, and works out the exit code.
- */
-final class ForegroundRun {
-  final JobSession session;
-  final JobFiles files;
-  final Progress progress;
-  final Interruption interruption;
-  private final FillOptions options;
-  private final CliContext context;
-  private final JobRun run;
+/** Shows a Job that this process runs with its own workers, and works out the exit code. */
+final class ForegroundRun extends Foreground {
+  private final JobSession session;
+  private final JobFiles files;
+  private final Function<WorkItem, Bytes> lines;
 
   /** Whether the Job has ended and that has been reported. */
   volatile boolean ended;
@@ -58,114 +39,78 @@ final class ForegroundRun {
   /** Receives the Job's state, and how much of its input was compared, several times a second. */
   BiConsumer<JobSummary, OptionalLong> observer = (job, checked) -> {};
 
-  ForegroundRun(FillOptions options, CliContext context, JobRun run, Interruption interruption) {
-    this.options = options;
-    this.context = context;
-    this.run = run;
+  /**
+   * Creates the display of an open Job.
+   *
+   * @param lines returns the command line of an item
+   */
+  ForegroundRun(
+      FillOptions options,
+      CliContext context,
+      JobRun run,
+      Interruption interruption,
+      Function<WorkItem, Bytes> lines) {
+    super(options, context, run, interruption);
     this.session = run.session();
     this.files = run.files();
-    this.interruption = interruption;
-    this.progress =
-        options.results.hasClient() ? context.progress().forClient() : options.progress.of(context);
+    this.lines = lines;
   }
 
-  ExitCode run(Function<WorkItem, Bytes> lines, HandlerSettings handler, WorkerBackend backend) {
+  /**
+   * Runs the Job to its end, and returns the exit code.
+   *
+   * @param again returns the command that resumes the Job
+   */
+  ExitCode run(HandlerSettings handler, Supplier<String> again) {
     long began = System.nanoTime();
-    session.lead(files);
-    JobSummary before = session.summary();
-    ResultOptions.ShownJob shown =
+    JobSummary before = run.start(this);
+    RunEnd end = run.runToEnd(this);
+    if (!before.ended() && end.job().ended()) {
+      MemoryAdvice.of(run.results().log(), handler.resources().memoryBytes()).ifPresent(this::say);
+    }
+    ExitCode verdict = before.ended() ? endedBefore(before) : verdict(before, end.job(), began);
+    ExitCode code = unlessUnread(verdict, end.shown());
+    if (code == ExitCode.COMPLETE || code == ExitCode.JOB_FAILED) {
+      files.noteShown(run.results().bytes());
+    }
+    return end(code, again);
+  }
+
+  @Override
+  Results openDestinations(JobFiles jobFiles) {
+    return options.results.openForRun(
         new ResultOptions.ShownJob(
-            files,
+            jobFiles,
             context,
             options.results.screen(progress),
-            outcome -> lines.apply(new WorkItem(outcome.index(), outcome.item())));
-    try (Results collected = options.results.openForRun(shown)) {
-      FailureTally failures = failures(collected);
-      MissingResults.of(collected.log(), before, handler.output()).forEach(progress::tell);
-      ExitCode code;
-      if (before.ended()) {
-        progress.end();
-        if (!options.items.typed()) {
-          // A user who gives a different input under this name must not be told that it is done.
-          try (ItemSource input = open()) {
-            filler(input).requireSameInput();
-          }
-        }
-        boolean whole = Collector.showAll(session, collected);
-        code = unlessUnread(endedBefore(before), whole);
-      } else {
-        if (before.view().suspended()) {
-          say("the job is suspended: it waits for gleaner resume %s.".formatted(session.job()));
-        }
-        try (ItemSource input = open()) {
-          PollingLoop.End end = work(input, collected, backend, progress::tell);
-          if (end.job().ended()) {
-            MemoryAdvice.of(collected.log(), handler.resources().memoryBytes())
-                .ifPresent(this::say);
-          }
-          code = unlessUnread(verdict(before, end.job(), failures, began), end.shown());
-        }
-      }
-      if (code == ExitCode.COMPLETE || code == ExitCode.JOB_FAILED) {
-        files.noteShown(collected.bytes());
-      }
-      return code;
-    }
+            outcome -> lines.apply(new WorkItem(outcome.index(), outcome.item()))));
   }
 
-  ItemSource open() {
-    return options.results.remaining(
-        options.items.open(files, context, bytes -> interruption.checkEnd()));
-  }
-
-  Filler filler(ItemSource input) {
-    return run.filler(input, progress::tell);
-  }
-
-  FailureTally failures(Results collected) {
-    FailureTally failures = new FailureTally(progress::tell, session::errorTail);
-    if (!options.results.hasClient()) {
-      collected.tell(failures);
-    }
-    return failures;
-  }
-
-  /** Executes the run, and meanwhile shows its progress, its page and its metrics. */
-  PollingLoop.End work(
-      ItemSource input, Results results, WorkerBackend backend, Consumer<String> workerNotices) {
-    RunOwner listener =
-        new RunOwner() {
-          @Override
-          public void progress(JobSummary job, OptionalLong total) {
-            progress.update(job, total, run.checked());
-            observer.accept(job, run.checked());
-            if (options.job.halt != null) {
-              options.job.halt.enforce(session, job, total);
-            }
-          }
-
-          @Override
-          public void notice(String sentence) {
-            progress.tell(sentence);
-          }
-
-          @Override
-          public void workerNotice(String sentence) {
-            workerNotices.accept(sentence);
-          }
-        };
-    JobMetrics text = new JobMetrics();
-    try (RunPage page =
-            options.page.wanted()
-                ? new RunPage(this, results, input, it -> options.page.serve(it, context))
-                : null;
-        ProgressDetails details = ProgressDetails.show(progress, session, results);
-        MetricsServer answering = options.metrics.serve(() -> text.text(run.seen()))) {
-      interruption.during(progress, run::killWorkers);
-      return run.execute(input, results, backend, listener);
-    } finally {
+  @Override
+  public void found(JobSummary job) {
+    if (job.ended()) {
       progress.end();
+    } else if (job.view().suspended()) {
+      say("the job is suspended: it waits for gleaner resume %s.".formatted(session.job()));
     }
+  }
+
+  @Override
+  void observe(JobSummary job) {
+    observer.accept(job, run.checked());
+  }
+
+  /** A failure to delete the Job does not change the exit code. */
+  @Override
+  public void notDeleted(GleanerException error) {
+    say(
+        "%s Run gleaner delete %s later to remove what is left."
+            .formatted(error.getMessage(), session.job()));
+  }
+
+  @Override
+  public void kept() {
+    ClusterServers.whatIsKept(files.folder()).ifPresent(this::say);
   }
 
   /**
@@ -182,30 +127,6 @@ final class ForegroundRun {
   }
 
   /**
-   * Sends the {@code --on-end} notification if the Job has ended. Returns the verdict, or an error
-   * code if the notification failed.
-   */
-  ExitCode tellEnd(ExitCode verdict, Supplier<String> again) {
-    EndListener listener = options.endListener();
-    if (listener == null || (verdict != ExitCode.COMPLETE && verdict != ExitCode.JOB_FAILED)) {
-      return verdict;
-    }
-    // A reader such as head that closes the pipe also requests a stop, which must not cancel the
-    // notification.
-    boolean left = interruption.stop.requested() && !interruption.signalled();
-    StopSignal stop = left ? new StopSignal() : interruption.stop;
-    if (new EndNotice(listener, stop, this::say).tell(session)) {
-      return verdict;
-    }
-    if (interruption.signalled()) {
-      return interruption.code;
-    }
-    context.sayVerbatim(
-        "the --on-end notification could not be delivered. To try again, run: " + again.get());
-    return ExitCode.ERROR;
-  }
-
-  /**
    * Returns whether a usage error has hit a Job that this run created and in which no item has
    * ended.
    */
@@ -217,6 +138,11 @@ final class ForegroundRun {
     }
     JobSummary job = session.summary();
     return job.done() + job.failed() == 0;
+  }
+
+  /** Returns whether the Job is deleted when the run ends, so that nothing is left to resume. */
+  boolean isDiscarded() {
+    return run.isDiscarded();
   }
 
   private ExitCode endedBefore(JobSummary summary) {
@@ -233,7 +159,7 @@ final class ForegroundRun {
     return Verdict.exitCode(summary);
   }
 
-  private ExitCode verdict(JobSummary before, JobSummary end, FailureTally failures, long began) {
+  private ExitCode verdict(JobSummary before, JobSummary end, long began) {
     if (end.failed() > 0) {
       failures.summary(end.failed()).ifPresent(this::say);
       String again =

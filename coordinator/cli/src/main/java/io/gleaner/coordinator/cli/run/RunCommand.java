@@ -18,16 +18,17 @@ import io.gleaner.coordinator.cli.relaunch.Detachment;
 import io.gleaner.coordinator.cli.relaunch.RelaunchOptions;
 import io.gleaner.coordinator.cli.relaunch.RunRecorder;
 import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.client.NamedJobHome;
+import io.gleaner.coordinator.client.RunRequest;
 import io.gleaner.coordinator.description.JobDescription;
-import io.gleaner.coordinator.embedded.ClusterServers;
 import io.gleaner.coordinator.fill.StaleOutputs;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.launch.NoWorkersLeftException;
 import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerBackend;
+import io.gleaner.coordinator.runner.JobHome;
 import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.coordinator.send.FileSender;
-import io.gleaner.coordinator.session.LastSeen;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
@@ -109,9 +110,6 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
 
   private volatile @Nullable ForegroundRun opened;
 
-  /** True while the state folder holds nothing that a later run could resume. */
-  private volatile boolean deleteFolderOnExit;
-
   /** Whether an earlier run has left the Job's folder. */
   private volatile boolean folderExisted;
 
@@ -161,15 +159,11 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   private int run(StateFolder folder, JobDescription description, WorkerBackend backend) {
     JobName name = folder.job();
     folderExisted = folder.exists();
-
-    // With configured servers, the folder is empty or another run's until the Job is open, so it is
-    // not deleted.
-    deleteFolderOnExit = !folderExisted && endpoints().isEmpty();
     Duration patience = description.handler().maxStopTime().plus(backend.stopOverhead());
     Interruption interruption = Interruption.listen(context, patience, () -> exitMessage(folder));
     try {
       return interruption
-          .runWithExitMessage(() -> connectAndRun(name, description, backend, interruption))
+          .runWithExitMessage(() -> openAndRun(folder, description, backend, interruption))
           .code();
     } catch (NoWorkersLeftException e) {
       context.say(String.valueOf(e.getMessage()));
@@ -185,24 +179,54 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       ExitCode code = context.tell(e, verbose);
       context.sayVerbatim("what is done is kept. " + options.items.toGoOn(folder) + resume(name));
       return code.code();
-    } finally {
-      if (deleteFolderOnExit) {
-        locator().forget(name);
-      }
-    }
-  }
-
-  private ExitCode connectAndRun(
-      JobName name, JobDescription description, WorkerBackend backend, Interruption interruption) {
-    try (backend) {
-      backend.prepare(name, interruption.stop);
-      try (JobServers servers = locator().forRun(name, backend, interruption.stop)) {
-        return openAndRun(servers, description, backend, interruption);
-      }
     }
   }
 
   private ExitCode openAndRun(
+      StateFolder folder,
+      JobDescription description,
+      WorkerBackend backend,
+      Interruption interruption) {
+    JobName name = folder.job();
+    // With configured servers, the folder is empty or another run's until the Job is open, so it is
+    // not deleted.
+    boolean isNew = !folderExisted && endpoints().isEmpty();
+    JobHome home =
+        new NamedJobHome(
+            locator(),
+            name,
+            isNew,
+            servers -> request(servers, description, backend, interruption));
+    try (JobRun open = JobRun.open(home, backend, interruption.stop)) {
+      ForegroundRun run = new ForegroundRun(options, context, open, interruption, work.lines());
+      open.adopt(run, description, context.env(), newCommand).ifPresent(context::say);
+      opened = run;
+      open.discardOnClose(false);
+      try {
+        if (job == null && !parallel.resumes()) {
+          new JobList(context.env(), endpoints())
+              .unfinishedTwin(folder, arguments())
+              .ifPresent(twin -> context.say(UNFINISHED_RUN_NOTICE.formatted(twin)));
+        }
+        RunRecorder recorder = new RunRecorder(this, self, options, relaunch, open.files());
+        run.observer = recorder::progress;
+        ExitCode code = run.run(description.handler(), () -> resume(name));
+        // The results of a detached run have not been shown yet.
+        open.discardOnClose(
+            code == ExitCode.COMPLETE
+                && !relaunch.isDetached()
+                && name.isGenerated()
+                && !options.items.update);
+        return code;
+      } catch (GleanerException e) {
+        open.discardOnClose(
+            !interruption.came() && !relaunch.hasDetached(name, context.env()) && run.isRefused(e));
+        throw e;
+      }
+    }
+  }
+
+  private RunRequest request(
       JobServers servers,
       JobDescription description,
       WorkerBackend backend,
@@ -215,71 +239,14 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
             || servers.summary("run", interruption.stop).isPresent(),
         "There is no job %s to resume: an unnamed job is deleted once it is complete. To run all items again, leave --job out."
             .formatted(job));
-    try (JobRun open =
-        new ListUpdate(
-                options,
-                servers,
-                context,
-                interruption,
-                backend.workingFolder(),
-                servers.job().isGenerated() ? Optional.empty() : StaleOutputs.of(description))
-            .open("run", description.ledgerSpec(InputRule.RAW), newCommand)) {
-      open.send(description.handler().send());
-      ForegroundRun run = new ForegroundRun(options, context, open, interruption);
-      StateFolder folder = run.files.folder();
-      open.compareWithEarlierRuns(description, backend, context.env(), newCommand)
-          .ifPresent(context::say);
-      LastSeen.remove(folder);
-      opened = run;
-      deleteFolderOnExit = false;
-      try {
-        if (job == null && !parallel.resumes()) {
-          new JobList(context.env(), endpoints())
-              .unfinishedTwin(folder, arguments())
-              .ifPresent(twin -> context.say(UNFINISHED_RUN_NOTICE.formatted(twin)));
-        }
-        RunRecorder recorder = new RunRecorder(this, self, options, relaunch, run.files);
-        run.observer = recorder::progress;
-        ExitCode code =
-            run.tellEnd(
-                run.run(work.lines(), description.handler(), backend), () -> resume(servers.job()));
-        // The results of a detached run have not been shown yet.
-        deleteFolderOnExit =
-            code == ExitCode.COMPLETE
-                && !relaunch.isDetached()
-                && servers.job().isGenerated()
-                && !options.items.update;
-        return code;
-      } catch (GleanerException e) {
-        deleteFolderOnExit =
-            !interruption.came()
-                && !relaunch.hasDetached(folder.job(), context.env())
-                && run.isRefused(e);
-        throw e;
-      } finally {
-        leave(open, folder);
-      }
-    }
-  }
-
-  /**
-   * Deletes a Job that is not worth keeping, or else records its state. A failure to delete it does
-   * not change the exit code.
-   */
-  private void leave(JobRun open, StateFolder folder) {
-    try {
-      if (deleteFolderOnExit) {
-        open.delete();
-        return;
-      }
-    } catch (GleanerException e) {
-      context.say(
-          "%s Run gleaner delete %s later to remove what is left."
-              .formatted(e.getMessage(), folder.job()));
-      deleteFolderOnExit = false;
-    }
-    LastSeen.write(folder, open.session());
-    ClusterServers.whatIsKept(folder).ifPresent(context::say);
+    return new ListUpdate(
+            options,
+            servers,
+            context,
+            interruption,
+            backend.workingFolder(),
+            servers.job().isGenerated() ? Optional.empty() : StaleOutputs.of(description))
+        .request("run", description.ledgerSpec(InputRule.RAW), newCommand);
   }
 
   private String exitMessage(StateFolder folder) {
@@ -290,7 +257,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     if (run != null && run.ended) {
       // A complete run without a name leaves nothing to resume.
       return "interrupted when the job had ended already."
-          + (deleteFolderOnExit
+          + (run.isDiscarded()
               ? ""
               : " Some results, or the --on-end notification, may not have been delivered. Resume"
                   + " with: "

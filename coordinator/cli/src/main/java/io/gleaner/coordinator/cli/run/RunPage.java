@@ -8,6 +8,7 @@ import io.gleaner.coordinator.page.PageSource;
 import io.gleaner.coordinator.page.PageSource.OfJob;
 import io.gleaner.coordinator.picture.JobHistory;
 import io.gleaner.coordinator.picture.JobOverview;
+import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.coordinator.session.OverviewReader;
 import io.gleaner.failure.GleanerException;
@@ -26,18 +27,15 @@ final class RunPage implements PageSource, AutoCloseable {
   private volatile boolean stoppedHere;
 
   /** Starts serving the page. Call it before collecting begins. */
-  RunPage(
-      ForegroundRun run,
-      Results results,
-      ItemSource input,
-      Function<PageSource, PageServer> serve) {
+  RunPage(JobRun run, StopSignal stop, ItemSource input, Function<PageSource, PageServer> serve) {
+    Results results = run.results();
     JobHistory history = new JobHistory();
     // The history gets the results of earlier runs first, and then each new one as it is collected.
     results.recall(history);
     results.tell(history);
-    session = run.session;
-    reader = new OverviewReader(session, input::total, () -> history, run.files.logs());
-    stop = run.interruption.stop;
+    session = run.session();
+    reader = new OverviewReader(session, input::total, () -> history, run.files().logs());
+    this.stop = stop;
     server = serve.apply(this);
   }
 

@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.control.service;
 
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.collect.Collector;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
@@ -11,21 +10,18 @@ import io.gleaner.coordinator.control.StoredObject;
 import io.gleaner.coordinator.control.StoredObject.Deletion;
 import io.gleaner.coordinator.fill.Republisher;
 import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.launch.OpenJob;
-import io.gleaner.coordinator.launch.WorkerBackend;
-import io.gleaner.coordinator.notify.EndNotice;
 import io.gleaner.coordinator.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.output.Results;
 import io.gleaner.coordinator.runner.ExcusedDeaths;
+import io.gleaner.coordinator.runner.JobHome;
 import io.gleaner.coordinator.runner.JobRun;
+import io.gleaner.coordinator.runner.RunOwner;
 import io.gleaner.coordinator.session.JobFiles;
 import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.LedgerCalls;
 import io.gleaner.coordinator.session.QueueAccess;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import java.time.Duration;
@@ -144,58 +140,27 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
       return;
     }
     WorkQueueJob job = WorkQueueJob.of(object);
-    try (JobRun run =
-        JobRun.open(
-            context.servers().queue(name, notices),
-            queue -> open(job, queue),
-            unused ->
-                new OpenJob(
-                    name, uid, context.endpoints(), context.files(job), /* afterCrash= */ false),
-            /* ownsServers= */ false,
-            stop)) {
-      JobSession opened = run.session();
-      session = opened;
-      opened.lead();
-      pool.answer(job, object.status());
-      JobFiles files = run.files().prepare();
-      var unusedFile =
-          files.keepCommand(job.container().command().stream().map(Bytes::utf8).toList());
-      try (Results results = files.openResults(files.results())) {
-        JobSummary end = work(job, run, results);
-        if (end.view().isOver()) {
-          tellEnd(job, opened);
-        }
-        while (end.view().isOver() && !pool.settle(end)) {
-          stop.goOnOrThrow(EVERY);
-        }
-      }
-    }
-  }
-
-  private JobSession open(WorkQueueJob job, QueueAccess queue) {
-    LedgerCalls ledger = context.servers().ledger(name, stop, notices);
-    return ledger.handOver(
-        calls -> {
-          queue.createFor(name, calls);
-          return JobSession.openAs(calls, name, uid, job.spec().ledger(), context.holder());
-        });
-  }
-
-  private JobSummary work(WorkQueueJob job, JobRun run, Results results) {
-    current = run;
+    JobHome home = new AppliedJobHome(context, job, stop, notices);
     // The pool outlives the run: it also reports on a Job that has nothing to do.
-    WorkerBackend backend = (open, listener) -> pool;
-    if (run.session().summary().ended()) {
-      JobSummary end = run.awaitWorkers(backend, notices::accept);
-      Collector.showNow(run.session(), results);
-      return end;
-    }
-    try (ItemSource input = context.items().open(name, uid, job.spec())) {
-      try {
-        return run.execute(input, results, backend, notices::accept).job();
-      } finally {
-        run.endFiller(Duration.ZERO);
+    try (JobRun run = JobRun.open(home, (open, listener) -> pool, stop)) {
+      session = run.session();
+      JobSummary end = runToEnd(run, new Owner(job, object));
+      if (end.view().isOver()) {
+        tellEnd(job, run);
       }
+      while (end.view().isOver() && !pool.settle(end)) {
+        stop.goOnOrThrow(EVERY);
+      }
+    }
+  }
+
+  private JobSummary runToEnd(JobRun run, Owner owner) {
+    JobSummary unused = run.start(owner);
+    current = run;
+    try {
+      return run.runToEnd(owner).job();
+    } finally {
+      run.endFiller(Duration.ZERO);
     }
   }
 
@@ -203,7 +168,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
    * Sends the end notification before the status shows the end, so that the next coordinator
    * repeats it after a crash. It gives up after a while if delivery fails.
    */
-  private void tellEnd(WorkQueueJob job, JobSession opened) {
+  private void tellEnd(WorkQueueJob job, JobRun run) {
     EndListener listener = job.endListener();
     if (listener == null) {
       return;
@@ -215,7 +180,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
           }
           return stop.pause(Duration.ZERO) && isWanted();
         };
-    if (!new EndNotice(listener, wanted, notices).tell(opened)) {
+    if (!run.tellEnd(listener, wanted, notices)) {
       stop.goOnOrThrow(Duration.ZERO);
       if (isWanted()) {
         notices.accept("the onEnd notification could not be delivered.");
@@ -235,31 +200,10 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
       while (!workers.end(clock.instant())) {
         stop.goOnOrThrow(EVERY);
       }
-      // The ledger is deleted first, which also stops workers that this coordinator does not know.
-      if (deleteLedger()) {
-        try (QueueAccess queue = context.servers().queue(name, notices)) {
-          queue.admin().delete();
-        }
-      }
+      AppliedJobHome.delete(context, name, uid, stop, notices);
       context.items().drop(uid);
     }
     leader.objects().remove(key, uid);
-  }
-
-  /**
-   * Deletes the Job from the ledger. Returns false if the name, and so the queue, now belongs to
-   * another Job.
-   */
-  private boolean deleteLedger() {
-    try (LedgerCalls calls = context.servers().ledger(name, stop, notices)) {
-      Optional<String> found = calls.read(LedgerReading::summary).map(JobSummary::uid);
-      if (found.equals(Optional.of(uid))) {
-        try (JobSession last = JobSession.attach(calls, name, context.holder())) {
-          last.delete();
-        }
-      }
-      return found.orElse(uid).equals(uid);
-    }
   }
 
   @Override
@@ -282,5 +226,41 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
 
   private JobSession session() {
     return Objects.requireNonNull(session, "the ledger is asked only while it is open");
+  }
+
+  /** Supplies the items that were kept when the object was applied, and the log of results. */
+  private final class Owner implements RunOwner {
+    private final WorkQueueJob job;
+    private final StoredObject object;
+
+    Owner(WorkQueueJob job, StoredObject object) {
+      this.job = job;
+      this.object = object;
+    }
+
+    @Override
+    public ItemSource openInput(JobFiles files) {
+      return context.items().open(name, uid, job.spec());
+    }
+
+    /** A pending retry is answered first, because it decides whether the Job has ended. */
+    @Override
+    public Results openResults(JobFiles files) {
+      pool.answer(job, object.status());
+      JobFiles prepared = files.prepare();
+      var unusedFile =
+          prepared.keepCommand(job.container().command().stream().map(Bytes::utf8).toList());
+      return prepared.openResults(prepared.results());
+    }
+
+    @Override
+    public boolean comparesInput() {
+      return false;
+    }
+
+    @Override
+    public void notice(String sentence) {
+      notices.accept(sentence);
+    }
   }
 }

@@ -6,7 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.client.JobServers;
+import io.gleaner.coordinator.client.NamedJobHome;
+import io.gleaner.coordinator.client.RunRequest;
 import io.gleaner.coordinator.client.Verdict;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.Kind;
@@ -18,6 +19,7 @@ import io.gleaner.coordinator.launch.cluster.Cluster;
 import io.gleaner.coordinator.launch.cluster.ClusterJob;
 import io.gleaner.coordinator.manifest.Manifest;
 import io.gleaner.coordinator.manifest.WorkQueueSpec;
+import io.gleaner.coordinator.runner.JobHome;
 import io.gleaner.coordinator.runner.JobRun;
 import io.gleaner.coordinator.session.JobSession;
 import io.gleaner.ledger.JobSummary;
@@ -118,23 +120,21 @@ public final class ClusterApplier {
 
   private String apply(Wanted wanted, Cluster there) {
     JobName name = wanted.job().name();
-    try (JobServers servers = common.locator().shared(name);
-        JobRun run =
-            servers.openRun(
-                "apply",
-                QueueType.QUORUM,
-                /* newCommand= */ false,
-                new StopSignal(),
-                earlier ->
-                    wanted.spec().continuing(earlier.stored().map(JobSummary::spec)).ledger())) {
+    RunRequest request =
+        new RunRequest(
+            "apply",
+            QueueType.QUORUM,
+            /* newCommand= */ false,
+            earlier -> wanted.spec().continuing(earlier.stored().map(JobSummary::spec)).ledger());
+    JobHome home = NamedJobHome.on(common.locator().shared(name), request);
+    try (JobRun run = JobRun.openToFill(home, new StopSignal())) {
       JobSession session = run.session();
       if (session.summary().ended()) {
         return "unchanged: " + Verdict.sentence(session.summary());
       }
-      session.lead();
       WorkQueueSpec spec = wanted.spec().continuing(Optional.of(session.spec()));
       spec.items().cut().cleaning().notices().deliverTo(common.context::say);
-      run.filler(items(spec), common.context::say).fill(true);
+      run.startFilling(items(spec), common.context::say).fill(true);
       there.address().noteIn(run.files());
       boolean made = there.submit(wanted.job().withUid(session.uid()));
       return !made ? "unchanged" : session.opened().created() ? "created" : "configured";

@@ -1,13 +1,13 @@
-package io.gleaner.api;
+package io.gleaner.coordinator.concurrent;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** Things to release in the reverse order of their creation, each even if another one fails. */
-final class Resources implements AutoCloseable {
+public final class CloseStack implements AutoCloseable {
   private final Deque<Runnable> releases = new ArrayDeque<>();
 
-  synchronized void add(Runnable release) {
+  public synchronized void add(Runnable release) {
     releases.push(release);
   }
 
@@ -15,7 +15,7 @@ final class Resources implements AutoCloseable {
   public synchronized void close() {
     Runnable release = releases.poll();
     if (release != null) {
-      try (Resources rest = this) {
+      try (CloseStack rest = this) {
         release.run();
       }
     }

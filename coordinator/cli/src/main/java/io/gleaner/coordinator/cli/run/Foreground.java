@@ -1,0 +1,126 @@
+package io.gleaner.coordinator.cli.run;
+
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.Interruption;
+import io.gleaner.coordinator.cli.options.FillOptions;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.output.Results;
+import io.gleaner.coordinator.report.FailureTally;
+import io.gleaner.coordinator.report.JobMetrics;
+import io.gleaner.coordinator.report.Progress;
+import io.gleaner.coordinator.runner.JobRun;
+import io.gleaner.coordinator.runner.RunEnd;
+import io.gleaner.coordinator.runner.RunOwner;
+import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.metrics.MetricsServer;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/**
+ * What {@code run} and {@code fill} add to the life of a Job: they read the items that the options
+ * name, show the progress, the page and the metrics, and react to signals.
+ */
+abstract class Foreground implements RunOwner {
+  final FillOptions options;
+  final CliContext context;
+  final JobRun run;
+  final Interruption interruption;
+  final Progress progress;
+  final FailureTally failures;
+
+  Foreground(FillOptions options, CliContext context, JobRun run, Interruption interruption) {
+    this.options = options;
+    this.context = context;
+    this.run = run;
+    this.interruption = interruption;
+    this.progress = options.progress.of(context, options.results);
+    this.failures = new FailureTally(progress::tell, run.session()::errorTail);
+  }
+
+  /** Opens the places to which the options send the results. */
+  abstract Results openDestinations(JobFiles files);
+
+  @Override
+  public final ItemSource openInput(JobFiles files) {
+    return options.results.remaining(
+        options.items.open(files, context, bytes -> interruption.checkEnd()));
+  }
+
+  @Override
+  public final Results openResults(JobFiles files) {
+    Results results = openDestinations(files);
+    if (!options.results.hasClient()) {
+      results.tell(failures);
+    }
+    return results;
+  }
+
+  @Override
+  public final boolean comparesInput() {
+    return !options.items.typed();
+  }
+
+  @Override
+  public final RunEnd whileWorking(ItemSource input, Results results, Supplier<RunEnd> work) {
+    JobMetrics text = new JobMetrics();
+    try (RunPage page =
+            options.page.wanted()
+                ? new RunPage(run, interruption.stop, input, it -> options.page.serve(it, context))
+                : null;
+        ProgressDetails details = ProgressDetails.show(progress, run.session(), results);
+        MetricsServer answering = options.metrics.serve(() -> text.text(run.seen()))) {
+      interruption.during(progress, run::killWorkers);
+      return work.get();
+    } finally {
+      progress.end();
+    }
+  }
+
+  @Override
+  public final void progress(JobSummary job, OptionalLong total) {
+    progress.update(job, total, run.checked());
+    observe(job);
+    if (options.job.halt != null) {
+      options.job.halt.enforce(run.session(), job, total);
+    }
+  }
+
+  /** Receives the Job's state several times a second. */
+  void observe(JobSummary job) {}
+
+  @Override
+  public final void notice(String sentence) {
+    progress.tell(sentence);
+  }
+
+  /**
+   * Completes the results, and sends the {@code --on-end} notification if the Job has ended.
+   * Returns the verdict, or an error code if the notification failed.
+   *
+   * @param again returns the command that repeats the notification
+   */
+  final ExitCode end(ExitCode verdict, Supplier<String> again) {
+    run.finish();
+    EndListener listener = options.endListener();
+    if (listener == null || (verdict != ExitCode.COMPLETE && verdict != ExitCode.JOB_FAILED)) {
+      return verdict;
+    }
+    // A reader such as head that closes the pipe also requests a stop, which must not cancel the
+    // notification.
+    boolean left = interruption.stop.requested() && !interruption.signalled();
+    StopSignal stop = left ? new StopSignal() : interruption.stop;
+    if (run.tellEnd(listener, stop, context::say)) {
+      return verdict;
+    }
+    if (interruption.signalled()) {
+      return interruption.code;
+    }
+    context.sayVerbatim(
+        "the --on-end notification could not be delivered. To try again, run: " + again.get());
+    return ExitCode.ERROR;
+  }
+}
