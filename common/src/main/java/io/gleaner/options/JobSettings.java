@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The declarations of a Job's settings. The flags, the fields of a WorkQueueJob, the arguments of
@@ -134,7 +135,8 @@ public final class JobSettings {
           forWorkers("--item-timeout", SettingType.DURATION)
               .field("handler.itemTimeout")
               .method("itemTimeout")
-              .require(JobSettings::isPositive, "must be more than 0; leave it out for no limit.")
+              .require(
+                  atLeast(Duration.ofMillis(1)), "must be more than 0; leave it out for no limit.")
               .help(
                   "Stop an item's attempt and count it as failed if it runs longer than this duration, such as 30s or 5m. Default: no limit."));
 
@@ -171,7 +173,7 @@ public final class JobSettings {
               .field("handler.maxResultBytes")
               .method("maxResultBytes")
               .byDefault(SizeLimits.UNLIMITED)
-              .require(bytes -> bytes >= 1, "must be at least 1 byte; leave it out for no limit.")
+              .require(atLeast(1L), "must be at least 1 byte; leave it out for no limit.")
               .help(
                   "Maximum size of one item's standard output, such as 64k or 8MiB. An item that prints more fails and is not retried. Default: no limit."));
 
@@ -334,7 +336,7 @@ public final class JobSettings {
               .method("lease")
               .byDefault(Duration.ofMillis(LedgerSpec.DEFAULT_LEASE_MILLIS))
               .resuming(FIXED)
-              .require(time -> time.compareTo(LedgerSpec.MIN_LEASE) >= 0, "must be at least 3s.")
+              .require(atLeast(LedgerSpec.MIN_LEASE), "must be at least 3s.")
               .help(
                   "How long a worker may go without a heartbeat before its items are given to other workers. Default: ${DEFAULT-VALUE}."));
 
@@ -344,7 +346,7 @@ public final class JobSettings {
               .field("maxAttempts")
               .method("maxAttempts")
               .byDefault(RetryPolicy.DEFAULT.maxAttempts())
-              .require(count -> count >= 1, count -> "must be at least 1, not %s.".formatted(count))
+              .require(atLeast(1), count -> "must be at least 1, not %s.".formatted(count))
               .help(
                   "Maximum number of attempts per item, including the first. Default: ${DEFAULT-VALUE}."));
 
@@ -354,7 +356,7 @@ public final class JobSettings {
               .field("retryDelay")
               .method("retryDelay")
               .byDefault(Duration.ofMillis(RetryPolicy.DEFAULT.initialDelayMillis()))
-              .require(time -> time.toMillis() >= 0, NOT_NEGATIVE)
+              .require(atLeast(Duration.ZERO), NOT_NEGATIVE)
               .help(
                   "Delay before an item's first retry. It doubles with each further retry. Default: ${DEFAULT-VALUE}."));
 
@@ -387,7 +389,7 @@ public final class JobSettings {
           forLedger("--max-failed-items", SettingType.LONG)
               .field("maxFailedItems")
               .method("maxFailedItems")
-              .require(count -> count >= 0, NOT_NEGATIVE)
+              .require(atLeast(0L), NOT_NEGATIVE)
               .help(
                   "Fail the Job immediately when more than N items have failed permanently. Default: no limit."));
 
@@ -396,7 +398,7 @@ public final class JobSettings {
           forLedger("--tolerate-failed-items", SettingType.LONG)
               .field("tolerateFailedItems")
               .method("tolerateFailedItems")
-              .require(count -> count >= 0, NOT_NEGATIVE)
+              .require(atLeast(0L), NOT_NEGATIVE)
               .help(
                   "Treat the Job as successful if at most N items failed permanently. Default: 0."));
 
@@ -405,7 +407,7 @@ public final class JobSettings {
           forLedger("--active-deadline", SettingType.DURATION)
               .field("activeDeadlineSeconds")
               .method("deadline")
-              .require(JobSettings::isPositive, "must be more than 0.")
+              .require(atLeast(Duration.ofMillis(1)), "must be more than 0.")
               .help(
                   "Fail the Job if it is still running after this duration, such as 2h. Default: no limit."));
 
@@ -414,7 +416,7 @@ public final class JobSettings {
           forLedger("--max-waiting-results", SettingType.BYTES)
               .field("maxWaitingResultBytes")
               .byDefault(LedgerSpec.DEFAULT_MAX_WAITING_RESULT_BYTES)
-              .require(bytes -> bytes >= 1, "must be at least 1 byte.")
+              .require(atLeast(1L), "must be at least 1 byte.")
               .help(
                   "Workers stop taking items while this much output is waiting to be collected. Default: ${DEFAULT-VALUE}."));
 
@@ -448,8 +450,8 @@ public final class JobSettings {
     return setting;
   }
 
-  private static boolean isPositive(Duration time) {
-    return time.toMillis() > 0;
+  private static <T extends Comparable<T>> Predicate<T> atLeast(T minimum) {
+    return value -> value.compareTo(minimum) >= 0;
   }
 
   /** An amount of 0 means that the user has not stated one. */

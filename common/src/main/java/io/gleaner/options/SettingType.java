@@ -35,7 +35,7 @@ public abstract class SettingType<T> {
         }
       };
 
-  static final SettingType<String> TEXT = new Single<>("TEXT", "string", text -> text);
+  static final SettingType<String> TEXT = new Single<>("TEXT", "string", Function.identity());
 
   static final SettingType<Integer> INT =
       new Single<>("N", "int32", text -> wholeNumber(text, Integer::valueOf));
@@ -103,11 +103,12 @@ public abstract class SettingType<T> {
   static final SettingType<ItemUse> ITEM_USE = new Single<>("USE", "string", ItemUse::valueOf);
 
   /** A flag that may be repeated, and a list in a manifest. */
-  static final SettingType<List<String>> TEXTS = new Several<>("TEXT", "[]string", text -> text);
+  static final SettingType<List<String>> TEXTS =
+      new Several<>("TEXT", "[]string", Function.identity());
 
   /** Like {@link #TEXTS}, but workers get the same arguments whatever the order of the entries. */
   static final SettingType<List<String>> TEXT_SET =
-      new Several<String>("TEXT", "[]string", text -> text) {
+      new Several<String>("TEXT", "[]string", Function.identity()) {
         @Override
         Stream<String> toArguments(String flag, List<String> value) {
           return super.toArguments(flag, value.stream().sorted().distinct().toList());
@@ -119,7 +120,7 @@ public abstract class SettingType<T> {
 
   /** Names or numbers: one flag that separates them by commas, and a list in a manifest. */
   static final SettingType<List<String>> COMMA_LIST =
-      new Several<String>("LIST", "[]intOrString", text -> text) {
+      new Several<String>("LIST", "[]intOrString", Function.identity()) {
         @Override
         boolean isRepeatable() {
           return false;
@@ -138,7 +139,7 @@ public abstract class SettingType<T> {
 
   /** A flag that may be repeated, and a map in a manifest. */
   static final SettingType<List<String>> ASSIGNMENTS =
-      new Several<>("NAME=VALUE", "{}string", text -> text);
+      new Several<>("NAME=VALUE", "{}string", Function.identity());
 
   private final String label;
   private final String fieldType;

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -13,6 +14,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.gleaner.coordinator.cli.jobs.JobList;
 import io.gleaner.coordinator.collect.Collector;
 import io.gleaner.coordinator.fill.Filler;
 import io.gleaner.coordinator.launch.WorkerBackend;
@@ -45,7 +47,8 @@ class JobLifeArchitectureTest {
   void noCallerOpensLeadsOrDeletesAJob() {
     forbid(CALLERS, use(JobSession.class, "open|openAs|attach|lead|delete"));
     forbid(CALLERS, use(QueueAccess.class, "createFor"));
-    forbid(CALLERS, use(LastSeen.class, "write|remove"));
+    // The list of Jobs adds the note to folders of releases that did not write one.
+    forbid(CALLERS.and(not(type(JobList.class))), use(LastSeen.class, "write|remove"));
   }
 
   @Test

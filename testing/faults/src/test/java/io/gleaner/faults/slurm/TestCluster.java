@@ -51,10 +51,7 @@ final class TestCluster {
     List<String> command =
         new ArrayList<>(
             List.of(
-                "bash",
-                "-c",
-                "set -e; env=$(\"$0\" env); eval \"$env\"; " + script,
-                Rigs.SLURM));
+                "bash", "-c", "set -e; env=$(\"$0\" env); eval \"$env\"; " + script, Rigs.SLURM));
     command.addAll(List.of(arguments));
     return Command.output(command);
   }

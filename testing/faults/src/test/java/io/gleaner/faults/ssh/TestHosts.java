@@ -45,7 +45,8 @@ final class TestHosts implements AutoCloseable {
         host,
         "echo '%s' >>/etc/ssh/sshd_config.d/test.conf; kill -HUP $(cat /run/sshd.pid)"
             .formatted(line));
-    here.sh("until %s root %s ss -Hltn | grep -q :22; do sleep 0.1; done".formatted(Rigs.HOSTS, host));
+    here.sh(
+        "until %s root %s ss -Hltn | grep -q :22; do sleep 0.1; done".formatted(Rigs.HOSTS, host));
   }
 
   /** Lists the user's processes on a host. It leaves out sshd, which may outlive its connection. */
