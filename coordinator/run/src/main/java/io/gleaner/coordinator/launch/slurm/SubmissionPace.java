@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.launch.slurm;
 
+import io.gleaner.retry.ReconnectDelay;
 import io.gleaner.coordinator.launch.NoWorkersLeftException;
 import io.gleaner.coordinator.launch.slurm.Scheduler.Submission;
 import io.gleaner.failure.GleanerException;
@@ -103,7 +104,7 @@ final class SubmissionPace {
     } else {
       return;
     }
-    retryAt = now.plus(doubled(FIRST_RETRY, refusals++, LONGEST_RETRY));
+    retryAt = now.plus(new ReconnectDelay(FIRST_RETRY, LONGEST_RETRY).after(++refusals));
   }
 
   private void count(boolean hopeless, int allowedAtStart, String message) {
@@ -136,17 +137,12 @@ final class SubmissionPace {
 
   void workerFailed(Instant now) {
     countFailure();
-    Duration delay = doubled(FIRST_BACKOFF, recentFailures++, LONGEST_BACKOFF);
+    Duration delay = new ReconnectDelay(FIRST_BACKOFF, LONGEST_BACKOFF).after(++recentFailures);
     backoffUntil = now.plus(delay);
     if (failures <= backoffLimit) {
       notices.accept(
           "waiting %s s before starting another worker (failed workers: %s, back-off limit: %s)."
               .formatted(delay.toSeconds(), failures, backoffLimit));
     }
-  }
-
-  private static Duration doubled(Duration first, int times, Duration longest) {
-    Duration delay = first.multipliedBy(1L << Math.min(times, 10));
-    return delay.compareTo(longest) < 0 ? delay : longest;
   }
 }
