@@ -14,7 +14,7 @@
 
   <!-- Each may use those above it, and no other. -->
   <modules>
-    <module>jobs</module>
+    <module>controllers</module>
     <module>run</module>
     <module>service</module>
     <module>kubernetes</module>

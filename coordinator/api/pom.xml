@@ -38,7 +38,7 @@
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-jobs</artifactId>
+      <artifactId>gleaner-controllers</artifactId>
       <version>${project.version}</version>
       <exclusions>
         <exclusion>

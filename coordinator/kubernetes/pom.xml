@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-jobs</artifactId>
+      <artifactId>gleaner-controllers</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

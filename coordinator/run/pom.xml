@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-jobs</artifactId>
+      <artifactId>gleaner-controllers</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -101,7 +101,7 @@
                   <groupId>org.webjars.npm</groupId>
                   <artifactId>uplot</artifactId>
                   <includes>**/uPlot.iife.min.js,**/uPlot.min.css,**/LICENSE</includes>
-                  <outputDirectory>${project.build.outputDirectory}/io/gleaner/coordinator/page/uplot</outputDirectory>
+                  <outputDirectory>${project.build.outputDirectory}/io/gleaner/coordinator/watch/page/uplot</outputDirectory>
                   <fileMappers>
                     <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>
                   </fileMappers>

@@ -1,13 +1,12 @@
 package io.gleaner.config;
 
-import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.DraftFile;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;

@@ -1,6 +1,6 @@
 package io.gleaner.ledger;
 
-import io.gleaner.item.KubernetesWord;
+import io.gleaner.placeholder.KubernetesWord;
 
 /** Says whether a Job is still active, has completed or has failed. */
 public enum Phase implements KubernetesWord {

@@ -1,6 +1,6 @@
 package io.gleaner.process;
 
-import io.gleaner.item.CommandStyle;
+import io.gleaner.placeholder.CommandStyle;
 import io.gleaner.shell.ShellScript;
 import java.io.File;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.gleaner.retry;
 
-import io.gleaner.item.KubernetesWord;
+import io.gleaner.placeholder.KubernetesWord;
 import java.util.Arrays;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package io.gleaner.ledger.redis;
 import io.gleaner.config.Authority.Host;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.retry.ReconnectDelay;
+import io.gleaner.reconnect.ExponentialBackoff;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.codec.ByteArrayCodec;
@@ -29,8 +29,8 @@ record NodeFinder(RedisClient client, RedisOptions options) {
    */
   private static final int MAX_ATTEMPTS = 6;
 
-  private static final ReconnectDelay PAUSES =
-      new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(1));
+  private static final ExponentialBackoff PAUSES =
+      new ExponentialBackoff(Duration.ofMillis(50), Duration.ofSeconds(1));
 
   private static final Pattern CLIENT_RACE =
       Pattern.compile("Connection closed prematurely$|Currently not connected");

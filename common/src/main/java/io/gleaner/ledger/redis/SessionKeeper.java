@@ -6,7 +6,7 @@ import io.gleaner.failure.ServerUnavailableException;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.ScaleMessage;
 import io.gleaner.ledger.redis.RedisSession.StartedBarrier;
-import io.gleaner.retry.ReconnectDelay;
+import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  */
 final class SessionKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SessionKeeper.class);
-  private static final ReconnectDelay BACKOFF =
-      new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(5));
+  private static final ExponentialBackoff BACKOFF =
+      new ExponentialBackoff(Duration.ofMillis(50), Duration.ofSeconds(5));
 
   final JobKeys keys;
   final RedisOptions options;

@@ -6,7 +6,7 @@ import io.gleaner.process.UncaughtErrors;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.Lanes;
 import io.gleaner.queue.QueueEvent;
-import io.gleaner.retry.ReconnectDelay;
+import io.gleaner.reconnect.ExponentialBackoff;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -29,7 +29,7 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   private static final int CLOSE_TIMEOUT_SECONDS = 10;
 
   private final ScheduledThreadPoolExecutor thread;
-  private final ReconnectDelay pauses;
+  private final ExponentialBackoff pauses;
   private final Consumer<S> poll;
   private final long pollIntervalMillis;
 
@@ -55,7 +55,7 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
    * pollIntervalMillis}.
    */
   protected SessionConsumer(
-      String threadName, ReconnectDelay pauses, Consumer<S> poll, long pollIntervalMillis) {
+      String threadName, ExponentialBackoff pauses, Consumer<S> poll, long pollIntervalMillis) {
     this.poll = poll;
     this.pollIntervalMillis = pollIntervalMillis;
     this.pauses = pauses;

@@ -5,13 +5,13 @@ import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.queue.adapter.SessionConsumer;
-import io.gleaner.retry.ReconnectDelay;
+import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
 
 /** Consumes a Job's items from RabbitMQ over one connection, with a channel for each lane. */
 public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
-  private static final ReconnectDelay RECONNECT =
-      new ReconnectDelay(Duration.ofMillis(200), Duration.ofSeconds(5));
+  private static final ExponentialBackoff RECONNECT =
+      new ExponentialBackoff(Duration.ofMillis(200), Duration.ofSeconds(5));
 
   final AmqpConnections connections;
 
@@ -35,7 +35,7 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
     this(connections, RECONNECT);
   }
 
-  AmqpItemConsumer(AmqpConnections connections, ReconnectDelay backoff) {
+  AmqpItemConsumer(AmqpConnections connections, ExponentialBackoff backoff) {
     super(
         "gleaner-amqp-" + connections.id(),
         backoff,
@@ -46,7 +46,7 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
     this.foreignMover = mover(connections.queues().foreign(), backoff);
   }
 
-  private MessageMover mover(String queue, ReconnectDelay backoff) {
+  private MessageMover mover(String queue, ExponentialBackoff backoff) {
     return new MessageMover(
         connections,
         queue,

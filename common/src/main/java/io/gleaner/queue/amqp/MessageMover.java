@@ -5,7 +5,7 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.queue.amqp.PublishingChannel.Copy;
-import io.gleaner.retry.ReconnectDelay;
+import io.gleaner.reconnect.ExponentialBackoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -36,12 +36,12 @@ final class MessageMover implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MessageMover.class);
 
   /** The pauses between attempts while the queue is full. */
-  private static final ReconnectDelay WHILE_FULL =
-      new ReconnectDelay(Duration.ofMillis(10), Duration.ofMillis(200));
+  private static final ExponentialBackoff WHILE_FULL =
+      new ExponentialBackoff(Duration.ofMillis(10), Duration.ofMillis(200));
 
   private final AmqpConnections connections;
   private final String queue;
-  private final ReconnectDelay backoff;
+  private final ExponentialBackoff backoff;
   private final Consumer<GleanerException> refused;
   private final Runnable full;
   private final RefusalCount refusals = new RefusalCount();
@@ -59,7 +59,7 @@ final class MessageMover implements AutoCloseable {
   MessageMover(
       AmqpConnections connections,
       String queue,
-      ReconnectDelay backoff,
+      ExponentialBackoff backoff,
       Consumer<GleanerException> refused,
       Runnable full) {
     this.connections = connections;
@@ -127,7 +127,7 @@ final class MessageMover implements AutoCloseable {
     }
   }
 
-  private static void pause(ReconnectDelay delays, int consecutiveFailures) {
+  private static void pause(ExponentialBackoff delays, int consecutiveFailures) {
     LockSupport.parkNanos(
         delays.after(consecutiveFailures, ThreadLocalRandom.current().nextDouble()).toNanos());
   }

@@ -6,7 +6,7 @@ import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.queue.FullQueuePolicy;
 import io.gleaner.queue.amqp.PublishingChannel.Copy;
-import io.gleaner.retry.ReconnectDelay;
+import io.gleaner.reconnect.ExponentialBackoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -28,8 +28,8 @@ final class RefusedItems implements AutoCloseable {
    * The delays between attempts. They are longer than those of a {@link MessageMover}, so that
    * workers get the free room first.
    */
-  private static final ReconnectDelay PAUSES =
-      new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(1));
+  private static final ExponentialBackoff PAUSES =
+      new ExponentialBackoff(Duration.ofMillis(50), Duration.ofSeconds(1));
 
   /** How long an empty queue may refuse a message before that counts as an error. */
   private static final Duration MAX_REFUSAL_TIME = Duration.ofSeconds(15);

@@ -4,7 +4,7 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.queue.adapter.SessionConsumer;
-import io.gleaner.retry.ReconnectDelay;
+import io.gleaner.reconnect.ExponentialBackoff;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Objects;
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RedisItemConsumer extends SessionConsumer<StreamSession>
     implements Ledger.Hints {
-  private static final ReconnectDelay RECONNECT =
-      new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(5));
+  private static final ExponentialBackoff RECONNECT =
+      new ExponentialBackoff(Duration.ofMillis(50), Duration.ofSeconds(5));
 
   /**
    * The interval at which a worker signals that it is alive and checks for messages that dead

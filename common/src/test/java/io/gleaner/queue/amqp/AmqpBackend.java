@@ -9,7 +9,7 @@ import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.ItemPublisher;
 import io.gleaner.queue.QueueAdmin;
 import io.gleaner.queue.QueueBackend;
-import io.gleaner.retry.ReconnectDelay;
+import io.gleaner.reconnect.ExponentialBackoff;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -22,8 +22,8 @@ import java.util.concurrent.TimeoutException;
 
 /** The AMQP adapter on some broker, for the contract. */
 final class AmqpBackend implements QueueBackend {
-  private static final ReconnectDelay FAST =
-      new ReconnectDelay(Duration.ofMillis(10), Duration.ofMillis(50));
+  private static final ExponentialBackoff FAST =
+      new ExponentialBackoff(Duration.ofMillis(10), Duration.ofMillis(50));
 
   private final String uri;
   private final String job;

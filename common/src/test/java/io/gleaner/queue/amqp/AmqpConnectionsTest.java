@@ -8,7 +8,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.retry.ReconnectDelay;
+import io.gleaner.reconnect.ExponentialBackoff;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Random;
@@ -45,7 +45,8 @@ class AmqpConnectionsTest {
 
   @Test
   void delaysDoubleUpToAMostAndLoseAtMostAHalf() {
-    ReconnectDelay backoff = new ReconnectDelay(Duration.ofMillis(200), Duration.ofSeconds(5));
+    ExponentialBackoff backoff =
+        new ExponentialBackoff(Duration.ofMillis(200), Duration.ofSeconds(5));
     Random random = new Random(3);
     long[] most = {200, 400, 800, 1_600, 3_200, 5_000, 5_000};
     for (int failures = 1; failures <= most.length; failures++) {

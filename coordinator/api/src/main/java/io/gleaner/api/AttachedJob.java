@@ -1,14 +1,14 @@
 package io.gleaner.api;
 
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.client.ItemCancellation;
-import io.gleaner.coordinator.client.JobAttachment;
-import io.gleaner.coordinator.client.JobLocator;
-import io.gleaner.coordinator.client.ResultReader;
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.backend.WorkersElsewhere;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.launch.WorkerPool;
-import io.gleaner.coordinator.launch.WorkersElsewhere;
-import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.job.control.ItemCancellation;
+import io.gleaner.coordinator.job.control.JobAttachment;
+import io.gleaner.coordinator.job.control.JobLocator;
+import io.gleaner.coordinator.job.control.ResultReader;
+import io.gleaner.coordinator.results.store.ResultLog;
 import io.gleaner.failure.ExitCode;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,20 +1,20 @@
 package io.gleaner.api;
 
 import io.gleaner.config.Endpoints;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.backend.bundle.JavaRuntime;
+import io.gleaner.coordinator.backend.kubernetes.Cluster;
+import io.gleaner.coordinator.backend.kubernetes.ClusterConnector;
+import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
+import io.gleaner.coordinator.backend.kubernetes.KubernetesBackend;
+import io.gleaner.coordinator.backend.kubernetes.PodEndpoints;
+import io.gleaner.coordinator.backend.kubernetes.PodProgram;
+import io.gleaner.coordinator.backend.kubernetes.RunSettings;
+import io.gleaner.coordinator.backend.kubernetes.RunSettings.PodTemplate;
+import io.gleaner.coordinator.backend.kubernetes.RunSettings.ServerSettings;
 import io.gleaner.coordinator.concurrent.RetryLoop;
-import io.gleaner.coordinator.description.JobDescription;
-import io.gleaner.coordinator.job.JobSpec;
-import io.gleaner.coordinator.launch.WorkerBackend;
-import io.gleaner.coordinator.launch.bundle.JavaRuntime;
-import io.gleaner.coordinator.launch.cluster.Cluster;
-import io.gleaner.coordinator.launch.cluster.ClusterBackend;
-import io.gleaner.coordinator.launch.cluster.ClusterConnector;
-import io.gleaner.coordinator.launch.cluster.ClusterJob;
-import io.gleaner.coordinator.launch.cluster.PodEndpoints;
-import io.gleaner.coordinator.launch.cluster.PodProgram;
-import io.gleaner.coordinator.launch.cluster.RunSettings;
-import io.gleaner.coordinator.launch.cluster.RunSettings.PodTemplate;
-import io.gleaner.coordinator.launch.cluster.RunSettings.ServerSettings;
+import io.gleaner.coordinator.controller.job.JobSpec;
+import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.item.Bytes;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -221,7 +221,7 @@ public final class KubernetesWorkers extends Workers {
             /* manifest= */ null,
             request.env());
     Cluster.ClusterAddress address = new Cluster.ClusterAddress(kubeconfig, context, namespace);
-    return new ClusterBackend(
+    return new KubernetesBackend(
         stop ->
             ClusterConnector.find(request.env())
                 .connect(address, new RetryLoop(stop, request.notices())),

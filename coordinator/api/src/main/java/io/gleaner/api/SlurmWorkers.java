@@ -1,11 +1,11 @@
 package io.gleaner.api;
 
-import io.gleaner.coordinator.job.JobSpec;
-import io.gleaner.coordinator.launch.WorkerBackend;
-import io.gleaner.coordinator.launch.gateway.GatewayAddress;
-import io.gleaner.coordinator.launch.slurm.SbatchOptions;
-import io.gleaner.coordinator.launch.slurm.SlurmBackend;
-import io.gleaner.coordinator.launch.slurm.SlurmSettings;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.backend.slurm.SbatchOptions;
+import io.gleaner.coordinator.backend.slurm.SlurmBackend;
+import io.gleaner.coordinator.backend.slurm.SlurmSettings;
+import io.gleaner.coordinator.backend.slurm.gateway.GatewayAddress;
+import io.gleaner.coordinator.controller.job.JobSpec;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.File;

@@ -1,12 +1,12 @@
 package io.gleaner.api;
 
-import io.gleaner.coordinator.job.JobSpec;
-import io.gleaner.coordinator.launch.WorkerBackend;
-import io.gleaner.coordinator.launch.bundle.ProgramBundle;
-import io.gleaner.coordinator.launch.ssh.SshBackend;
-import io.gleaner.coordinator.launch.ssh.SshHost;
-import io.gleaner.coordinator.launch.ssh.SshSettings;
-import io.gleaner.coordinator.launch.ssh.WorkerSoftware;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.backend.bundle.ProgramBundle;
+import io.gleaner.coordinator.backend.ssh.SshBackend;
+import io.gleaner.coordinator.backend.ssh.SshHost;
+import io.gleaner.coordinator.backend.ssh.SshSettings;
+import io.gleaner.coordinator.backend.ssh.WorkerSoftware;
+import io.gleaner.coordinator.controller.job.JobSpec;
 import io.gleaner.failure.GleanerException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.gleaner.api;
 
-import io.gleaner.coordinator.launch.OpenJob;
-import io.gleaner.coordinator.launch.process.WorkerProgram;
+import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.File;
 import java.lang.reflect.Modifier;

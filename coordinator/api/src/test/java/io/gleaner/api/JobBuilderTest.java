@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.item.Bytes;
-import io.gleaner.options.JobSettings;
-import io.gleaner.options.Setting;
+import io.gleaner.settings.JobSettings;
+import io.gleaner.settings.Setting;
 import io.gleaner.worker.handler.WorkContext;
 import io.gleaner.worker.handler.WorkHandler;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.gleaner.api;
 import static java.time.Duration.ZERO;
 import static java.time.Duration.ofSeconds;
 
+import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.compatibility.Transcript;
-import io.gleaner.coordinator.launch.WorkerBackend;
 import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.WorkContext;
 import io.gleaner.worker.handler.WorkHandler;

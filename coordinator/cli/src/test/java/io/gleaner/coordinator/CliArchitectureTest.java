@@ -18,11 +18,11 @@ class CliArchitectureTest {
       Stream.concat(
               ArchitectureRules.PURE_IN_COMMON.stream(),
               Stream.of(
-                  "io.gleaner.coordinator.job",
-                  "io.gleaner.coordinator.job.manifest",
-                  "io.gleaner.coordinator.cron",
-                  "io.gleaner.coordinator.control",
-                  "io.gleaner.coordinator.picture"))
+                  "io.gleaner.coordinator.controller.job",
+                  "io.gleaner.coordinator.controller.job.spec",
+                  "io.gleaner.coordinator.controller.cronjob",
+                  "io.gleaner.coordinator.service.objects",
+                  "io.gleaner.coordinator.watch.statistics"))
           .toList();
 
   private static final JavaClasses CLASSES =

@@ -14,17 +14,17 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.gleaner.coordinator.cli.jobs.JobList;
-import io.gleaner.coordinator.collect.Collector;
-import io.gleaner.coordinator.fill.Filler;
-import io.gleaner.coordinator.launch.WorkerBackend;
-import io.gleaner.coordinator.notify.EndNotice;
-import io.gleaner.coordinator.runner.JobHome;
-import io.gleaner.coordinator.runner.JobRun;
-import io.gleaner.coordinator.runner.PollingLoop;
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.LastSeen;
-import io.gleaner.coordinator.session.QueueAccess;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.cli.manage.JobList;
+import io.gleaner.coordinator.items.fill.Filler;
+import io.gleaner.coordinator.job.notify.EndNotice;
+import io.gleaner.coordinator.job.run.JobHome;
+import io.gleaner.coordinator.job.run.JobRun;
+import io.gleaner.coordinator.job.run.PollingLoop;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LastSeen;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.results.collect.Collector;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +40,9 @@ class JobLifeArchitectureTest {
   /** The command line, the Java API and the manifest service, but not the homes of their Jobs. */
   private static final DescribedPredicate<JavaClass> CALLERS =
       resideInAnyPackage(
-              "io.gleaner.coordinator.cli..", "io.gleaner.api", "io.gleaner.coordinator.control..")
+              "io.gleaner.coordinator.cli..",
+              "io.gleaner.api",
+              "io.gleaner.coordinator.service.objects..")
           .and(not(assignableTo(JobHome.class)));
 
   @Test

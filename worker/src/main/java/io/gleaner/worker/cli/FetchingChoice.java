@@ -2,13 +2,13 @@ package io.gleaner.worker.cli;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.RedisLedger;
-import io.gleaner.options.HandlerSettings;
+import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
-import io.gleaner.worker.handler.files.FileFetcher;
-import io.gleaner.worker.handler.files.InputFiles;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.HandlerGuard;
+import io.gleaner.worker.transfer.FileFetcher;
+import io.gleaner.worker.transfer.InputFiles;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;

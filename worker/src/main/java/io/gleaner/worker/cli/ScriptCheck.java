@@ -2,8 +2,8 @@ package io.gleaner.worker.cli;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
-import io.gleaner.options.HandlerSettings;
 import io.gleaner.process.UserShell;
+import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.Handler;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

@@ -2,11 +2,11 @@ package io.gleaner.worker.cli;
 
 import io.gleaner.config.PackagedFile;
 import io.gleaner.failure.ExitCode;
-import io.gleaner.options.IneffectiveOptions;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.ProgramLogging;
 import io.gleaner.process.Signals;
 import io.gleaner.process.UncaughtErrors;
+import io.gleaner.settings.IneffectiveOptions;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.gleaner.worker.handler;
 
+import io.gleaner.itemlog.LogStream;
 import io.gleaner.ledger.AttemptOutcome;
-import io.gleaner.log.LogStream;
 
 /**
  * Receives what attempts print, and when they begin and end. All calls for one attempt come from

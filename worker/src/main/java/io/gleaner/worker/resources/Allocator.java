@@ -1,10 +1,10 @@
 package io.gleaner.worker.resources;
 
-import io.gleaner.options.ItemSetup;
 import io.gleaner.process.ThisHost;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.resources.ItemResources;
+import io.gleaner.settings.ItemSetup;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.gleaner.worker.runtime;
 
-import io.gleaner.retry.ReconnectDelay;
+import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -53,7 +53,8 @@ final class ClaimBackoff {
     if (!slow && now < pausedUntil) {
       pausedUntil = fast ? now : now + (pausedUntil - now) / 2;
     } else if (slow && level > 1 && claimedSincePause) {
-      ReconnectDelay pauses = new ReconnectDelay(Duration.ofMillis(now - sentAt), MAX_PAUSE);
+      ExponentialBackoff pauses =
+          new ExponentialBackoff(Duration.ofMillis(now - sentAt), MAX_PAUSE);
       pausedUntil = now + pauses.after(level, random).toMillis();
       claimedSincePause = false;
     } else {

@@ -6,7 +6,7 @@ import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
-import io.gleaner.retry.ReconnectDelay;
+import io.gleaner.reconnect.ExponentialBackoff;
 import io.gleaner.worker.state.WorkerEvent;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  */
 final class LedgerSender {
   private static final Logger LOG = LoggerFactory.getLogger(LedgerSender.class);
-  private static final ReconnectDelay PAUSES =
-      new ReconnectDelay(Duration.ofMillis(50), Duration.ofSeconds(2));
+  private static final ExponentialBackoff PAUSES =
+      new ExponentialBackoff(Duration.ofMillis(50), Duration.ofSeconds(2));
 
   private final Ledger ledger;
   private final Mailbox mailbox;

@@ -4,10 +4,10 @@ import static io.gleaner.resources.MemorySize.MIB;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.options.ItemSetup;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.resources.ItemResources;
+import io.gleaner.settings.ItemSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

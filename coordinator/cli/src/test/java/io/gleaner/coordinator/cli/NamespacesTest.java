@@ -3,12 +3,12 @@ package io.gleaner.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.client.ControlPlane;
-import io.gleaner.coordinator.control.Json;
-import io.gleaner.coordinator.control.Kind;
-import io.gleaner.coordinator.control.MemoryStore;
-import io.gleaner.coordinator.control.ObjectKey;
-import io.gleaner.coordinator.control.StoredObject;
+import io.gleaner.coordinator.job.control.ControlPlane;
+import io.gleaner.coordinator.service.objects.Json;
+import io.gleaner.coordinator.service.objects.Kind;
+import io.gleaner.coordinator.service.objects.MemoryStore;
+import io.gleaner.coordinator.service.objects.ObjectKey;
+import io.gleaner.coordinator.service.objects.StoredObject;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

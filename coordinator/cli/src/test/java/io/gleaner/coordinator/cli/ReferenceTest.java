@@ -3,9 +3,9 @@ package io.gleaner.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.options.JobSettings;
-import io.gleaner.options.Setting;
-import io.gleaner.options.Setting.Visibility;
+import io.gleaner.settings.JobSettings;
+import io.gleaner.settings.Setting;
+import io.gleaner.settings.Setting.Visibility;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.IOException;
 import java.io.PrintWriter;

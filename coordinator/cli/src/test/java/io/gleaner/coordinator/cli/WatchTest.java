@@ -3,10 +3,10 @@ package io.gleaner.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.client.ControlPlane;
-import io.gleaner.coordinator.control.Kind;
-import io.gleaner.coordinator.control.MemoryStore;
-import io.gleaner.coordinator.control.ObjectKey;
+import io.gleaner.coordinator.job.control.ControlPlane;
+import io.gleaner.coordinator.service.objects.Kind;
+import io.gleaner.coordinator.service.objects.MemoryStore;
+import io.gleaner.coordinator.service.objects.ObjectKey;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

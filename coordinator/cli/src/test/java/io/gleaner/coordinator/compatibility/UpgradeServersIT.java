@@ -3,7 +3,7 @@ package io.gleaner.coordinator.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.gleaner.coordinator.control.redis.RedisStore;
+import io.gleaner.coordinator.service.redis.RedisStore;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.ledger.redis.RedisKeyspace;
 import io.gleaner.queue.amqp.StoredQueue;

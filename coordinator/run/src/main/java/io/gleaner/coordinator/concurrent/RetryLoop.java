@@ -3,7 +3,7 @@ package io.gleaner.coordinator.concurrent;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.retry.ReconnectDelay;
+import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -18,8 +18,8 @@ import java.util.function.Supplier;
  * reported.
  */
 public record RetryLoop(StopToken stopToken, Consumer<String> notices) {
-  private static final ReconnectDelay DELAYS =
-      new ReconnectDelay(Duration.ofMillis(200), Duration.ofSeconds(2));
+  private static final ExponentialBackoff DELAYS =
+      new ExponentialBackoff(Duration.ofMillis(200), Duration.ofSeconds(2));
   private static final int MAX_SILENT_FAILURES = 2;
 
   /**

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.doctor;
 
-import io.gleaner.coordinator.launch.process.WorkerProgram;
+import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.failure.Finding;
 import java.io.IOException;
 import java.nio.file.Files;

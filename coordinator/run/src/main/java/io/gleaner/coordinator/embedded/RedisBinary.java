@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.embedded;
 
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.launch.process.WorkerProgram;
+import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.Executables;

@@ -15,7 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * A file lock that gives one coordinator exclusive use of a state folder. The operating system
  * releases it if the process dies.
  */
-public record StateLock(StateFolder folder, Path realPath, FileChannel channel) implements AutoCloseable {
+public record StateLock(StateFolder folder, Path realPath, FileChannel channel)
+    implements AutoCloseable {
   private static final String LOCK = "lock";
 
   /**

@@ -2,9 +2,9 @@ package io.gleaner.worker.handler.exec;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
-import io.gleaner.item.CommandStyle;
-import io.gleaner.item.CommandWords;
-import io.gleaner.item.CommandWords.ReplacementValues;
+import io.gleaner.placeholder.CommandStyle;
+import io.gleaner.placeholder.CommandWords;
+import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import io.gleaner.process.ImpliedShell;
 import io.gleaner.process.UserShell;
 import io.gleaner.shell.ShellScript;

@@ -1,7 +1,7 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.item.WorkItem;
-import io.gleaner.log.LogStream;
+import io.gleaner.itemlog.LogStream;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptLogs;
 import java.nio.ByteBuffer;

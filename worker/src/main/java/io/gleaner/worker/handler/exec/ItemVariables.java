@@ -2,10 +2,10 @@ package io.gleaner.worker.handler.exec;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
-import io.gleaner.item.CommandWords.ReplacementValues;
-import io.gleaner.item.TextTemplate;
-import io.gleaner.options.HandlerSettings;
+import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import io.gleaner.placeholder.TextTemplate;
 import io.gleaner.resources.GpuDevices;
+import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.resources.Allocation;

@@ -1,10 +1,10 @@
 package io.gleaner.worker.handler.exec;
 
-import io.gleaner.options.HandlerSettings;
-import io.gleaner.options.ItemSetup;
 import io.gleaner.resources.ControlGroups;
-import io.gleaner.worker.handler.files.InputFiles;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.ItemSetup;
 import io.gleaner.worker.resources.Allocator;
+import io.gleaner.worker.transfer.InputFiles;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

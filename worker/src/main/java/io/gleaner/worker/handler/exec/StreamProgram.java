@@ -2,8 +2,8 @@ package io.gleaner.worker.handler.exec;
 
 import io.gleaner.config.PackagedFile;
 import io.gleaner.item.Bytes;
-import io.gleaner.options.HandlerSettings;
-import io.gleaner.options.PythonHandler;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.PythonHandler;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

@@ -10,7 +10,7 @@ import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
 import io.gleaner.worker.handler.WorkHandler;
 import io.gleaner.worker.handler.exec.ExecSettings;
-import io.gleaner.worker.handler.files.InputFiles;
+import io.gleaner.worker.transfer.InputFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

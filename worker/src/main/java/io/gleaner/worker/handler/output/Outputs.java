@@ -9,7 +9,7 @@ import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
-import io.gleaner.stream.StreamSender;
+import io.gleaner.transfer.StreamSender;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Stopwatch;

@@ -7,7 +7,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
-import io.gleaner.options.OutputSettings;
+import io.gleaner.settings.OutputSettings;
 import io.gleaner.transfer.FileArchive;
 import io.gleaner.worker.handler.output.Outputs;
 import java.io.ByteArrayInputStream;

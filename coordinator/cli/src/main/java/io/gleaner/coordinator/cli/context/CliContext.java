@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.cli.context;
 
-import io.gleaner.coordinator.client.Caller;
-import io.gleaner.coordinator.client.ControlPlane;
 import io.gleaner.coordinator.concurrent.StoppedException;
-import io.gleaner.coordinator.durable.FileErrors;
-import io.gleaner.coordinator.report.Progress;
+import io.gleaner.coordinator.job.control.Caller;
+import io.gleaner.coordinator.job.control.ControlPlane;
 import io.gleaner.coordinator.terminal.Terminal;
+import io.gleaner.coordinator.watch.progress.Progress;
+import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.WaitingOutput;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;

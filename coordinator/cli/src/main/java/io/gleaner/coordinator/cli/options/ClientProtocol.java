@@ -2,7 +2,7 @@ package io.gleaner.coordinator.cli.options;
 
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.output.Decoration;
+import io.gleaner.coordinator.results.output.Decoration;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.cli.options;
 
 import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.item.CommandWords;
+import io.gleaner.placeholder.CommandWords;
 import io.gleaner.process.Executables;
 import io.gleaner.process.ImpliedShell;
 import io.gleaner.process.UserShell;

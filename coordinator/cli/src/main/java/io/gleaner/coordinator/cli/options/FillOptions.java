@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.cli.options;
 
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.notify.EndNotice.EndListener;
-import io.gleaner.options.MetricsOptions;
+import io.gleaner.coordinator.job.notify.EndNotice.EndListener;
+import io.gleaner.settings.MetricsOptions;
 import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.coordinator.description.JobPolicy;
-import io.gleaner.coordinator.runner.Halt;
-import io.gleaner.options.Naming;
-import io.gleaner.options.Setting.Applier;
-import io.gleaner.options.SettingOptions;
-import io.gleaner.options.SettingsCheck;
+import io.gleaner.coordinator.job.description.JobPolicy;
+import io.gleaner.coordinator.job.run.Halt;
 import io.gleaner.queue.amqp.QueueType;
+import io.gleaner.settings.Naming;
+import io.gleaner.settings.Setting.Applier;
+import io.gleaner.settings.SettingOptions;
+import io.gleaner.settings.SettingsCheck;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,18 +1,18 @@
 package io.gleaner.coordinator.cli.options;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
-import static io.gleaner.options.JobSettings.MAX_ATTEMPTS;
-import static io.gleaner.options.JobSettings.MAX_FAILED_ITEMS;
-import static io.gleaner.options.JobSettings.RATE;
-import static io.gleaner.options.JobSettings.RETRY_DELAY;
+import static io.gleaner.settings.JobSettings.MAX_ATTEMPTS;
+import static io.gleaner.settings.JobSettings.MAX_FAILED_ITEMS;
+import static io.gleaner.settings.JobSettings.RATE;
+import static io.gleaner.settings.JobSettings.RETRY_DELAY;
 
 import io.gleaner.config.Quantities;
-import io.gleaner.coordinator.runner.Halt;
-import io.gleaner.item.CommandWords.ReplacementValues;
-import io.gleaner.item.TextTemplate;
-import io.gleaner.options.ParallelTimeout;
-import io.gleaner.options.Setting;
-import io.gleaner.options.Settings;
+import io.gleaner.coordinator.job.run.Halt;
+import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import io.gleaner.placeholder.TextTemplate;
+import io.gleaner.settings.ParallelTimeout;
+import io.gleaner.settings.Setting;
+import io.gleaner.settings.Settings;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.gleaner.coordinator.cli.options;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
-import io.gleaner.coordinator.job.JobSpec;
-import io.gleaner.coordinator.launch.SlotPlan;
-import io.gleaner.options.HandlerSettings;
+import io.gleaner.coordinator.backend.SlotPlan;
+import io.gleaner.coordinator.controller.job.JobSpec;
+import io.gleaner.settings.HandlerSettings;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.cli.options;
 
 import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.report.Progress;
+import io.gleaner.coordinator.watch.progress.Progress;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Stack;

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.cli.relaunch;
 
 import io.gleaner.config.Endpoints;
+import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.durable.FileErrors;
-import io.gleaner.coordinator.launch.process.WorkerProgram;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.CallerEnvironment;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.cli.relaunch;
 
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.durable.FileErrors;
+import io.gleaner.disk.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

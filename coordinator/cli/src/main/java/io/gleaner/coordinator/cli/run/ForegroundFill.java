@@ -1,16 +1,16 @@
 package io.gleaner.coordinator.cli.run;
 
+import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ResultOptions;
-import io.gleaner.coordinator.client.Verdict;
-import io.gleaner.coordinator.fill.Filler;
-import io.gleaner.coordinator.launch.WorkerBackend;
-import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.runner.JobRun;
-import io.gleaner.coordinator.runner.RunEnd;
-import io.gleaner.coordinator.session.JobFiles;
+import io.gleaner.coordinator.items.fill.Filler;
+import io.gleaner.coordinator.job.control.Verdict;
+import io.gleaner.coordinator.job.run.JobRun;
+import io.gleaner.coordinator.job.run.RunEnd;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ExitCode;
 

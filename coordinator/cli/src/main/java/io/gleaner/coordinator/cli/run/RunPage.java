@@ -1,16 +1,16 @@
 package io.gleaner.coordinator.cli.run;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.output.Results;
-import io.gleaner.coordinator.page.PageServer;
-import io.gleaner.coordinator.page.PageSource;
-import io.gleaner.coordinator.page.PageSource.OfJob;
-import io.gleaner.coordinator.picture.JobHistory;
-import io.gleaner.coordinator.picture.JobOverview;
-import io.gleaner.coordinator.runner.JobRun;
-import io.gleaner.coordinator.session.JobSession;
-import io.gleaner.coordinator.session.OverviewReader;
+import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.job.run.JobRun;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.OverviewReader;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.watch.page.PageServer;
+import io.gleaner.coordinator.watch.page.PageSource;
+import io.gleaner.coordinator.watch.page.PageSource.OfJob;
+import io.gleaner.coordinator.watch.statistics.JobHistory;
+import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobView;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.gleaner.coordinator.cli.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.input.ItemCursor;
-import io.gleaner.item.CommandWords;
-import io.gleaner.item.CommandWords.ReplacementValues;
+import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.item.WorkItem;
+import io.gleaner.placeholder.CommandWords;
+import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;

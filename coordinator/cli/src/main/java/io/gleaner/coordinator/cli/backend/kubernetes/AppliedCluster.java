@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.cli.backend.kubernetes;
 
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.backend.kubernetes.Cluster;
+import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterJobState;
+import io.gleaner.coordinator.backend.kubernetes.Cluster.WorkerProblem;
+import io.gleaner.coordinator.backend.kubernetes.ProgressDeadline;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.launch.cluster.Cluster;
-import io.gleaner.coordinator.launch.cluster.Cluster.ClusterJobState;
-import io.gleaner.coordinator.launch.cluster.Cluster.WorkerProblem;
-import io.gleaner.coordinator.launch.cluster.ProgressDeadline;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
 import java.time.Instant;

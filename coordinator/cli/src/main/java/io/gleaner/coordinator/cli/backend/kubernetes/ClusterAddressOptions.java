@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.cli.backend.kubernetes;
 
-import io.gleaner.coordinator.client.Caller;
+import io.gleaner.coordinator.backend.kubernetes.Cluster;
+import io.gleaner.coordinator.backend.kubernetes.ClusterConnector;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.launch.cluster.Cluster;
-import io.gleaner.coordinator.launch.cluster.ClusterConnector;
+import io.gleaner.coordinator.job.control.Caller;
 import io.gleaner.failure.GleanerException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

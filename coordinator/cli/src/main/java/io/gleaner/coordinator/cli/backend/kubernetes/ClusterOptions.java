@@ -1,15 +1,15 @@
 package io.gleaner.coordinator.cli.backend.kubernetes;
 
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.client.Caller;
-import io.gleaner.coordinator.client.JobServers;
-import io.gleaner.coordinator.launch.WorkerPool;
-import io.gleaner.coordinator.launch.WorkersElsewhere;
-import io.gleaner.coordinator.launch.cluster.Cluster;
-import io.gleaner.coordinator.launch.cluster.Cluster.ClusterAddress;
-import io.gleaner.coordinator.launch.cluster.ClusterConnector;
-import io.gleaner.coordinator.runner.PollingLoop;
-import io.gleaner.coordinator.session.JobSession;
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.backend.WorkersElsewhere;
+import io.gleaner.coordinator.backend.kubernetes.Cluster;
+import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterAddress;
+import io.gleaner.coordinator.backend.kubernetes.ClusterConnector;
+import io.gleaner.coordinator.job.control.Caller;
+import io.gleaner.coordinator.job.control.JobServers;
+import io.gleaner.coordinator.job.run.PollingLoop;
+import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.util.Optional;

@@ -1,17 +1,17 @@
 package io.gleaner.coordinator.cli.backend.kubernetes;
 
 import io.gleaner.config.Endpoints;
+import io.gleaner.coordinator.backend.SlotPlan;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
+import io.gleaner.coordinator.backend.kubernetes.KubernetesBackend;
+import io.gleaner.coordinator.backend.kubernetes.PodProgram;
+import io.gleaner.coordinator.backend.kubernetes.RunSettings;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.options.BackendOptions;
 import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
-import io.gleaner.coordinator.description.JobDescription;
-import io.gleaner.coordinator.launch.SlotPlan;
-import io.gleaner.coordinator.launch.WorkerBackend;
-import io.gleaner.coordinator.launch.cluster.ClusterBackend;
-import io.gleaner.coordinator.launch.cluster.ClusterJob;
-import io.gleaner.coordinator.launch.cluster.PodProgram;
-import io.gleaner.coordinator.launch.cluster.RunSettings;
+import io.gleaner.coordinator.job.description.JobDescription;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +76,7 @@ public final class KubernetesOptions implements BackendOptions {
             server.settings(),
             /* privateServer= */ configured.isEmpty(),
             PodProgram.ofInstallation(env, /* javaHandler= */ job.command().isEmpty()));
-    return new ClusterBackend(
+    return new KubernetesBackend(
         stop -> address.connect(common.context, stop),
         configured,
         (name, servers) ->

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.cli.backend.kubernetes;
 
-import io.gleaner.coordinator.launch.cluster.RunSettings.ServerSettings;
+import io.gleaner.coordinator.backend.kubernetes.RunSettings.ServerSettings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

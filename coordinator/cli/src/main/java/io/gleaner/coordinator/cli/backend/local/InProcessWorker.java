@@ -1,15 +1,15 @@
 package io.gleaner.coordinator.cli.backend.local;
 
-import io.gleaner.config.ServerWait;
+import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.coordinator.cli.context.Preloading;
 import io.gleaner.coordinator.concurrent.Background;
-import io.gleaner.coordinator.launch.OpenJob;
-import io.gleaner.coordinator.launch.process.StartedWorker;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.RedisLedger;
-import io.gleaner.options.HandlerSettings;
 import io.gleaner.process.DaemonThreads;
+import io.gleaner.reconnect.ServerWait;
+import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.cli.WorkerRun;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.runtime.Worker;

@@ -1,18 +1,18 @@
 package io.gleaner.coordinator.cli.backend.local;
 
+import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.SlotPlan;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.backend.local.LocalBackend;
+import io.gleaner.coordinator.backend.local.ProcessBudget;
+import io.gleaner.coordinator.backend.local.ResourceBudget;
+import io.gleaner.coordinator.backend.local.StartedWorker;
+import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.options.BackendOptions;
 import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
-import io.gleaner.coordinator.description.JobDescription;
-import io.gleaner.coordinator.launch.OpenJob;
-import io.gleaner.coordinator.launch.SlotPlan;
-import io.gleaner.coordinator.launch.WorkerBackend;
-import io.gleaner.coordinator.launch.process.LocalBackend;
-import io.gleaner.coordinator.launch.process.ProcessBudget;
-import io.gleaner.coordinator.launch.process.ResourceBudget;
-import io.gleaner.coordinator.launch.process.StartedWorker;
-import io.gleaner.coordinator.launch.process.WorkerProgram;
+import io.gleaner.coordinator.job.description.JobDescription;
 import java.util.Map;
 import java.util.function.Function;
 

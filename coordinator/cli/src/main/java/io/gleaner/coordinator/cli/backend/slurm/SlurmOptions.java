@@ -1,17 +1,17 @@
 package io.gleaner.coordinator.cli.backend.slurm;
 
+import io.gleaner.coordinator.backend.SlotPlan;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.backend.local.WorkerProgram;
+import io.gleaner.coordinator.backend.slurm.SbatchOptions;
+import io.gleaner.coordinator.backend.slurm.SlurmBackend;
+import io.gleaner.coordinator.backend.slurm.SlurmSettings;
+import io.gleaner.coordinator.backend.slurm.gateway.GatewayAddress;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.options.BackendOptions;
 import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
-import io.gleaner.coordinator.description.JobDescription;
-import io.gleaner.coordinator.launch.SlotPlan;
-import io.gleaner.coordinator.launch.WorkerBackend;
-import io.gleaner.coordinator.launch.gateway.GatewayAddress;
-import io.gleaner.coordinator.launch.process.WorkerProgram;
-import io.gleaner.coordinator.launch.slurm.SbatchOptions;
-import io.gleaner.coordinator.launch.slurm.SlurmBackend;
-import io.gleaner.coordinator.launch.slurm.SlurmSettings;
+import io.gleaner.coordinator.job.description.JobDescription;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

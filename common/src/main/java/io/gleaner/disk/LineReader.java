@@ -1,0 +1,122 @@
+package io.gleaner.disk;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/**
+ * Reads the lines of a file that another writer may be appending to. A line counts only once its
+ * newline has been written.
+ */
+public final class LineReader {
+  private final Path file;
+  private final FileChannel channel;
+  private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16).limit(0);
+  private byte[] line = {};
+  private long bufferEnd;
+  private long offset;
+  private long end;
+
+  /** Creates a reader that starts at byte offset {@code start}. */
+  public LineReader(Path file, FileChannel channel, long start) {
+    this.file = file;
+    this.channel = channel;
+    this.bufferEnd = start;
+    this.end = start;
+  }
+
+  /**
+   * Moves to the line at byte offset {@code start}, reusing the buffer if it contains that offset.
+   */
+  public void seek(long start) {
+    long buffered = bufferEnd - buffer.limit();
+    if (start >= buffered && start < bufferEnd) {
+      buffer.position((int) (start - buffered));
+    } else {
+      buffer.clear().limit(0);
+      bufferEnd = start;
+    }
+    end = start;
+  }
+
+  /**
+   * Advances to the next complete line. Returns false if there is none; the reader must then be
+   * repositioned with {@link #seek} before further use.
+   */
+  public boolean next() {
+    offset = end;
+    ByteArrayOutputStream found = new ByteArrayOutputStream();
+    boolean whole = false;
+    while (!whole && fill()) {
+      byte[] bytes = buffer.array();
+      int from = buffer.position();
+      int to = from;
+      int limit = buffer.limit();
+      while (to < limit && bytes[to] != '\n') {
+        to++;
+      }
+      found.write(bytes, from, to - from);
+      whole = to < limit;
+      buffer.position(whole ? to + 1 : to);
+    }
+    line = found.toByteArray();
+    end = whole ? offset + line.length + 1 : end;
+    return whole;
+  }
+
+  private boolean fill() {
+    if (!buffer.hasRemaining()) {
+      try {
+        bufferEnd += Math.max(0, channel.read(buffer.clear(), bufferEnd));
+      } catch (IOException e) {
+        throw FileErrors.reading(file, e);
+      } finally {
+        buffer.flip();
+      }
+    }
+    return buffer.hasRemaining();
+  }
+
+  /**
+   * Returns the current line without its newline. After {@link #next} has returned false, returns
+   * the incomplete last line, which may be empty.
+   */
+  public byte[] line() {
+    return line;
+  }
+
+  /** Returns the byte offset at which the current line begins. */
+  public long offset() {
+    return offset;
+  }
+
+  /** Returns the byte offset just after the last complete line that was read. */
+  public long end() {
+    return end;
+  }
+
+  /**
+   * Returns whether the current line contains zero bytes, which a power cut can leave in place of
+   * unwritten data.
+   */
+  public boolean hasZeros() {
+    return new String(line, StandardCharsets.ISO_8859_1).indexOf(0) >= 0;
+  }
+
+  /**
+   * Returns whether the incomplete last line could be a partly written line that starts with {@code
+   * beginning}.
+   */
+  public boolean isTorn(byte[] beginning) {
+    for (int i = 0; i < line.length && i < beginning.length; i++) {
+      // After a power cut, file systems leave zeros in place of data that did not reach the disk.
+      if (line[i] != beginning[i] && line[i] != 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,55 @@
+package io.gleaner.placeholder;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Columns;
+import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * A file name with placeholders.
+ *
+ * @param columns whether items are read as {@link Columns}, which the name can refer to
+ */
+public record PathTemplate(String text, boolean columns) {
+  private static final Pattern BRACES = Pattern.compile("\\{[^{} ]*}");
+  private static final Pattern WHOLE_ITEM = Pattern.compile("\\{1?(|\\.|/|//|/\\.|#)}");
+
+  /** Returns whether the name differs from item to item. */
+  public boolean hasPlaceholder() {
+    return (columns ? BRACES : WHOLE_ITEM).matcher(text).find();
+  }
+
+  /** Throws a configuration error if the name refers to a column that no item is known to have. */
+  public void check(Bytes firstItem, Set<String> keys) {
+    BRACES
+        .matcher(text)
+        .results()
+        .forEach(column -> words(column.group()).withKeys(keys).check(firstItem));
+  }
+
+  /**
+   * Returns the names for one item. There are several only if the whole template stands for several
+   * columns. Throws a configuration error if the item lacks a column.
+   */
+  public List<Bytes> expand(ReplacementValues values) {
+    if (columns) {
+      // Expand each placeholder on its own, which fails for an unknown column. Inside the path it
+      // would stay as literal text, and all items would name the same file.
+      BRACES.matcher(text).results().forEach(column -> words(column.group()).expand(values));
+    }
+    return words(text).expand(values);
+  }
+
+  /** Returns the names for display. Unlike {@link #expand}, it tolerates a missing column. */
+  public List<Bytes> readable(ReplacementValues values) {
+    return words(text).readable(values);
+  }
+
+  /** Wraps a name as a one-word command. For items without columns, {1} means the whole item. */
+  private CommandWords words(String name) {
+    String whole = columns ? name : WHOLE_ITEM.matcher(name).replaceAll("{$1}");
+    return CommandWords.of(List.of(Bytes.utf8(whole)), true, columns);
+  }
+}

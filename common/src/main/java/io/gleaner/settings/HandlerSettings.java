@@ -1,0 +1,364 @@
+package io.gleaner.settings;
+
+import static io.gleaner.settings.JobSettings.AS_MANY_AS_FIT;
+import static io.gleaner.settings.JobSettings.CLASSPATH;
+import static io.gleaner.settings.JobSettings.COLUMNS;
+import static io.gleaner.settings.JobSettings.CONCURRENCY;
+import static io.gleaner.settings.JobSettings.DRAIN;
+import static io.gleaner.settings.JobSettings.ENV;
+import static io.gleaner.settings.JobSettings.GPU_DEVICES;
+import static io.gleaner.settings.JobSettings.GRACE;
+import static io.gleaner.settings.JobSettings.HANDLER;
+import static io.gleaner.settings.JobSettings.ITEM_CPUS;
+import static io.gleaner.settings.JobSettings.ITEM_GPUS;
+import static io.gleaner.settings.JobSettings.ITEM_MEMORY;
+import static io.gleaner.settings.JobSettings.ITEM_TIMEOUT;
+import static io.gleaner.settings.JobSettings.ITEM_USE;
+import static io.gleaner.settings.JobSettings.KNOWN_KEYS;
+import static io.gleaner.settings.JobSettings.LINGER;
+import static io.gleaner.settings.JobSettings.MAX_CONCURRENCY;
+import static io.gleaner.settings.JobSettings.MAX_RESULT;
+import static io.gleaner.settings.JobSettings.OUTPUT;
+import static io.gleaner.settings.JobSettings.PYTHON;
+import static io.gleaner.settings.JobSettings.QUOTE;
+import static io.gleaner.settings.JobSettings.REPLACE;
+import static io.gleaner.settings.JobSettings.SCRATCH_FOLDER;
+import static io.gleaner.settings.JobSettings.SEND;
+import static io.gleaner.settings.JobSettings.SEND_INPUT;
+import static io.gleaner.settings.JobSettings.SEND_OUTPUT;
+import static io.gleaner.settings.JobSettings.SHELL;
+import static io.gleaner.settings.JobSettings.STDIN;
+import static io.gleaner.settings.JobSettings.WHEN_NEWER;
+import static io.gleaner.settings.JobSettings.WORKDIR;
+
+import io.gleaner.config.SizeLimits;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Chunk;
+import io.gleaner.placeholder.CommandStyle;
+import io.gleaner.placeholder.CommandWords;
+import io.gleaner.resources.Capacity;
+import io.gleaner.resources.ItemResources;
+import io.gleaner.settings.Setting.Applier;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings with which a worker runs its items. Any of them can be read with {@link #get}; the
+ * other accessors are shorthands, or combine several settings.
+ *
+ * @param values the settings that differ from their defaults
+ */
+public record HandlerSettings(Settings values) {
+  /** The settings of a worker that was given no options. */
+  public static final HandlerSettings DEFAULT = new HandlerSettings(Settings.NONE);
+
+  /**
+   * The {@link #handler} value for a stream handler: a command that is started once per slot and
+   * then receives one item after another.
+   */
+  public static final String STREAM = "stream";
+
+  /**
+   * Drops the values that equal their defaults, so that settings with the same effect are equal.
+   */
+  public HandlerSettings {
+    values = values.withoutDefaults();
+  }
+
+  /** Returns the value of a setting that has a default. */
+  public <T> T get(Setting<T> setting) {
+    return values.get(setting);
+  }
+
+  /** Returns a copy in which the setting has this value. */
+  public <T> HandlerSettings with(Setting<T> setting, T value) {
+    return new HandlerSettings(values.with(setting, value));
+  }
+
+  /** Returns the number of items that the worker runs at once. */
+  public int concurrency() {
+    return get(CONCURRENCY);
+  }
+
+  /** Returns whether each item is written to the command's standard input. */
+  public boolean stdin() {
+    return get(STDIN);
+  }
+
+  /** Returns whether each item is read as {@link io.gleaner.item.Columns}. */
+  public boolean columns() {
+    return get(COLUMNS);
+  }
+
+  /** Returns the time limit for one attempt at an item, or null for no limit. */
+  public @Nullable Duration itemTimeout() {
+    return values.getOrNull(ITEM_TIMEOUT);
+  }
+
+  /** Returns the time between SIGTERM and SIGKILL. */
+  public Duration grace() {
+    return get(GRACE);
+  }
+
+  /** Returns how long running items may continue after the worker has been asked to stop. */
+  public Duration drain() {
+    return get(DRAIN);
+  }
+
+  /** Returns how long background processes may keep running after the command has exited. */
+  public Duration linger() {
+    return get(LINGER);
+  }
+
+  /** Returns the maximum size of an item's output in bytes, or {@link SizeLimits#UNLIMITED}. */
+  public long maxResult() {
+    return get(MAX_RESULT);
+  }
+
+  /** Returns the jars and folders of a Java handler, or null for a command. */
+  public @Nullable String classpath() {
+    return values.getOrNull(CLASSPATH);
+  }
+
+  /**
+   * Returns the name of the Java handler to use, {@link #STREAM} or a {@link PythonHandler}, or
+   * null if none was given.
+   */
+  public @Nullable String handler() {
+    return values.has(PYTHON) ? PythonHandler.NAMED + get(PYTHON) : values.getOrNull(HANDLER);
+  }
+
+  /** Returns the file that the command writes for each item, or null if there is none. */
+  public @Nullable OutputSettings output() {
+    return values.has(OUTPUT)
+        ? new OutputSettings(get(OUTPUT), values.getOrNull(WHEN_NEWER), columns(), get(SEND_OUTPUT))
+        : null;
+  }
+
+  /** Returns how the command's words are interpreted. */
+  public CommandStyle style() {
+    String replace = values.has(REPLACE) ? get(REPLACE) : null;
+    return new CommandStyle(
+        get(SHELL), get(QUOTE), replace, values.getOrNull(WORKDIR), get(ITEM_USE));
+  }
+
+  /**
+   * Returns the column names that some items are known to have. An item fails if it lacks one that
+   * the command uses.
+   */
+  public Set<String> keys() {
+    return Set.copyOf(get(KNOWN_KEYS));
+  }
+
+  /** Returns the CPUs, memory and GPUs that each item needs. */
+  public ItemResources resources() {
+    return new ItemResources(get(ITEM_CPUS), get(ITEM_MEMORY), get(ITEM_GPUS), get(GPU_DEVICES));
+  }
+
+  /** Returns the resources and environment variables of each item. */
+  public ItemSetup setup() {
+    return ItemSetup.of(resources(), get(ENV), get(AS_MANY_AS_FIT));
+  }
+
+  /** Returns the files that are copied to workers on other machines. */
+  public SendSettings send() {
+    return new SendSettings(get(SEND), get(SEND_INPUT), columns(), !get(SCRATCH_FOLDER));
+  }
+
+  /**
+   * Returns whether the command is a stream handler, which keeps running and receives one item
+   * after another.
+   */
+  public boolean isStream() {
+    return (classpath() == null && Objects.equals(handler(), STREAM)) || isPython();
+  }
+
+  /** Returns whether the handler is a Python function, and the command is its interpreter. */
+  public boolean isPython() {
+    return classpath() == null && PythonHandler.is(handler());
+  }
+
+  /**
+   * Returns the most bytes of output that travel inside a result; more go to a file. A user who
+   * sets a limit expects output of that size, and a filter prints about as much as it reads.
+   */
+  public int inlineBytes() {
+    boolean larger = maxResult() != SizeLimits.UNLIMITED || stdin();
+    return larger ? (int) Math.min(maxResult(), SizeLimits.MAX_INLINE_BYTES) : SizeLimits.DEFAULT;
+  }
+
+  /** Returns whether one worker can run this many items at once. */
+  public boolean fitsInOneWorker(int slots) {
+    return slots <= MAX_CONCURRENCY;
+  }
+
+  /** How many items a {@link Chunk} should have for such a handler. */
+  public int chunk() {
+    return classpath() == null && handler() == null ? Chunk.COMMAND_SIZE : Chunk.SIZE;
+  }
+
+  /**
+   * Combines a command's words with these settings, so that its placeholders can be expanded. A
+   * Java handler has no words.
+   */
+  public CommandWords words(List<Bytes> command) {
+    return CommandWords.of(command, stdin() || isStream(), columns(), style(), keys());
+  }
+
+  /**
+   * Checks the command, its variables and the output file name against the Job's first item, and
+   * returns any warnings.
+   *
+   * @throws io.gleaner.failure.GleanerException a configuration error, if they refer to a column
+   *     that does not exist
+   */
+  public List<String> checkFirst(List<Bytes> command, Bytes item) {
+    List<String> warnings = new ArrayList<>(words(command).check(item));
+    if (columns() && !isStream()) {
+      setup()
+          .values()
+          .forEach(
+              value ->
+                  warnings.addAll(
+                      CommandWords.of(List.of(value), true, true).withKeys(keys()).check(item)));
+    }
+    OutputSettings output = output();
+    if (output != null) {
+      output.check(item, keys());
+    }
+    send().checkFirst(item, keys());
+    // Placeholders are not expanded in a stream handler's command, so the warnings do not apply.
+    return isStream() ? List.of() : warnings;
+  }
+
+  /** Returns a copy that runs a different number of items at once. */
+  public HandlerSettings withConcurrency(int items) {
+    return with(CONCURRENCY, items).with(AS_MANY_AS_FIT, false);
+  }
+
+  /**
+   * Returns a copy with which each worker runs as many items at once as fit on its own machine, or
+   * one per processor if the items' needs are not stated.
+   */
+  public HandlerSettings withAsManyAsFit() {
+    return with(AS_MANY_AS_FIT, true);
+  }
+
+  /**
+   * Returns a copy whose concurrency fits into the CPUs, memory and GPUs of this process. Throws a
+   * configuration error if not even one item fits.
+   */
+  public HandlerSettings fittedToThisMachine(Map<String, String> env, Consumer<String> warning) {
+    if (!get(AS_MANY_AS_FIT) && !resources().isStated()) {
+      return this;
+    }
+    Capacity capacity = Capacity.of(resources(), env);
+    if (!get(AS_MANY_AS_FIT)) {
+      return withConcurrency(capacity.fit(concurrency(), warning));
+    }
+    int slots = capacity.defaultSlots(MAX_CONCURRENCY);
+    while (slots > 1 && !fitsInOneWorker(slots)) {
+      slots--;
+    }
+    return withConcurrency(slots);
+  }
+
+  /** Returns a copy with the column names that some items are known to have. */
+  public HandlerSettings withKeys(Set<String> known) {
+    return with(KNOWN_KEYS, known.stream().sorted().toList());
+  }
+
+  /**
+   * Returns the column names that braces in a command, its folder, its files and its variables
+   * could mean.
+   */
+  public Set<String> columnNames(List<Bytes> command) {
+    OutputSettings output = output();
+    Stream<@Nullable String> paths =
+        Stream.of(
+            style().workdir(),
+            output == null ? null : output.file(),
+            output == null ? null : output.whenNewer());
+    return CommandWords.namesIn(
+        Stream.of(
+                command.stream(),
+                paths.filter(Objects::nonNull).map(Bytes::utf8),
+                setup().values(),
+                send().inputs().stream().map(Bytes::utf8))
+            .flatMap(some -> some)
+            .toList());
+  }
+
+  /**
+   * Returns a copy for workers that do not share the run's folder: they fetch the files that are
+   * sent, and send each output file with its result. Throws a configuration error if the output
+   * settings do not allow that.
+   */
+  public HandlerSettings sendingOutput() {
+    HandlerSettings sending = with(SCRATCH_FOLDER, !send().isEmpty());
+    OutputSettings output = output();
+    if (output == null) {
+      return sending;
+    }
+    output.requireSendable();
+    return sending.with(SEND_OUTPUT, true);
+  }
+
+  /**
+   * Returns a copy whose class path or Python source has a new path, because its files were copied.
+   */
+  public HandlerSettings withPaths(UnaryOperator<String> relocation) {
+    Settings moved = withPythonAsHandler();
+    if (moved.has(CLASSPATH)) {
+      moved = moved.with(CLASSPATH, relocation.apply(moved.get(CLASSPATH)));
+    }
+    if (isPython()) {
+      moved = moved.with(HANDLER, relocation.apply(moved.get(HANDLER)));
+    }
+    return new HandlerSettings(moved);
+  }
+
+  /**
+   * Returns the maximum time that a worker needs after it has been asked to stop: the drain time
+   * plus the grace period.
+   */
+  public Duration maxStopTime() {
+    return drain().plus(grace());
+  }
+
+  /**
+   * Returns the options that pass these settings to {@code gleaner worker}, without the command.
+   */
+  public List<String> workerOptions() {
+    return workerOptions(setting -> setting.applier() == Applier.WORKERS);
+  }
+
+  /** Returns the options that pass some of the settings, in the order of their declarations. */
+  public List<String> workerOptions(Predicate<Setting<?>> wanted) {
+    Settings passed = withPythonAsHandler().with(ENV, setup().entriesForWorkers());
+    return JobSettings.all().stream()
+        .filter(wanted)
+        .filter(setting -> passed.has(setting) || setting.isAlwaysPassed())
+        .flatMap(setting -> arguments(setting, passed))
+        .toList();
+  }
+
+  private static <T> Stream<String> arguments(Setting<T> setting, Settings passed) {
+    return setting.arguments(passed.get(setting));
+  }
+
+  /** Returns the values with a Python function written as a handler, as workers are given it. */
+  private Settings withPythonAsHandler() {
+    String name = handler();
+    return name == null ? values : values.without(PYTHON).with(HANDLER, name);
+  }
+}

@@ -1,0 +1,461 @@
+package io.gleaner.settings;
+
+import static io.gleaner.settings.Setting.Resuming.FIXED;
+import static io.gleaner.settings.Setting.Resuming.NEW_COMMAND;
+import static io.gleaner.settings.Setting.Section.RESOURCES;
+import static io.gleaner.settings.Setting.Visibility.INTERNAL;
+import static io.gleaner.settings.Setting.Visibility.REFERENCE;
+import static io.gleaner.settings.Setting.forLedger;
+import static io.gleaner.settings.Setting.forWorkers;
+
+import io.gleaner.config.SizeLimits;
+import io.gleaner.item.Chunk;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.placeholder.CommandStyle.ItemUse;
+import io.gleaner.resources.ItemResources;
+import io.gleaner.resources.MemorySize;
+import io.gleaner.retry.FailureRule;
+import io.gleaner.retry.RetryPolicy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The declarations of a Job's settings. The flags, the fields of a WorkQueueJob, the arguments of
+ * workers and the reference are all derived from them. A rule that involves several settings
+ * belongs in {@link SettingsCheck}.
+ *
+ * <p>The help lists the settings in this order. So does the stored identity of a Job, so the
+ * settings that need {@code --new-command} must keep their order.
+ */
+public final class JobSettings {
+  private static final List<Setting<?>> ALL = new ArrayList<>();
+
+  /** The most items that one worker runs at once. */
+  static final int MAX_CONCURRENCY = 1000;
+
+  /** The value of {@link #DRAIN} for a run that a person or a Java program is waiting for. */
+  public static final Duration ATTENDED_DRAIN = Duration.ofSeconds(5);
+
+  private static final String AMOUNT_RANGE = "must be between 0.001 and 10000.";
+  private static final String NOT_NEGATIVE = "must not be negative.";
+
+  // The settings that workers apply.
+
+  /** A worker that is not told its concurrency may choose one, so the default is passed too. */
+  public static final Setting<Integer> CONCURRENCY =
+      declare(
+          forWorkers("--concurrency", SettingType.INT)
+              .aliases("-c")
+              .label("K")
+              .field("handler.concurrency")
+              .method("concurrency")
+              .byDefault(1)
+              .alwaysPassed()
+              .require(
+                  count -> count >= 1 && count <= MAX_CONCURRENCY,
+                  count -> "must be between 1 and %s, not %s.".formatted(MAX_CONCURRENCY, count))
+              .help(
+                  "Number of items that each worker process runs at once, from 1 to 1000. With -c, the -p of gleaner run counts worker processes, so -p 4 -c 2 runs 8 items at once. Default: ${DEFAULT-VALUE}, but gleaner run normally runs all -p items in as few processes as possible."));
+
+  public static final Setting<Boolean> SHELL =
+      declare(
+          forWorkers("--shell", SettingType.SWITCH)
+              .resuming(NEW_COMMAND)
+              .help(
+                  "Run the command in your shell, so that it can use pipes and redirections. Placeholders are quoted for you. If no command is given, each item is run as a shell command."));
+
+  public static final Setting<Boolean> QUOTE =
+      declare(
+          forWorkers("--quote", SettingType.SWITCH)
+              .aliases("-q")
+              .resuming(NEW_COMMAND)
+              .visibility(REFERENCE)
+              .help("With --shell, quote each word of the command."));
+
+  public static final Setting<String> REPLACE =
+      declare(
+          forWorkers("-I", SettingType.TEXT)
+              .aliases("--replace")
+              .byDefault("{}")
+              .resuming(NEW_COMMAND)
+              .visibility(REFERENCE)
+              .require(
+                  text -> !text.isEmpty(), "must not be empty: give a placeholder, as in -I @.")
+              .help("Use TEXT instead of {} as the placeholder for the item."));
+
+  public static final Setting<String> WORKDIR =
+      declare(
+          forWorkers("--workdir", SettingType.TEXT)
+              .aliases("--wd", "--work-dir")
+              .label("FOLDER")
+              .resuming(NEW_COMMAND)
+              .visibility(REFERENCE)
+              .require(
+                  folder -> !folder.equals("..."),
+                  "... (a temporary folder) is not supported: name a folder, such as 'work/{#}'.")
+              .help(
+                  "Run the command in FOLDER, which may contain placeholders and is created if needed."));
+
+  public static final Setting<ItemUse> ITEM_USE =
+      declare(
+          forWorkers("--item-use", SettingType.ITEM_USE)
+              .byDefault(ItemUse.ONCE)
+              .resuming(NEW_COMMAND)
+              .visibility(INTERNAL)
+              .help("How {} is expanded."));
+
+  public static final Setting<List<String>> KNOWN_KEYS =
+      declare(
+          forWorkers("--known-key", SettingType.TEXT_SET)
+              .visibility(INTERNAL)
+              .help("A column name that some items have. Items without it fail."));
+
+  public static final Setting<Boolean> STDIN =
+      declare(
+          forWorkers("--stdin", SettingType.SWITCH)
+              .field("handler.stdin")
+              .method("itemsOnStandardInput")
+              .resuming(NEW_COMMAND)
+              .help(
+                  "Pass each item on the command's standard input instead of as its last argument."));
+
+  public static final Setting<Boolean> COLUMNS =
+      declare(
+          forWorkers("--columns", SettingType.SWITCH)
+              .field("handler.columns")
+              .resuming(NEW_COMMAND)
+              .help(
+                  "Treat each item as a JSON array or object of columns: {1} is the first column, {name} the column with that name, and {} all columns. Use it with --jsonl, or for a separately started worker if the Job was filled with --csv, --colsep, -N or several ::: lists."));
+
+  public static final Setting<Duration> ITEM_TIMEOUT =
+      declare(
+          forWorkers("--item-timeout", SettingType.DURATION)
+              .field("handler.itemTimeout")
+              .method("itemTimeout")
+              .require(
+                  atLeast(Duration.ofMillis(1)), "must be more than 0; leave it out for no limit.")
+              .help(
+                  "Stop an item's attempt and count it as failed if it runs longer than this duration, such as 30s or 5m. Default: no limit."));
+
+  public static final Setting<Duration> LINGER =
+      declare(
+          forWorkers("--linger", SettingType.DURATION)
+              .byDefault(Duration.ofSeconds(10))
+              .help(
+                  "After a command exits, wait up to this duration for its background processes, and then kill them. Default: ${DEFAULT-VALUE}."));
+
+  public static final Setting<Duration> GRACE =
+      declare(
+          forWorkers("--grace", SettingType.DURATION)
+              .field("handler.grace")
+              .byDefault(Duration.ofSeconds(2))
+              .alwaysPassed()
+              .help(
+                  "When a running command has to be stopped, wait this duration after SIGTERM before sending SIGKILL. Default: ${DEFAULT-VALUE}."));
+
+  public static final Setting<Duration> DRAIN =
+      declare(
+          forWorkers("--drain", SettingType.DURATION)
+              .field("handler.drain")
+              .byDefault(Duration.ofSeconds(20))
+              .alwaysPassed()
+              .help(
+                  "How long running items may take to finish when the run is interrupted or the worker is asked to stop. Default: "
+                      + SettingType.DURATION.describe(ATTENDED_DRAIN)
+                      + " for gleaner run, and ${DEFAULT-VALUE} for gleaner worker and manifests."));
+
+  public static final Setting<Long> MAX_RESULT =
+      declare(
+          forWorkers("--max-result", SettingType.BYTES)
+              .field("handler.maxResultBytes")
+              .method("maxResultBytes")
+              .byDefault(SizeLimits.UNLIMITED)
+              .require(atLeast(1L), "must be at least 1 byte; leave it out for no limit.")
+              .help(
+                  "Maximum size of one item's standard output, such as 64k or 8MiB. An item that prints more fails and is not retried. Default: no limit."));
+
+  public static final Setting<String> CLASSPATH =
+      declare(
+          forWorkers("--handler-classpath", SettingType.TEXT)
+              .label("PATH")
+              .field("handler.classpath")
+              .method("handler")
+              .help(
+                  "Process items with a Java WorkHandler instead of a command. PATH is its class path: jars and folders, separated by colons."));
+
+  public static final Setting<String> HANDLER =
+      declare(
+          forWorkers("--handler", SettingType.TEXT)
+              .label("NAME")
+              .field("handler.name")
+              .method("handler")
+              .resuming(NEW_COMMAND)
+              .help(
+                  "With the value 'stream', keep the command running and send it one item after another as JSON Lines, instead of starting it for each item.",
+                  "With --handler-classpath, NAME selects the WorkHandler if there are several."));
+
+  /** Workers are given this setting as a {@link #HANDLER}, see {@link PythonHandler}. */
+  public static final Setting<String> PYTHON =
+      declare(
+          forWorkers("--python", SettingType.TEXT)
+              .label("MODULE:FUNCTION")
+              .resuming(NEW_COMMAND)
+              .check(PythonHandler::check)
+              .help(
+                  "Call this Python function for each item, in one long-lived process per slot, and print what it returns. COMMAND is then the interpreter. Default interpreter: python3."));
+
+  public static final Setting<String> OUTPUT =
+      declare(
+          forWorkers("--output", SettingType.TEXT)
+              .label("FILE")
+              .field("handler.output")
+              .method("output")
+              .resuming(NEW_COMMAND)
+              .help(
+                  "Name of the file or folder that the command creates for each item, with placeholders. The command must write to {output}, a temporary path that is renamed to FILE when the item succeeds, so a failure never leaves a partial file. Example: --output '{.}.jpg' -- convert {} {output}"));
+
+  public static final Setting<String> WHEN_NEWER =
+      declare(
+          forWorkers("--when-newer", SettingType.TEXT)
+              .label("FILE")
+              .field("handler.whenNewer")
+              .help(
+                  "Skip items that are up to date, as make does: run an item only if its --output file is missing or older than the input file FILE. FILE has placeholders, and is usually '{}'."));
+
+  public static final Setting<Double> ITEM_CPUS =
+      declare(
+          forWorkers("--item-cpus", SettingType.AMOUNT)
+              .field("handler.itemCpus")
+              .method("itemCpus")
+              .byDefault(0.0)
+              .section(RESOURCES)
+              .require(JobSettings::isAmount, AMOUNT_RANGE)
+              .help(
+                  "Number of CPUs that each item uses, which decides how many items run at once. It may be a fraction. Also sets OMP_NUM_THREADS and similar variables, unless you have set them."));
+
+  public static final Setting<Long> ITEM_MEMORY =
+      declare(
+          forWorkers("--item-memory", SettingType.MEMORY)
+              .field("handler.itemMemory")
+              .method("itemMemory")
+              .byDefault(0L)
+              .section(RESOURCES)
+              .require(
+                  bytes -> bytes == 0 || bytes >= MemorySize.MIB,
+                  "must be at least 1M: write a unit, as in 500M or 2G.")
+              .help(
+                  "Memory that each item may use, such as 500M or 4G, which limits how many items run at once. An item that uses more is stopped, and its next attempt gets twice as much."));
+
+  public static final Setting<Double> ITEM_GPUS =
+      declare(
+          forWorkers("--item-gpus", SettingType.AMOUNT)
+              .field("handler.itemGpus")
+              .method("itemGpus")
+              .byDefault(0.0)
+              .section(RESOURCES)
+              .require(JobSettings::isAmount, AMOUNT_RANGE)
+              .require(
+                  count -> count <= 1 || count == Math.rint(count),
+                  "must be a whole number, or a fraction below 1.")
+              .help(
+                  "Give each running item N GPUs of its own, through CUDA_VISIBLE_DEVICES, and ROCR_VISIBLE_DEVICES unless they are NVIDIA's. With 0.5, two items share each GPU. By default, as many items run at once as fit."));
+
+  public static final Setting<List<String>> GPU_DEVICES =
+      declare(
+          forWorkers("--gpu-devices", SettingType.COMMA_LIST)
+              .field("handler.gpuDevices")
+              .method("gpuDevices")
+              .section(RESOURCES)
+              .require(
+                  names -> names.stream().allMatch(it -> it.matches("[0-9]+|[A-Za-z][\\w:/.-]*")),
+                  "must list indexes or UUIDs one by one, as in 0,1,2.")
+              .require(
+                  names -> Set.copyOf(names).size() == names.size(),
+                  "lists a device twice. To share a GPU, give each item a fraction of one.")
+              .help(
+                  "The GPUs that --item-gpus hands out, such as 0,1,3. Default: those in the worker's CUDA_VISIBLE_DEVICES or ROCR_VISIBLE_DEVICES, or else all that nvidia-smi lists."));
+
+  public static final Setting<List<String>> ENV =
+      declare(
+          forWorkers("--env", SettingType.ASSIGNMENTS)
+              .field("handler.env")
+              .method("env")
+              .section(RESOURCES)
+              .help(
+                  "Set an environment variable for the command. VALUE may contain placeholders. Can be repeated."));
+
+  public static final Setting<Boolean> AS_MANY_AS_FIT =
+      declare(
+          forWorkers("--as-many-as-fit", SettingType.SWITCH)
+              .visibility(INTERNAL)
+              .help("Let each worker decide how many items it runs at once."));
+
+  public static final Setting<List<String>> SEND =
+      declare(
+          forWorkers("--send", SettingType.TEXTS)
+              .label("FILE")
+              .method("send")
+              .require(
+                  files -> files.stream().noneMatch(it -> it.isEmpty() || it.indexOf('\0') >= 0),
+                  "must name a file or a folder.")
+              .help(
+                  "Copy this file or folder, such as a script, to each SSH host or pod that does not already see it. Can be repeated."));
+
+  public static final Setting<List<String>> SEND_INPUT =
+      declare(
+          forWorkers("--send-input", SettingType.TEXTS)
+              .label("FILE")
+              .method("sendInput")
+              .help(
+                  "Copy each item's input file or folder to the SSH host or pod that runs the item, and remove the copy afterwards. FILE has placeholders, and is usually '{}'. Can be repeated."));
+
+  /**
+   * Only {@code gleaner worker} has this flag, because a run decides it for each of its workers.
+   */
+  public static final Setting<Boolean> SEND_OUTPUT =
+      declare(
+          forWorkers("--send-output", SettingType.SWITCH)
+              .help(
+                  "Send each item's --output file along with its result. Use this when results are collected on a machine that cannot see this worker's files. The file counts towards --max-result if that is given, and is saved under the directory in which results are collected."));
+
+  public static final Setting<Boolean> SCRATCH_FOLDER =
+      declare(
+          forWorkers("--scratch-folder", SettingType.SWITCH)
+              .visibility(INTERNAL)
+              .help("The worker does not run in the run's folder."));
+
+  // The settings that the ledger applies.
+
+  public static final Setting<Duration> LEASE =
+      declare(
+          forLedger("--lease", SettingType.DURATION)
+              .field("lease")
+              .method("lease")
+              .byDefault(Duration.ofMillis(LedgerSpec.DEFAULT_LEASE_MILLIS))
+              .resuming(FIXED)
+              .require(atLeast(LedgerSpec.MIN_LEASE), "must be at least 3s.")
+              .help(
+                  "How long a worker may go without a heartbeat before its items are given to other workers. Default: ${DEFAULT-VALUE}."));
+
+  public static final Setting<Integer> MAX_ATTEMPTS =
+      declare(
+          forLedger("--max-attempts", SettingType.INT)
+              .field("maxAttempts")
+              .method("maxAttempts")
+              .byDefault(RetryPolicy.DEFAULT.maxAttempts())
+              .require(atLeast(1), count -> "must be at least 1, not %s.".formatted(count))
+              .help(
+                  "Maximum number of attempts per item, including the first. Default: ${DEFAULT-VALUE}."));
+
+  public static final Setting<Duration> RETRY_DELAY =
+      declare(
+          forLedger("--retry-delay", SettingType.DURATION)
+              .field("retryDelay")
+              .method("retryDelay")
+              .byDefault(Duration.ofMillis(RetryPolicy.DEFAULT.initialDelayMillis()))
+              .require(atLeast(Duration.ZERO), NOT_NEGATIVE)
+              .help(
+                  "Delay before an item's first retry. It doubles with each further retry. Default: ${DEFAULT-VALUE}."));
+
+  public static final Setting<Duration> MAX_RETRY_DELAY =
+      declare(
+          forLedger("--max-retry-delay", SettingType.DURATION)
+              .field("maxRetryDelay")
+              .byDefault(Duration.ofMillis(RetryPolicy.DEFAULT.maxDelayMillis()))
+              .help(
+                  "Maximum delay between retries. Default: ${DEFAULT-VALUE}, or --retry-delay if that is longer."));
+
+  public static final Setting<List<FailureRule>> ON_EXIT =
+      declare(
+          forLedger("--on-exit", SettingType.FAILURE_RULES)
+              .field("onExit")
+              .help(
+                  "Choose what happens when the command exits with one of these codes. ACTION is Count (retry; the default), FailIndex (fail the item without retrying), Ignore (retry without counting the attempt), Wait:D (like Ignore, and start no items for duration D) or FailJob (fail the whole Job). Examples: 75=Wait:30s, 2,64-78=FailIndex, or !1,2=FailJob for all codes except 1 and 2. May be repeated; the first matching rule applies."));
+
+  /** The value is the minimum time between two starts in microseconds, or 0 for no limit. */
+  public static final Setting<Long> RATE =
+      declare(
+          forLedger("--rate", SettingType.RATE)
+              .field("rate")
+              .byDefault(0L)
+              .help(
+                  "Start at most N attempts per second (N/s), minute (N/m) or hour (N/h), evenly spaced across all workers. Default: no limit."));
+
+  public static final Setting<Long> MAX_FAILED_ITEMS =
+      declare(
+          forLedger("--max-failed-items", SettingType.LONG)
+              .field("maxFailedItems")
+              .method("maxFailedItems")
+              .require(atLeast(0L), NOT_NEGATIVE)
+              .help(
+                  "Fail the Job immediately when more than N items have failed permanently. Default: no limit."));
+
+  public static final Setting<Long> TOLERATE_FAILED_ITEMS =
+      declare(
+          forLedger("--tolerate-failed-items", SettingType.LONG)
+              .field("tolerateFailedItems")
+              .method("tolerateFailedItems")
+              .require(atLeast(0L), NOT_NEGATIVE)
+              .help(
+                  "Treat the Job as successful if at most N items failed permanently. Default: 0."));
+
+  public static final Setting<Duration> ACTIVE_DEADLINE =
+      declare(
+          forLedger("--active-deadline", SettingType.DURATION)
+              .field("activeDeadlineSeconds")
+              .method("deadline")
+              .require(atLeast(Duration.ofMillis(1)), "must be more than 0.")
+              .help(
+                  "Fail the Job if it is still running after this duration, such as 2h. Default: no limit."));
+
+  public static final Setting<Long> MAX_WAITING_RESULTS =
+      declare(
+          forLedger("--max-waiting-results", SettingType.BYTES)
+              .field("maxWaitingResultBytes")
+              .byDefault(LedgerSpec.DEFAULT_MAX_WAITING_RESULT_BYTES)
+              .require(atLeast(1L), "must be at least 1 byte.")
+              .help(
+                  "Workers stop taking items while this much output is waiting to be collected. Default: ${DEFAULT-VALUE}."));
+
+  public static final Setting<Boolean> SPECULATE =
+      declare(
+          forLedger("--speculate", SettingType.SWITCH)
+              .field("speculate")
+              .resuming(FIXED)
+              .help(
+                  "When workers are idle near the end of the Job, start a second attempt at the longest-running items. The first to finish counts, and the other is killed. Use this only if an item can safely run twice at once. Requires --max-attempts of 2 or more."));
+
+  public static final Setting<Integer> CHUNK =
+      declare(
+          forLedger("--chunk", SettingType.INT)
+              .resuming(FIXED)
+              .require(
+                  items -> items >= 0 && items <= Chunk.SIZE && items % Byte.SIZE == 0,
+                  "must be a multiple of 8 up to 512, or 0 for none.")
+              .help(
+                  "Maximum number of items in one queue message: 0 (no batching), 8, 16, and so on up to 512. Items are batched only while a batch finishes within a second. Default: 32 when run starts a command for each item, otherwise 512."));
+
+  private JobSettings() {}
+
+  /** Returns all settings, in the order of their declarations. */
+  public static List<Setting<?>> all() {
+    return List.copyOf(ALL);
+  }
+
+  private static <T> Setting<T> declare(Setting<T> setting) {
+    ALL.add(setting);
+    return setting;
+  }
+
+  private static <T extends Comparable<T>> Predicate<T> atLeast(T minimum) {
+    return value -> value.compareTo(minimum) >= 0;
+  }
+
+  /** An amount of 0 means that the user has not stated one. */
+  private static boolean isAmount(double amount) {
+    return amount == 0 || (amount >= 1.0 / ItemResources.PARTS && amount <= 10_000);
+  }
+}

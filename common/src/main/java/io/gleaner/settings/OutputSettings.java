@@ -1,0 +1,120 @@
+package io.gleaner.settings;
+
+import static io.gleaner.failure.GleanerException.refuseIf;
+
+import io.gleaner.disk.RawPath;
+import io.gleaner.item.Bytes;
+import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import io.gleaner.placeholder.PathTemplate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings for the file that a command writes for each item ({@code --output}).
+ *
+ * @param file the file's path, with placeholders
+ * @param whenNewer the path of an input file, with placeholders; an item is skipped if its output
+ *     is at least as new as that file. Null means that every item is run.
+ * @param columns whether items are read as {@link io.gleaner.item.Columns}, which the paths can
+ *     refer to
+ * @param sent whether the file's content is sent with the result, because the collector cannot read
+ *     the worker's files
+ */
+public record OutputSettings(
+    String file, @Nullable String whenNewer, boolean columns, boolean sent) {
+  /** The placeholder in a command for the temporary path to which it must write its output file. */
+  public static final String PLACE = "{output}";
+
+  /**
+   * Validates the file name. Returns the error text, to be printed after the option's name, or
+   * empty if the name is valid.
+   */
+  Optional<String> validate() {
+    if (file.contains("{%}")) {
+      return Optional.of("must not have {%}: a retry of the item may run in a different slot.");
+    }
+    if (file.indexOf('\uFFFD') >= 0) {
+      return Optional.of("has characters that are invalid in this locale: set LC_ALL=C.UTF-8.");
+    }
+    if (file.endsWith("/")) {
+      return Optional.of("must not end with a slash, even if the command makes a folder: " + file);
+    }
+    return new PathTemplate(file, columns).hasPlaceholder()
+        ? Optional.empty()
+        : Optional.of(
+            "must contain a placeholder for the item, as in {.}.out or"
+                + " {#}.out, or all items would write the same file.");
+  }
+
+  /**
+   * Checks the paths against the Job's first item. Throws a configuration error if they refer to a
+   * column that no item is known to have.
+   */
+  public void check(Bytes first, Set<String> keys) {
+    new PathTemplate(file + (whenNewer == null ? "" : whenNewer), columns).check(first, keys);
+  }
+
+  /**
+   * Returns the path of an item's output file. Throws a configuration error if the item lacks a
+   * column that the path refers to.
+   */
+  public Bytes file(ReplacementValues values) {
+    return path(file, values);
+  }
+
+  /**
+   * Returns the path of an item's output file for display. Unlike {@link #file(ReplacementValues)},
+   * it does not fail if a column is missing.
+   */
+  public Bytes line(ReplacementValues values) {
+    return joined(new PathTemplate(file, columns).readable(values));
+  }
+
+  /** Returns the path of an item's {@code --when-newer} file, or null if that option is not set. */
+  public @Nullable Bytes source(ReplacementValues values) {
+    return whenNewer == null ? null : path(whenNewer, values);
+  }
+
+  /** Returns true if both files exist and the target is not older than the source, as in make. */
+  public static boolean isUpToDate(Path target, Bytes source) {
+    try {
+      return source.latin1().indexOf('\0') < 0
+          && Files.getLastModifiedTime(RawPath.of(source))
+                  .compareTo(Files.getLastModifiedTime(target))
+              <= 0;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private Bytes path(String name, ReplacementValues values) {
+    return joined(new PathTemplate(name, columns).expand(values));
+  }
+
+  private static Bytes joined(List<Bytes> words) {
+    return Bytes.latin1(words.stream().map(Bytes::latin1).collect(Collectors.joining(" ")));
+  }
+
+  /**
+   * Throws a configuration error if the file cannot be sent with the result, because its path is
+   * absolute or {@code --when-newer} is set.
+   */
+  void requireSendable() {
+    refuseIf(
+        whenNewer != null,
+        "--when-newer cannot be used when output files are sent back with the results"
+            + " (--send-output, or by workers that do not share this folder), because workers cannot see the files of"
+            + " earlier runs. Leave it out.");
+    refuseIf(
+        file.startsWith("/"),
+        "--output must not begin with a slash when output files are sent back with the"
+            + " results (--send-output, or by workers that do not share this folder). Give a path relative to the folder in"
+            + " which results are collected.");
+  }
+}

@@ -1,0 +1,66 @@
+package io.gleaner.settings;
+
+import java.io.File;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values of {@link HandlerSettings#handler} that name a Python function. Such a handler is a
+ * stream handler whose command is only the interpreter: the worker supplies the program.
+ */
+public final class PythonHandler {
+
+  /** The interpreter that is used if no command is given. */
+  static final String DEFAULT_INTERPRETER = "python3";
+
+  /** Precedes MODULE:FUNCTION, the value of {@code --python}. */
+  static final String NAMED = "python:";
+
+  /** Precedes the folder in which the Python package has stored a function. */
+  private static final String PICKLED = "pickled:";
+
+  private static final String DOTTED_NAME = "[\\w-]+(\\.[\\w-]+)*";
+
+  private PythonHandler() {}
+
+  /** Returns whether a handler is a Python function of either kind. */
+  static boolean is(@Nullable String handler) {
+    return isPickled(handler) || (handler != null && handler.startsWith(NAMED));
+  }
+
+  /** Returns whether a handler's function, items and results are those of the Python package. */
+  public static boolean isPickled(@Nullable String handler) {
+    return handler != null && handler.startsWith(PICKLED);
+  }
+
+  /** Reports a value of {@code --python} that does not have the right form. */
+  static void check(String function, Consumer<String> problems) {
+    if (!function.matches("(?U)(" + DOTTED_NAME + "|[^:]+\\.py):" + DOTTED_NAME)) {
+      problems.accept(
+          "needs MODULE:FUNCTION or FILE.py:FUNCTION, as in --python tasks:resize, not '%s'."
+              .formatted(function));
+    }
+  }
+
+  /** Returns the file or the package with a function's source, unless it is an installed module. */
+  public static Optional<String> source(String function) {
+    String module = function.split(":", 2)[0];
+    if (module.endsWith(".py")) {
+      return Optional.of(module).filter(name -> new File(name).isFile());
+    }
+    String top = module.split("\\.", 2)[0];
+    boolean isPackage = !top.equals(module) || new File(top, "__init__.py").isFile();
+    return Stream.of(isPackage ? top : top + ".py")
+        .filter(name -> new File(name).exists())
+        .findFirst();
+  }
+
+  /** Returns the {@link #source} of a handler, or empty if it is not a function given by name. */
+  public static Optional<String> sourceOfHandler(@Nullable String handler) {
+    return handler != null && handler.startsWith(NAMED)
+        ? source(handler.substring(NAMED.length()))
+        : Optional.empty();
+  }
+}

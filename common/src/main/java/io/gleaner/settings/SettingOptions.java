@@ -1,0 +1,93 @@
+package io.gleaner.settings;
+
+import io.gleaner.failure.GleanerException;
+import io.gleaner.settings.Setting.Visibility;
+import java.util.List;
+import java.util.function.Predicate;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * A picocli mixin with an option for each of some settings. The user object of each option is its
+ * {@link Setting}.
+ */
+public abstract class SettingOptions {
+  @Mixin private final CommandSpec flags = CommandSpec.create();
+
+  /** The values that follow from other options or from the command. They override the flags. */
+  private Settings implied = Settings.NONE;
+
+  /** Creates the options for those of {@link JobSettings} that the command offers. */
+  protected SettingOptions(Predicate<Setting<?>> offered) {
+    for (Setting<?> setting : JobSettings.all()) {
+      if (offered.test(setting)) {
+        flags.addOption(option(setting));
+      }
+    }
+  }
+
+  /** Returns the values that were given as flags or have been {@link #set}. */
+  public final Settings values() {
+    return typed(flags).withAll(implied);
+  }
+
+  /** Gives a setting a value, whatever its flag says. */
+  public final <T> void set(Setting<T> setting, T value) {
+    implied = implied.with(setting, value);
+  }
+
+  /** Gives a setting a value, unless it has been given one. */
+  public final <T> void setIfAbsent(Setting<T> setting, T value) {
+    if (!values().has(setting)) {
+      set(setting, value);
+    }
+  }
+
+  /** Throws the usage error for a problem that {@link SettingsCheck} has found in a flag. */
+  @SuppressWarnings("DoNotCallSuggester") // It is the callback of a check.
+  public static void refuse(String flag, String problem) {
+    throw GleanerException.configuration(flag + " " + problem);
+  }
+
+  /** Returns the settings that the user has typed for a command that has been parsed. */
+  static Settings typed(CommandSpec command) {
+    Settings values = Settings.NONE;
+    for (OptionSpec option : command.options()) {
+      if (option.userObject() instanceof Setting<?> setting && !option.stringValues().isEmpty()) {
+        values = read(values, setting, option.stringValues());
+      }
+    }
+    return values;
+  }
+
+  private static <T> Settings read(Settings values, Setting<T> setting, List<String> texts) {
+    return values.with(setting, setting.type().fromArguments(texts));
+  }
+
+  private static OptionSpec option(Setting<?> setting) {
+    SettingType<?> type = setting.type();
+    OptionSpec.Builder option =
+        OptionSpec.builder(setting.flags().toArray(String[]::new))
+            .userObject(setting)
+            .description(setting.help().toArray(String[]::new))
+            .hidden(setting.visibility() != Visibility.HELP);
+    if (type.equals(SettingType.SWITCH)) {
+      return option.type(boolean.class).build();
+    }
+    // The converter lets picocli report a malformed value while it parses, with the option's name.
+    ITypeConverter<?> converter = text -> Converters.read(text, it -> checked(type, it));
+    return option
+        .paramLabel(setting.label())
+        .type(type.isRepeatable() ? List.class : String.class)
+        .auxiliaryTypes(String.class)
+        .converters(converter)
+        .build();
+  }
+
+  private static String checked(SettingType<?> type, String text) {
+    var unused = type.fromArguments(List.of(text));
+    return text;
+  }
+}

@@ -1,0 +1,206 @@
+package io.gleaner.settings;
+
+import static io.gleaner.settings.JobSettings.CLASSPATH;
+import static io.gleaner.settings.JobSettings.ENV;
+import static io.gleaner.settings.JobSettings.GPU_DEVICES;
+import static io.gleaner.settings.JobSettings.HANDLER;
+import static io.gleaner.settings.JobSettings.ITEM_GPUS;
+import static io.gleaner.settings.JobSettings.MAX_RETRY_DELAY;
+import static io.gleaner.settings.JobSettings.OUTPUT;
+import static io.gleaner.settings.JobSettings.PYTHON;
+import static io.gleaner.settings.JobSettings.RETRY_DELAY;
+import static io.gleaner.settings.JobSettings.SEND;
+import static io.gleaner.settings.JobSettings.SEND_INPUT;
+import static io.gleaner.settings.JobSettings.SEND_OUTPUT;
+import static io.gleaner.settings.JobSettings.SHELL;
+import static io.gleaner.settings.JobSettings.STDIN;
+import static io.gleaner.settings.JobSettings.WHEN_NEWER;
+import static io.gleaner.settings.JobSettings.WORKDIR;
+
+import io.gleaner.placeholder.PathTemplate;
+import io.gleaner.resources.GpuDevices;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/**
+ * Validates a Job's settings, however they were given. It applies the rules of each declaration,
+ * and then the rules that involve several settings or the command.
+ */
+public final class SettingsCheck {
+  private static final String OWN_VARIABLES =
+      "GLEANER_(JOB|ITEM_INDEX|ATTEMPT|FENCING_TOKEN|OUTPUT|WORKER|SLOT|MORE)";
+  private static final String FOR_EACH_ITEM =
+      "is for a command that is started for each item: a stream or Java handler ";
+
+  private final Settings settings;
+  private final HandlerSettings handler;
+  private final List<String> command;
+  private final Naming naming;
+  private final BiConsumer<String, String> invalid;
+
+  private SettingsCheck(
+      Settings settings, List<String> command, Naming naming, BiConsumer<String, String> invalid) {
+    this.settings = settings;
+    this.handler = new HandlerSettings(settings);
+    this.command = command;
+    this.naming = naming;
+    this.invalid = invalid;
+  }
+
+  /**
+   * Reports each problem of the settings.
+   *
+   * @param command the command for each item; empty if there is none or it is not known
+   * @param invalid receives a setting's name, and a phrase that completes a sentence about it
+   */
+  public static void run(
+      Settings settings, List<String> command, Naming naming, BiConsumer<String, String> invalid) {
+    SettingsCheck check = new SettingsCheck(settings, command, naming, invalid);
+    JobSettings.all().forEach(check::checkValue);
+    check.checkPython();
+    check.checkJavaHandler();
+    check.checkCommand();
+    check.checkOutput();
+    check.checkEnvironment();
+    check.checkSentInputs();
+    check.checkRetries();
+  }
+
+  private <T> void checkValue(Setting<T> setting) {
+    if (settings.has(setting)) {
+      setting.check(settings.get(setting), problem -> refuse(setting, problem));
+    }
+  }
+
+  private void checkPython() {
+    if (!settings.has(PYTHON)) {
+      return;
+    }
+    if (settings.has(HANDLER) || settings.has(CLASSPATH) || settings.has(WORKDIR)) {
+      refuse(
+          PYTHON,
+          "cannot be combined with %s, %s or %s."
+              .formatted(naming.of(HANDLER), naming.of(CLASSPATH), naming.of(WORKDIR)));
+    }
+    if (settings.get(SHELL) || command.contains("{}")) {
+      refuse(
+          PYTHON,
+          "needs a command that names only the interpreter, as in: --python tasks:resize -- venv/bin/python");
+    }
+  }
+
+  private void checkJavaHandler() {
+    if (!settings.has(CLASSPATH)) {
+      return;
+    }
+    if (!command.isEmpty()) {
+      refuse(CLASSPATH, "names a Java handler: give that or a command, not both.");
+    }
+    String inside = "is for commands: a Java handler runs inside the worker";
+    if (settings.get(SHELL)) {
+      refuse(SHELL, inside + ".");
+    }
+    if (settings.has(WORKDIR)) {
+      refuse(WORKDIR, inside + ".");
+    }
+    if (settings.get(ITEM_GPUS) > 0) {
+      refuse(ITEM_GPUS, inside + ", and shares its GPUs.");
+    }
+    if (!handler.setup().variables().isEmpty()) {
+      refuse(ENV, inside + ", and shares its environment.");
+    }
+  }
+
+  private void checkCommand() {
+    if (settings.has(WORKDIR) && (settings.has(HANDLER) || settings.has(OUTPUT))) {
+      refuse(
+          WORKDIR,
+          "cannot be combined with %s or %s: use cd in the command instead."
+              .formatted(naming.of(HANDLER), naming.of(OUTPUT)));
+    }
+    if (handler.stdin() && isLongRunning()) {
+      refuse(STDIN, FOR_EACH_ITEM + "receives its items directly.");
+    }
+  }
+
+  private void checkOutput() {
+    OutputSettings output = handler.output();
+    if (output == null) {
+      checkWithoutOutput();
+    } else if (isLongRunning()) {
+      refuse(OUTPUT, FOR_EACH_ITEM + "must write its own files.");
+    } else {
+      output.validate().ifPresent(problem -> refuse(OUTPUT, problem));
+    }
+  }
+
+  private void checkWithoutOutput() {
+    if (settings.has(WHEN_NEWER)) {
+      refuse(
+          WHEN_NEWER,
+          "compares a file with what %1$s names, so it needs %1$s too, such as '{.}.jpg'."
+              .formatted(naming.of(OUTPUT)));
+    }
+    if (settings.get(SEND_OUTPUT)) {
+      refuse(SEND_OUTPUT, "needs %s, which names the file to send.".formatted(naming.of(OUTPUT)));
+    }
+    // If items have columns, {output} may be a column. After a dollar sign, it is a shell variable.
+    String words = String.join(" ", command).replace("$" + OutputSettings.PLACE, "");
+    if (!isLongRunning() && !handler.columns() && words.contains(OutputSettings.PLACE)) {
+      refuse(
+          OUTPUT,
+          "is missing, though the command has {output}: name that file, such as '{.}.jpg'.");
+    }
+  }
+
+  private void checkEnvironment() {
+    if (!settings.get(GPU_DEVICES).isEmpty() && settings.get(ITEM_GPUS) == 0) {
+      refuse(GPU_DEVICES, "needs the number of GPUs that each item uses.");
+    }
+    for (String variable : handler.setup().variables()) {
+      String name = variable.split("=", 2)[0];
+      if (!name.matches("[A-Za-z_][\\w.-]*")) {
+        refuse(ENV, "has '%s', which is not a variable's name.".formatted(name));
+      } else if (variable.indexOf('\0') >= 0) {
+        refuse(ENV, "has a NUL character in the value of %s.".formatted(name));
+      } else if (settings.get(ITEM_GPUS) > 0 && GpuDevices.AMD_VARIABLES.contains(name)) {
+        refuse(
+            ENV,
+            "cannot give %1$s a value, because Gleaner chooses each item's GPUs. To have it set on NVIDIA's GPUs too, write --env %1$s."
+                .formatted(name));
+      } else if (name.matches(OWN_VARIABLES)
+          || (settings.get(ITEM_GPUS) > 0 && GpuDevices.VARIABLES.contains(name))) {
+        refuse(ENV, "cannot set %s, which Gleaner sets for each item.".formatted(name));
+      }
+    }
+  }
+
+  private void checkSentInputs() {
+    for (String input : settings.get(SEND_INPUT)) {
+      if (input.contains("{%}")) {
+        refuse(SEND_INPUT, "must not have {%}: an item may run in any slot.");
+      } else if (!new PathTemplate(input, handler.columns()).hasPlaceholder()) {
+        refuse(
+            SEND_INPUT,
+            "must contain a placeholder for the item, such as '{}'. Use %s for a file that all items need."
+                .formatted(naming.of(SEND)));
+      }
+    }
+  }
+
+  private void checkRetries() {
+    if (settings.has(MAX_RETRY_DELAY)
+        && settings.get(MAX_RETRY_DELAY).compareTo(settings.get(RETRY_DELAY)) < 0) {
+      refuse(MAX_RETRY_DELAY, "must not be shorter than the first retry delay.");
+    }
+  }
+
+  /** Returns whether one process or object handles many items. */
+  private boolean isLongRunning() {
+    return handler.classpath() != null || handler.handler() != null;
+  }
+
+  private void refuse(Setting<?> setting, String problem) {
+    invalid.accept(naming.of(setting), problem);
+  }
+}

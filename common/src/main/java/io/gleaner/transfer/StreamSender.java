@@ -1,0 +1,153 @@
+package io.gleaner.transfer;
+
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ByteStreams;
+import io.gleaner.ledger.ByteStreams.State;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends files through {@link ByteStreams}, and waits until the reader has stored them. Whatever
+ * Redis loses is sent again from the file.
+ *
+ * <p>This class is thread-safe. All of a process's transfers should share one sender, which keeps
+ * few pieces in flight so that heartbeats on the same connection are not held up.
+ */
+public final class StreamSender {
+  /** The most bytes that the streams of one kind keep in Redis, give or take one piece. */
+  public static final long MAX_WAITING_BYTES = 32L << 20;
+
+  private static final int PIECES_IN_FLIGHT = 2;
+
+  /** The size of the first piece, and of those that only find out whether there is room again. */
+  private static final int MIN_PIECE_BYTES = 16 << 10;
+
+  /** Pieces grow while they take less than this time, and shrink when they take longer. */
+  private static final long PIECE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private static final long MAX_PAUSE_MILLIS = 200;
+
+  /** The most bytes in one read of a file. The JDK keeps a buffer of that size for each thread. */
+  private static final int MAX_READ_BYTES = 64 << 10;
+
+  private final ByteStreams streams;
+  private final Semaphore inFlight = new Semaphore(PIECES_IN_FLIGHT, true);
+  private volatile int pieceBytes = MIN_PIECE_BYTES;
+
+  /** Creates a sender that uses these streams. */
+  public StreamSender(ByteStreams streams) {
+    this.streams = streams;
+  }
+
+  /**
+   * Sends a whole file, and returns once the reader has dropped its last piece.
+   *
+   * @param stopped abandons the transfer when it returns true
+   * @param stalled is told, at each pause, for how long the reader has taken nothing
+   * @throws InterruptedIOException if the transfer was abandoned
+   * @throws GleanerException if Redis refuses the caller
+   */
+  public void send(
+      String name, FileChannel file, BooleanSupplier stopped, Consumer<Duration> stalled)
+      throws IOException {
+    try {
+      new Transfer(name, file, stopped, stalled).run();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
+    } finally {
+      // The reader removes the stream later if this call is lost.
+      var unused = streams.remove(name);
+    }
+  }
+
+  private final class Transfer {
+    private final String name;
+    private final FileChannel file;
+    private final long size;
+    private final BooleanSupplier stopped;
+    private final Consumer<Duration> stalled;
+    private State state;
+    private boolean refused;
+
+    Transfer(String name, FileChannel file, BooleanSupplier stopped, Consumer<Duration> stalled)
+        throws IOException {
+      this.name = name;
+      this.file = file;
+      this.size = file.size();
+      this.stopped = stopped;
+      this.stalled = stalled;
+      this.state = new State(name, 0, 0, "");
+    }
+
+    void run() throws IOException, InterruptedException {
+      long movedAt = System.nanoTime();
+      long pauseMillis = 1;
+      while (state.start() < size) {
+        StreamReplies.requireWanted(stopped);
+        State now =
+            state.end() < size ? append() : StreamReplies.await(streams.drop(name, 0), stopped);
+        if (now == null || now.equals(state)) {
+          Thread.sleep(pauseMillis);
+          pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
+        } else {
+          movedAt = System.nanoTime();
+          pauseMillis = 1;
+        }
+        if (now == null) {
+          // Redis is away, which is not the reader's doing.
+          movedAt = System.nanoTime();
+        } else {
+          state = now;
+          stalled.accept(Duration.ofNanos(System.nanoTime() - movedAt));
+        }
+      }
+    }
+
+    private @Nullable State append() throws IOException, InterruptedException {
+      while (!inFlight.tryAcquire(MAX_PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
+        StreamReplies.requireWanted(stopped);
+      }
+      try {
+        int wanted = refused ? MIN_PIECE_BYTES : pieceBytes;
+        Bytes piece = read((int) Math.min(wanted, size - state.end()));
+        long began = System.nanoTime();
+        State now =
+            StreamReplies.await(
+                streams.append(name, state.end(), piece, "", MAX_WAITING_BYTES), stopped);
+        if (now == null || System.nanoTime() - began > PIECE_NANOS) {
+          pieceBytes = Math.max(MIN_PIECE_BYTES, pieceBytes / 2);
+        } else if (piece.size() == pieceBytes) {
+          pieceBytes = Math.min(ByteStreams.MAX_PIECE_BYTES, 2 * piece.size());
+        }
+        refused = now == null || now.end() == state.end();
+        return now;
+      } finally {
+        inFlight.release();
+      }
+    }
+
+    private Bytes read(int count) throws IOException {
+      byte[] bytes = new byte[count];
+      for (int at = 0; at < count; ) {
+        ByteBuffer part = ByteBuffer.wrap(bytes, at, Math.min(MAX_READ_BYTES, count - at));
+        int read = file.read(part, state.end() + at);
+        if (read < 0) {
+          throw new EOFException("the file became shorter while it was sent");
+        }
+        at += read;
+      }
+      return Bytes.wrap(bytes);
+    }
+  }
+}

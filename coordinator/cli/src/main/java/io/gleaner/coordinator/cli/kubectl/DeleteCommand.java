@@ -1,0 +1,205 @@
+package io.gleaner.coordinator.cli.kubectl;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.job.control.ControlPlane;
+import io.gleaner.coordinator.job.control.JobAttachment;
+import io.gleaner.coordinator.job.control.JobServers;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.service.client.NamespaceRules;
+import io.gleaner.coordinator.service.client.ObjectNames;
+import io.gleaner.coordinator.service.client.WaitCondition;
+import io.gleaner.coordinator.service.manifest.Manifest;
+import io.gleaner.coordinator.service.objects.Kind;
+import io.gleaner.coordinator.service.objects.ObjectKey;
+import io.gleaner.coordinator.service.objects.StoredObject.Deletion;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "delete",
+    description = {
+      "NAME ...: delete Jobs started by run or fill, with their unfinished items and their results.",
+      "TYPE/NAME, TYPE NAME or -f FILE: delete what was applied, and what belongs to it."
+    },
+    footer = {
+      "  gleaner delete thumbs",
+      "  gleaner delete job/pi cronjob/hello",
+      "  gleaner delete -f pi.yaml --cascade=orphan"
+    })
+public final class DeleteCommand extends CommonOptions implements Callable<Integer> {
+  @Parameters(paramLabel = "NAME", arity = "0..*", description = "What to delete.")
+  private final List<String> words = new ArrayList<>();
+
+  @Mixin private final ManifestFiles files = new ManifestFiles();
+
+  @Option(
+      names = "--cascade",
+      paramLabel = "HOW",
+      description =
+          "What happens to the objects that a deleted object owns: background (delete them afterwards), foreground (delete them first) or orphan (keep them). Default: background.")
+  private Deletion.Policy cascade = Deletion.Policy.BACKGROUND;
+
+  @Option(
+      names = "--force",
+      description = "Delete a Job started by run or fill even if it still has registered workers.")
+  private boolean force;
+
+  @Mixin private final SelectorOption selector = new SelectorOption();
+
+  @Option(names = "--all", description = "Delete all applied objects of the given types.")
+  private boolean all;
+
+  @Option(names = "--ignore-not-found", description = "Exit 0 even if an object does not exist.")
+  private boolean ignoreNotFound;
+
+  @Option(names = "--wait", description = "Return only when the applied objects are gone.")
+  private boolean wait;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "D",
+      description = "How long --wait waits for each object. Default: 5m.")
+  private Duration timeout = Duration.ofMinutes(5);
+
+  @Override
+  public Integer call() {
+    if (!nameRuns()) {
+      deleteApplied();
+      return ExitCode.COMPLETE.code();
+    }
+    ExitCode code = ExitCode.COMPLETE;
+    for (JobName name : words.stream().map(JobName::new).toList()) {
+      if (ignoreNotFound && !folder(name).exists() && !hasControlPlane()) {
+        continue;
+      }
+      try {
+        if (!deletedFromCluster(name)) {
+          locator().use(name, this::deleteRun);
+        }
+        EmbeddedServers.forget(folder(name));
+      } catch (GleanerException e) {
+        // Like rm, the command continues with the other names.
+        code = context.tell(e, verbose);
+      }
+    }
+    return code.code();
+  }
+
+  /**
+   * Returns whether the arguments name the Jobs of runs. A single word without a slash always does,
+   * even if it is also a type.
+   */
+  private boolean nameRuns() {
+    return files.names.isEmpty()
+        && !selectsByType()
+        && !words.isEmpty()
+        && words.stream().noneMatch(word -> word.matches(".*[/,].*"))
+        && (words.size() == 1 || Kind.named(words.get(0)).isEmpty());
+  }
+
+  /** Without --ignore-not-found, all named objects must exist before the first is deleted. */
+  private void deleteApplied() {
+    require(files.names.isEmpty() || words.isEmpty(), "Give names or -f FILE, not both.");
+    require(
+        !selectsByType() || ObjectSelection.namesTypes(words),
+        "-l and --all take a type and no names, as in: gleaner delete jobs -l app=report.");
+    boolean byName = files.names.isEmpty() && !selectsByType();
+    List<ObjectKey> named = new ArrayList<>(byName ? ObjectNames.applied(words) : List.of());
+    List<Manifest> manifests = files.read(context, false);
+    try (ControlPlane open = controlPlane()) {
+      named.addAll(NamespaceRules.keys(manifests, open.objects(), ignoreNotFound));
+      List<ObjectKey> keys = selectsByType() ? selected(open) : named;
+      if (!ignoreNotFound) {
+        named.forEach(open::object);
+      }
+      for (ObjectKey key : keys) {
+        if (open.editor().deleteIfPresent(key, cascade, Instant.now())) {
+          String type = key.kind().inGroup(key.kind().singular());
+          context.println("%s \"%s\" deleted".formatted(type, key.name()));
+        }
+      }
+      if (wait) {
+        new ObjectWaiter(open, new WaitCondition.Existence(false), timeout)
+            .awaitAll(keys, gone -> {});
+      }
+    }
+  }
+
+  private boolean selectsByType() {
+    return all || selector.isGiven();
+  }
+
+  /** Workers are left out, because they go with their Jobs. */
+  private List<ObjectKey> selected(ControlPlane open) {
+    ObjectSelection selection = ObjectSelection.parse(words, selector.parse());
+    require(
+        !selection.wanted().keySet().equals(Set.of(Kind.WORKER)),
+        "A worker cannot be deleted by itself: delete its Job.");
+    List<ObjectKey> keys =
+        selection.keys(open).stream().filter(key -> key.kind() != Kind.WORKER).toList();
+    if (keys.isEmpty()) {
+      context.err().println("No resources found");
+    }
+    return keys;
+  }
+
+  /** Deletes a Job whose private server is in a cluster, and returns false for any other. */
+  private boolean deletedFromCluster(JobName name) {
+    try {
+      if (!locator().deleteFromCluster(name, force)) {
+        return false;
+      }
+      context.say("job " + name + " is deleted.");
+    } catch (GleanerException e) {
+      if (!force) {
+        throw e;
+      }
+      context.say(
+          "%s Job %s is forgotten on this machine; to remove what is left in the cluster, run kubectl delete job/%2$s statefulset/%s"
+              .formatted(e.getMessage(), name, ClusterServer.name(name)));
+    }
+    return true;
+  }
+
+  private void deleteRun(JobServers servers) {
+    JobName name = servers.job();
+    servers.requireNotApplied("delete", Kind.WORK_QUEUE_JOB);
+    boolean there = servers.summary("delete", new StopSignal()).isPresent();
+    if (there) {
+      // The ledger is deleted first, which stops the workers. If the command is killed before the
+      // queues are gone, repeating it deletes them.
+      try (JobAttachment attached = servers.attach("delete")) {
+        attached.delete(force);
+      }
+    } else {
+      servers.requireNotApplied("delete", Kind.JOB, Kind.CRON_JOB);
+      // Without configured servers or a folder, these are the coordinator's servers, where no run
+      // can have left queues.
+      if (endpoints().isEmpty() && !folder(name).exists()) {
+        require(ignoreNotFound, "There is no job " + name + ".");
+        return;
+      }
+    }
+    try (QueueAccess queue = servers.queue("delete")) {
+      queue.admin().delete();
+    }
+    context.say(
+        there
+            ? "job " + name + " is deleted."
+            : "there is no job " + name + " in the ledger; its queues, if any, are deleted.");
+  }
+}

@@ -1,0 +1,178 @@
+package io.gleaner.coordinator.cli.kubectl;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.control.JobLocator;
+import io.gleaner.coordinator.job.control.JobServers;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.watch.itemlog.LastLinesOutput;
+import io.gleaner.coordinator.watch.itemlog.LogOutput;
+import io.gleaner.coordinator.watch.itemlog.LogQuery;
+import io.gleaner.coordinator.watch.itemlog.LogView;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReading.LeasedItem;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Prints the logs of a Job's attempts for {@code gleaner logs JOB}. */
+final class JobLogs {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final int BUFFER_BYTES = 1 << 16;
+  private static final int MAX_LEASES = 100_000;
+
+  private final CliContext context;
+  private final JobName job;
+  private final LogQuery query;
+  private final boolean follow;
+  private final StandardOutput stdout = new StandardOutput();
+  private final LastLinesOutput out;
+
+  /** The view is kept when another process's servers end, so that no line is shown twice. */
+  private @Nullable LogView view;
+
+  private String uid = "";
+  private boolean saidItemIsMissing;
+
+  /** Creates a printer that begins with the last {@code tail} lines, or all if that is negative. */
+  JobLogs(CliContext context, JobName job, LogQuery query, boolean follow, long tail) {
+    this.context = context;
+    this.job = job;
+    this.query = query;
+    this.follow = follow;
+    this.out = new LastLinesOutput(stdout, tail);
+  }
+
+  void print(JobLocator locator) {
+    try {
+      locator.attach(job, "logs", attached -> print(attached.servers(), attached.session()));
+    } catch (JobLocator.ServersEndedException e) {
+      if (!job.isGenerated()) {
+        throw e;
+      }
+      stdout.notice("job %s is complete, and was deleted with its logs.".formatted(job));
+    } catch (ReaderLeftException e) {
+      // The reader of standard output has all that it wants.
+    }
+  }
+
+  private void print(JobServers servers, JobSession session) {
+    JobFiles files = servers.collectedFiles(session.uid());
+    LogView logs = view(files);
+    StopSignal never = new StopSignal();
+    boolean last;
+    do {
+      // The state is read first, so that nothing which was logged before the end is missed.
+      JobSummary summary = session.summary();
+      requireItem(summary);
+      last = !follow || servers.own() || isOver(session, summary, logs);
+      logs.update(session.logFeed(), () -> leases(servers, session));
+      if (last) {
+        logs.finish();
+      }
+      out.release();
+      stdout.flush();
+    } while (!last && never.pause(POLL_INTERVAL));
+    if (!logs.hasShownAny()) {
+      context.say(nothingFound());
+    }
+    if (follow && servers.own() && !session.summary().ended()) {
+      context.say("job %s is not running now.%s".formatted(job, servers.toGoOn()));
+    }
+  }
+
+  private LogView view(JobFiles files) {
+    if (view == null) {
+      view = new LogView(files.logs(), query, out);
+      uid = files.uid();
+    }
+    GleanerException.refuseIf(
+        !uid.equals(files.uid()),
+        "Job " + job + " was replaced by a new job of the same name. Run the command again.");
+    return view;
+  }
+
+  /** The leases of a Job whose run has ended are left over from workers that are gone. */
+  private static List<LeasedItem> leases(JobServers servers, JobSession session) {
+    return servers.own() ? List.of() : session.read(ledger -> ledger.leasedItems(MAX_LEASES));
+  }
+
+  private void requireItem(JobSummary summary) {
+    Long item = query.item();
+    // A running item may still add items to its Job.
+    boolean mayGrow = summary.total() < 0 || (follow && !summary.ended());
+    if (item != null && item > summary.total() && !mayGrow) {
+      throw GleanerException.configuration(
+          "There is no item %s: job %s has %s."
+              .formatted(item, job, Texts.count(summary.total(), "item")));
+    }
+    if (item != null && summary.total() >= 0 && item > summary.total() && !saidItemIsMissing) {
+      saidItemIsMissing = true;
+      stdout.notice(
+          "there is no item %s yet: job %s has %s, numbered from 1. Waiting in case they add more."
+              .formatted(item, job, Texts.count(summary.total(), "item")));
+    }
+  }
+
+  /** Returns true if no further attempt can match the query. */
+  private boolean isOver(JobSession session, JobSummary summary, LogView logs) {
+    Long item = query.item();
+    if (summary.view().isOver()) {
+      return true;
+    }
+    return item != null
+        && item <= Integer.MAX_VALUE
+        && !logs.hasRunningAttempts()
+        && session.read(LedgerReading::settled).get((int) (item - 1));
+  }
+
+  private String nothingFound() {
+    String attempts =
+        (query.failedOnly() ? "failed " : "")
+            + (query.attempt() == null ? "attempt" : "attempt " + query.attempt());
+    String where = query.item() == null ? "job " + job : "item " + query.item();
+    return "no %s of %s has a log.%s"
+        .formatted(
+            attempts,
+            where,
+            query.failedOnly() ? "" : " Attempts that print nothing may not have one.");
+  }
+
+  /** Writes the log to standard output in large pieces, and notices to standard error. */
+  private final class StandardOutput implements LogOutput {
+    private final ByteArrayOutputStream waiting = new ByteArrayOutputStream();
+
+    @Override
+    public void write(Bytes text) {
+      waiting.writeBytes(text.array());
+      if (waiting.size() >= BUFFER_BYTES) {
+        flush();
+      }
+    }
+
+    @Override
+    public void notice(String sentence) {
+      flush();
+      context.sayVerbatim(sentence);
+    }
+
+    void flush() {
+      byte[] bytes = waiting.toByteArray();
+      waiting.reset();
+      if (bytes.length > 0 && !context.print(bytes)) {
+        throw new ReaderLeftException();
+      }
+    }
+  }
+
+  private static final class ReaderLeftException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+}

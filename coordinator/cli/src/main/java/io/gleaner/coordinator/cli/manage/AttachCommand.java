@@ -1,0 +1,202 @@
+package io.gleaner.coordinator.cli.manage;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.backend.WorkersElsewhere;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.context.Interruption;
+import io.gleaner.coordinator.cli.options.ProgressOptions;
+import io.gleaner.coordinator.cli.options.ResultOptions;
+import io.gleaner.coordinator.cli.relaunch.Handover;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.control.JobAttachment;
+import io.gleaner.coordinator.job.control.JobServers;
+import io.gleaner.coordinator.job.control.ResultReader;
+import io.gleaner.coordinator.job.control.Verdict;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.watch.progress.FailureTally;
+import io.gleaner.coordinator.watch.progress.Progress;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.ItemResult;
+import io.gleaner.ledger.JobSummary;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "attach",
+    description = {
+      "Show the progress and the results of a Job until it ends, and exit as its run does.",
+      "Ctrl-C ends only this command: the run continues."
+    },
+    footer = {"  gleaner attach train", "  gleaner attach train --keep-order > scores.txt"})
+public final class AttachCommand extends CommonOptions implements Callable<Integer> {
+  private static final Duration LONGEST_STOP = Duration.ofSeconds(5);
+
+  /**
+   * How long a Job may seem to have no run. A run needs a moment to lead again after Redis
+   * restarts.
+   */
+  private static final Duration RUN_TIMEOUT = Duration.ofSeconds(5);
+
+  @Mixin private final ResultOptions options = new ResultOptions();
+  @Mixin private final ProgressOptions progressOptions = new ProgressOptions();
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The job's name.")
+  private JobName job;
+
+  @Override
+  public Integer call() {
+    options.check();
+    options.watchClient();
+    String left = "no longer following job %s; its run was not stopped.".formatted(job);
+    Interruption interruption = Interruption.listen(context, LONGEST_STOP, () -> left).quietly();
+    Progress progress = progressOptions.of(context, options);
+    interruption.during(progress, () -> {});
+    try {
+      return interruption
+          .runWithExitMessage(new Follower(progress, interruption.stop)::follow)
+          .code();
+    } catch (GleanerException e) {
+      progress.end();
+      ExitCode code = context.tell(e, verbose);
+      Path log = folder(job).file(Handover.LOG);
+      if (Files.exists(log) && !(e instanceof OutputClosedException)) {
+        context.sayVerbatim("the messages of its last detached run are in %s.".formatted(log));
+      }
+      return code.code();
+    }
+  }
+
+  /** Follows the Job, also when its run ends and takes the embedded servers with it. */
+  private final class Follower {
+    private final Progress progress;
+    private final StopSignal stop;
+    private final FailureTally failures;
+    private @Nullable JobSession session;
+    private @Nullable Results results;
+    private @Nullable JobSummary last;
+    private long runSeenAt = System.nanoTime();
+    private boolean collectedElsewhere;
+
+    /** The offset in the log of results up to which failures have been reported. */
+    private long tallied;
+
+    Follower(Progress progress, StopSignal stop) {
+      this.progress = progress;
+      this.stop = stop;
+      this.failures = new FailureTally(progress::tell, this::errorTail);
+    }
+
+    ExitCode follow() {
+      locator().use(job, this::followIfElsewhere);
+      ExitCode code = collectedElsewhere && last != null ? Verdict.exitCode(last) : read();
+      progress.end();
+      if (last != null) {
+        failures.summary(last.failed()).ifPresent(context::say);
+        context.say(Verdict.sentence(last));
+        if (last.failed() > 0) {
+          context.say(
+              "gleaner dead-letters %1$s shows the details. To try again: gleaner retry %1$s --run"
+                  .formatted(job));
+        }
+      }
+      return code;
+    }
+
+    /** Shows only the progress of a run on another machine, which has the results. */
+    private void followIfElsewhere(JobServers servers) {
+      if (servers.own() || servers.haveApplied()) {
+        return;
+      }
+      try (JobAttachment other = servers.attach("attach", stop)) {
+        JobSummary seen = other.session().summary();
+        collectedElsewhere =
+            servers.hasRun(seen) && !Files.exists(servers.files(seen.uid()).results());
+        if (collectedElsewhere) {
+          progress.tell(
+              "showing only the progress, because %s collects the results."
+                  .formatted(seen.leader()));
+          try (WorkerPool workers = watch(servers, other.session())) {
+            last = other.awaitEnd(workers, stop, (state, total) -> {});
+          }
+        }
+      }
+    }
+
+    private ExitCode read() {
+      try (ResultReader reader = new ResultReader(locator(), job, true, this::open, this::watch)) {
+        reader.whenRead(this::seen);
+        return reader.read(stop);
+      }
+    }
+
+    private Results open(JobFiles files) {
+      results =
+          options.openAgain(
+              new ResultOptions.ShownJob(
+                  files, context, options.screen(progress), ItemResult::item));
+      return results;
+    }
+
+    private WorkerPool watch(JobServers servers, JobSession current) {
+      return new WorkersElsewhere(
+          state -> {
+            seen(current, state);
+            requireRun(servers, current, state);
+            return Optional.empty();
+          },
+          progress::tell,
+          () -> {});
+    }
+
+    private void seen(JobSession current, JobSummary state) {
+      session = current;
+      last = state;
+      progress.update(
+          state, state.total() < 0 ? OptionalLong.empty() : OptionalLong.of(state.total()));
+      if (results != null && !options.hasClient()) {
+        tallyNewFailures(results.log());
+      }
+    }
+
+    /** Reports the failures since the last call, except those that a retry has superseded. */
+    private void tallyNewFailures(ResultLog log) {
+      long from = Math.max(tallied, log.earlier().bytes());
+      tallied =
+          log.read(
+              from,
+              entry -> {
+                if (log.isNewest(entry)) {
+                  failures.accept(entry.outcome().moved(-log.earlier().count()));
+                }
+              });
+    }
+
+    /** Throws once the Job has been without a run and without workers for a while. */
+    private void requireRun(JobServers servers, JobSession current, JobSummary state) {
+      if (current.isLedByAnother(state) || state.workers().stream().anyMatch(state::isLive)) {
+        runSeenAt = System.nanoTime();
+      } else if (System.nanoTime() - runSeenAt > RUN_TIMEOUT.toNanos()) {
+        throw GleanerException.permanent(
+            "Job %s is not running now.%s".formatted(job, servers.toGoOn(state.uid())));
+      }
+    }
+
+    private String errorTail(long index) {
+      return session == null ? "" : session.errorTail(index);
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.gleaner.coordinator.cli.manage;
+
+import io.gleaner.coordinator.job.control.JobServers;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.OverviewReader;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.watch.statistics.JobHistory;
+import io.gleaner.coordinator.watch.statistics.JobOverview;
+import io.gleaner.ledger.ResultPage;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A read-only view of a Job. Its statistics come from the log of results, if that is on this
+ * machine.
+ */
+public final class AttachedOverview implements AutoCloseable {
+  private static final long PAGE_BYTES = 4L << 20;
+  private static final long LEFT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  final JobSession session;
+  private final JobHistory history = new JobHistory();
+  private final OverviewReader reader;
+  private final Results kept;
+  private volatile long usedAt = System.nanoTime();
+
+  public AttachedOverview(JobServers servers, String role) {
+    session = servers.attach(role).session();
+    try {
+      JobFiles files = servers.collectedFiles(session.uid());
+      reader = new OverviewReader(session, OptionalLong::empty, this::history, files.logs());
+      kept = files.followResults(files.results());
+    } catch (RuntimeException e) {
+      session.close();
+      throw e;
+    }
+  }
+
+  public OverviewReader reader() {
+    usedAt = System.nanoTime();
+    return reader;
+  }
+
+  /** Closes this view if it has not been used for a while, and returns whether it did. */
+  public boolean closeIfLeft() {
+    boolean left = System.nanoTime() - usedAt > LEFT_NANOS;
+    if (left) {
+      close();
+    }
+    return left;
+  }
+
+  private JobHistory history() {
+    kept.refresh();
+    kept.recall(history);
+    return history;
+  }
+
+  /**
+   * Returns a snapshot that also covers uncollected results, without removing them from the ledger.
+   * Call it only once.
+   */
+  public JobOverview lookToEnd() {
+    JobHistory known = history();
+    OptionalLong rest = OptionalLong.of(kept.next());
+    while (rest.isPresent()) {
+      long from = rest.getAsLong();
+      ResultPage page = session.read(ledger -> ledger.results(from, PAGE_BYTES));
+      page.stream().forEach(known);
+      rest = page.rest();
+    }
+    return reader.look();
+  }
+
+  @Override
+  public void close() {
+    kept.close();
+    session.close();
+  }
+}

@@ -1,0 +1,135 @@
+package io.gleaner.coordinator.cli.manage;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
+import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.control.ItemCancellation;
+import io.gleaner.coordinator.job.control.JobAttachment;
+import io.gleaner.coordinator.job.control.JobServers;
+import io.gleaner.coordinator.job.control.Verdict;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.service.client.ObjectNames;
+import io.gleaner.coordinator.service.objects.Kind;
+import io.gleaner.coordinator.service.objects.ObjectKey;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(
+    name = "cancel",
+    description = {
+      "Fail a Job, or single items of it, and stop what is running.",
+      "Finished results are kept, and gleaner retry undoes a cancellation."
+    },
+    footer = {"  gleaner cancel tiles", "  gleaner cancel tiles --item 17 42"})
+public final class CancelCommand extends CommonOptions implements Callable<Integer> {
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(paramLabel = "NAME", description = "The job's name.")
+  @SuppressWarnings("NullAway.Init")
+  private String name;
+
+  @Option(
+      names = "--item",
+      paramLabel = "N",
+      arity = "1..*",
+      split = ",",
+      description =
+          "Cancel only the items with these numbers, counted from 1. The other items continue.")
+  private final List<Long> numbers = new ArrayList<>();
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  private ExitCode code = ExitCode.COMPLETE;
+
+  @Override
+  public Integer call() {
+    require(numbers.stream().allMatch(number -> number >= 1), "Items are numbered from 1.");
+    boolean wholeJob = !spec.commandLine().getParseResult().hasMatchedOption("--item");
+    // An empty list, as from --item ,, must not cancel the whole Job.
+    require(wholeJob || !numbers.isEmpty(), "--item needs the number of an item.");
+    locator().use(job(), wholeJob ? this::cancelJob : this::cancelItems);
+    return code.code();
+  }
+
+  private JobName job() {
+    if (!name.contains("/")) {
+      return new JobName(name);
+    }
+    ObjectKey key = ObjectNames.keys(List.of(name)).get(0);
+    require(
+        key.kind() == Kind.WORK_QUEUE_JOB,
+        "Only a Job with items can be cancelled. To stop %s, use gleaner suspend or gleaner delete."
+            .formatted(key));
+    return new JobName(key.name());
+  }
+
+  private void cancelJob(JobServers servers) {
+    try (JobAttachment attached = attach(servers)) {
+      JobSession session = attached.session();
+      JobSummary before = session.summary();
+      requireActiveOrCancelled(before);
+      attached.cancel();
+      if (before.view().suspended()) {
+        // A suspended Kubernetes Job would never end.
+        try (AppliedCluster applied = cluster.applied(servers, session.uid()).orElse(null)) {
+          if (applied != null) {
+            applied.suspend(false);
+          }
+        }
+      }
+      JobSummary after = session.summary();
+      requireActiveOrCancelled(after);
+      String stopped =
+          before.running() == 0
+              ? ""
+              : "; stopping " + Texts.count(before.running(), "running item");
+      context.say(
+          "job %s is cancelled with %s done%s. To reopen it, run: gleaner retry %s"
+              .formatted(servers.job(), Texts.count(after.done(), "item"), stopped, servers.job()));
+    }
+  }
+
+  private static void requireActiveOrCancelled(JobSummary job) {
+    if (!job.view().reason().equals(JobView.CANCELLED)) {
+      Suspension.requireActive(job, "cancel");
+    }
+  }
+
+  private void cancelItems(JobServers servers) {
+    try (JobAttachment attached = attach(servers)) {
+      JobSession session = attached.session();
+      ItemCancellation result =
+          ItemCancellation.of(session, numbers.stream().map(number -> number - 1).toList());
+      if (result.tooLate()) {
+        throw GleanerException.permanent(
+            Verdict.sentence(session.summary()) + " There is nothing to cancel.");
+      }
+      result.sentences().forEach(context::say);
+      code = result.missedAny() ? ExitCode.ERROR : ExitCode.COMPLETE;
+    }
+  }
+
+  private static JobAttachment attach(JobServers servers) {
+    if (servers.summary("cancel", new StopSignal()).isEmpty()) {
+      // Such an object has not started, or has no items.
+      servers.requireNotApplied("delete", Kind.WORK_QUEUE_JOB, Kind.JOB, Kind.CRON_JOB);
+    }
+    return servers.attach("cancel");
+  }
+}

@@ -1,0 +1,82 @@
+package io.gleaner.coordinator.cli.manage;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.item.OneLine;
+import io.gleaner.ledger.DeadLetter;
+import io.gleaner.ledger.FailedAttempt;
+import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "dead-letters",
+    description = "List the items that failed permanently, each with its last error.",
+    footer = {"  gleaner dead-letters thumbs", "  gleaner dead-letters thumbs -o json"})
+public final class DeadLettersCommand extends CommonOptions implements Runnable {
+  @Parameters(index = "0", paramLabel = "NAME", description = "The job's name.")
+  private JobName job;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORMAT",
+      description = "Output format: table or json (JSON Lines). Default: table.")
+  private Format format = Format.TABLE;
+
+  /** The index of the next dead letter to list. It is kept if the command has to reconnect. */
+  private long from;
+
+  @Override
+  public void run() {
+    locator().attach(job, "dead-letters", attached -> list(attached.session()));
+  }
+
+  private void list(JobSession session) {
+    List<NumberedDeadLetter> page;
+    do {
+      page = session.read(ledger -> ledger.deadLetters(from, 1_000));
+      for (NumberedDeadLetter letter : page) {
+        context.println(format == Format.JSON ? json(letter) : row(letter));
+        from = letter.index() + 1;
+      }
+    } while (!page.isEmpty());
+  }
+
+  private static String row(NumberedDeadLetter numbered) {
+    DeadLetter letter = numbered.letter();
+    return "%s\t%s\t%s, exit %s\t%s"
+        .formatted(
+            numbered.index() + 1,
+            OneLine.of(letter.body().text(), 80),
+            Texts.count(letter.attempts(), "attempt"),
+            letter.exitCode(),
+            Texts.reason(letter.error(), letter.errorTail()));
+  }
+
+  private static String json(NumberedDeadLetter numbered) {
+    DeadLetter letter = numbered.letter();
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("index", numbered.index()).put("number", numbered.index() + 1);
+    json.put("item", letter.body().text());
+    json.put("itemBase64", Base64.getEncoder().encodeToString(letter.body().array()));
+    json.put("attempts", letter.attempts()).put("exitCode", letter.exitCode());
+    json.put("error", letter.error()).put("errorTail", letter.errorTail());
+    ArrayNode failures = json.putArray("failures");
+    for (FailedAttempt failure : letter.failures()) {
+      ObjectNode one = failures.addObject().put("attempt", failure.attempt());
+      one.put("worker", failure.worker()).put("exitCode", failure.exitCode());
+      one.put("endedAt", Instant.ofEpochMilli(failure.endedAtMillis()).toString());
+      one.put("durationMillis", failure.durationMillis()).put("error", failure.error());
+    }
+    return json.toString();
+  }
+}

@@ -1,0 +1,151 @@
+package io.gleaner.coordinator.cli.manage;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.cli.context.ShellWords;
+import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.embedded.EmbeddedServers.FolderInUseException;
+import io.gleaner.coordinator.items.input.ItemDigest;
+import io.gleaner.coordinator.job.control.JobLocator;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.LastSeen;
+import io.gleaner.coordinator.service.display.Ages;
+import io.gleaner.coordinator.service.display.Table;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.ledger.redis.StoredJob;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Lists the Jobs that have a state folder on this machine. A running Job's state comes from its
+ * servers, and any other's from the note that its last run left. Listing upgrades no Job, and
+ * starts servers only for folders of release c732534, which left no note.
+ */
+public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
+  private static final String CALL = "call";
+  private static final String INTERRUPTED = LastSeen.INTERRUPTED;
+  private static final String RUNNING = "Running";
+  private static final LastSeen UNKNOWN = new LastSeen("Unknown", "-", 0);
+  private static final LastSeen KILLED = new LastSeen(INTERRUPTED, "-", 0);
+
+  Table table(long nowMillis) {
+    List<List<String>> rows = folders().stream().map(folder -> row(folder, nowMillis)).toList();
+    return new Table(List.of("NAME", "STATUS", "DONE", "AGE"), 0, rows);
+  }
+
+  /** Returns the names of the Jobs that are running or suspended. */
+  List<String> running() {
+    return folders().stream()
+        .filter(folder -> Set.of(RUNNING, "Suspended").contains(seen(folder).status()))
+        .map(folder -> folder.job().value())
+        .toList();
+  }
+
+  /**
+   * Records the command line of an unnamed run, and returns the latest unfinished Job with the same
+   * command line and folder. A user who repeats a command after Ctrl-C may wrongly expect it to
+   * resume.
+   */
+  public Optional<JobName> unfinishedTwin(StateFolder own, List<String> arguments) {
+    // Only a digest is stored, because arguments may hold passwords.
+    Bytes call = Bytes.utf8(Path.of("").toAbsolutePath() + " " + ShellWords.quoted(arguments));
+    String digest = HexFormat.of().formatHex(ItemDigest.sha256(call));
+    own.write(CALL, digest);
+    return folders().stream()
+        .filter(
+            folder ->
+                !folder.path().equals(own.path()) && folder.note(CALL).equals(Optional.of(digest)))
+        .filter(folder -> LastSeen.read(folder).orElse(KILLED).status().equals(INTERRUPTED))
+        .max(Comparator.comparingLong(folder -> folder.file(CALL).toFile().lastModified()))
+        .map(StateFolder::job);
+  }
+
+  private List<StateFolder> folders() {
+    Path jobs = StateFolder.root(env).resolve("jobs");
+    try (Stream<Path> folders = Files.isDirectory(jobs) ? Files.list(jobs) : Stream.empty()) {
+      return folders
+          .filter(Files::isDirectory)
+          .map(folder -> folder.getFileName().toString())
+          .filter(JobName::isValid)
+          .sorted()
+          .map(name -> StateFolder.of(new JobName(name), env))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException("listing " + jobs, e);
+    }
+  }
+
+  private LastSeen seen(StateFolder folder) {
+    return EmbeddedServers.find(folder)
+        .or(() -> JobLocator.hasEmbeddedData(folder) ? Optional.empty() : configured)
+        .flatMap(servers -> ask(servers, folder))
+        .or(() -> LastSeen.read(folder))
+        .orElseGet(() -> JobFiles.keepResults(folder) ? KILLED : withoutNotes(folder));
+  }
+
+  /** Release c732534 left only the ledger's data, or nothing if the servers were configured. */
+  private LastSeen withoutNotes(StateFolder folder) {
+    if (!JobLocator.hasEmbeddedData(folder)) {
+      return UNKNOWN;
+    }
+    if (!Files.exists(folder.file("redis/appendonlydir"))) {
+      return KILLED;
+    }
+    try (EmbeddedServers own = EmbeddedServers.start(folder, env)) {
+      Optional<StoredJob> job = peek(own.endpoints(), folder.job());
+      LastSeen seen = job.map(LastSeen::ofStopped).orElse(KILLED);
+      if (seen.status().equals(Phase.COMPLETE.text())) {
+        // Any other Job may still be continued by the older release, which would not update this.
+        seen.write(folder);
+      }
+      return seen;
+    } catch (FolderInUseException e) {
+      return new LastSeen(RUNNING, "-", 0);
+    } catch (GleanerException e) {
+      return UNKNOWN;
+    }
+  }
+
+  private List<String> row(StateFolder folder, long nowMillis) {
+    LastSeen seen = seen(folder);
+    Duration age = Duration.ofMillis(nowMillis - seen.openedAt());
+    String shown = seen.openedAt() == 0 ? "-" : Ages.human(age);
+    return List.of(folder.job().value(), seen.status(), seen.done(), shown);
+  }
+
+  private static Optional<StoredJob> peek(Endpoints servers, JobName job) {
+    return RedisLedgers.peek(servers.ledger(), job.value(), "gleaner-status-" + job);
+  }
+
+  private static Optional<LastSeen> ask(Endpoints servers, StateFolder folder) {
+    JobName job = folder.job();
+    try {
+      Optional<StoredJob> stored = peek(servers, job);
+      if (stored.isEmpty() || stored.get().layout() != StoredJob.CURRENT_LAYOUT) {
+        return stored.map(other -> LastSeen.of(other, other.attended() ? RUNNING : INTERRUPTED));
+      }
+      try (RedisLedger ledger =
+          RedisLedgers.connect(servers.ledger(), job.value(), "gleaner-status-" + job)) {
+        return ledger.summary().map(summary -> LastSeen.of(folder, summary));
+      }
+    } catch (GleanerException e) {
+      // The servers have just stopped or cannot be reached, so the note is used instead.
+      return Optional.empty();
+    }
+  }
+}

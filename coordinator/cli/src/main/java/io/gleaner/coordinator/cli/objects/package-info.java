@@ -1,5 +1,0 @@
-/** The commands for applied objects, modelled on kubectl. */
-@NullMarked
-package io.gleaner.coordinator.cli.objects;
-
-import org.jspecify.annotations.NullMarked;

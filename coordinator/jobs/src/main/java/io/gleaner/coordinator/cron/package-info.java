@@ -1,8 +1,0 @@
-/**
- * The CronJob controller: pure functions that parse schedules and decide which Jobs a CronJob
- * creates and deletes.
- */
-@NullMarked
-package io.gleaner.coordinator.cron;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Validates a Job's JSON manifest, fills in its defaults and formats its status, as the Kubernetes
- * API server does. Nothing in this package performs I/O.
- */
-@NullMarked
-package io.gleaner.coordinator.job.manifest;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,214 @@
+package io.gleaner.coordinator.backend.kubernetes.client;
+
+import io.gleaner.coordinator.backend.WorkerEnd;
+import io.gleaner.coordinator.backend.WorkerListener;
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.backend.kubernetes.Cluster.WorkerProblem;
+import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
+import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
+import io.gleaner.coordinator.backend.kubernetes.ProgressDeadline;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The workers of a run in any image. The pool first finds out what the image contains, and then
+ * hands over to a {@link KubernetesWorkerPool}. If the image lacks the worker program, the pool
+ * keeps the program where pods can fetch it.
+ */
+final class AnyImagePool implements WorkerPool {
+  private final KubernetesCluster cluster;
+  private final WorkerListener listener;
+  private final ImageProbe probe;
+  private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
+  private volatile RunPods pods;
+  private volatile @Nullable KubernetesWorkerPool workers;
+  private @Nullable ProgramUploader uploader;
+  private @Nullable RedisServer programServer;
+  private boolean probing;
+  private boolean over;
+
+  AnyImagePool(KubernetesCluster cluster, RunPods pods, WorkerListener listener) {
+    this.cluster = cluster;
+    this.pods = pods;
+    this.listener = listener;
+    this.probe = new ImageProbe(cluster, pods, this::say);
+  }
+
+  @Override
+  public void tick(JobSummary job, boolean ready, Instant now) {
+    over = job.view().isOver();
+    if (workers == null && ready && !over) {
+      facts(job.view().suspended(), now).ifPresent(this::prepare);
+    }
+    withWorkers(pool -> pool.tick(job, ready, now));
+    if (uploader != null) {
+      boolean stalled = !over && uploader.isFailing() && status().atWork() == 0;
+      if (stalled) {
+        WorkerProblem.throwIfFatal(uploader.problems());
+      }
+      standstill.requireProgress(stalled, now);
+    }
+  }
+
+  private Optional<ImageFacts> facts(boolean suspended, Instant now) {
+    if (!probing) {
+      JobSnapshot earlier = cluster.api().insist(() -> cluster.look(pods.job()));
+      Optional<ImageFacts> known = factsOf(earlier);
+      if (known.isPresent()) {
+        return known;
+      }
+      // The earlier pods will be replaced anyway, and may leave no room for the probe.
+      cluster.deleteEarlier(pods.job());
+      probing = true;
+    }
+    return suspended ? Optional.empty() : probe.poll(now);
+  }
+
+  /** Returns the facts with which an earlier run has started workers in the same image. */
+  private Optional<ImageFacts> factsOf(JobSnapshot earlier) {
+    return Optional.ofNullable(earlier.job())
+        .filter(job -> !earlier.finished() && !PodProblems.stalled(earlier.pods()))
+        .filter(job -> Labels.worksOn(job, pods.name(), pods.job().uid()))
+        .map(job -> job.getSpec().getTemplate())
+        .filter(pod -> pods.image().equals(pod.getSpec().getContainers().get(0).getImage()))
+        .map(pod -> pod.getMetadata().getAnnotations())
+        .map(all -> all.getOrDefault(Labels.IMAGE_FACTS, ImageFacts.OWN_WORKER.text()))
+        .map(ImageFacts::parse);
+  }
+
+  private void prepare(ImageFacts facts) {
+    ClusterJob job =
+        facts.hasWorker() && pods.settings().program().handler() == null
+            ? pods.forImage(facts.user() == 0 ? ImageFacts.OWN_WORKER : facts)
+            : sendingProgram(facts);
+    workers = new KubernetesWorkerPool(cluster, job, listener, KubernetesWorkerPool.PATIENCE);
+  }
+
+  private ClusterJob sendingProgram(ImageFacts facts) {
+    Optional<String> obstacle = ProgramDelivery.obstacle(pods, facts).or(this::missingPermissions);
+    if (obstacle.isPresent()) {
+      GleanerException.refuseIf(!mayStartItsOwnWorker(facts), obstacle.get());
+      say(
+          "Gleaner cannot send its program to the pods, so it relies on the image's entry point being a Gleaner worker. "
+              + obstacle.get());
+      return pods.forImage(ImageFacts.OWN_WORKER);
+    }
+    boolean shared = pods.settings().privateServer();
+    RedisServer server = shared ? privateServer() : RedisServer.ofProgram(cluster, pods.name());
+    ProgramDelivery delivery = new ProgramDelivery(pods, facts, server.name());
+    ClusterJob job = pods.forImage(facts, delivery);
+    if (!shared) {
+      cluster.admission().requireRoomForServer(pods, job);
+    }
+    programServer = shared ? null : server;
+    Runnable requireServer = shared ? () -> {} : () -> server.deployFor(pods);
+    uploader = new ProgramUploader(server, delivery.files(), requireServer, this::say);
+    uploader.start();
+    return job;
+  }
+
+  /** Returns the Job's private server for connecting to it, which does not take its id. */
+  private RedisServer privateServer() {
+    String password = pods.job().endpoints().ledger().getUserInfo().substring(":".length());
+    return RedisServer.ofJob(cluster, pods.name(), new ClusterServer.Login("", password));
+  }
+
+  private Optional<String> missingPermissions() {
+    if (pods.settings().privateServer()) {
+      return Optional.empty();
+    }
+    ApiRequests api = cluster.api();
+    return Optional.of(
+            api.insist(() -> Permissions.missing(cluster.client(), Permissions.FOR_SERVER)))
+        .filter(missing -> !missing.isEmpty())
+        .map(missing -> api.permissionError(missing, "").getMessage())
+        .map(
+            sentence ->
+                "The image %s is not based on Gleaner's, so its pods need a server that hands out Gleaner's program. %s"
+                    .formatted(pods.image(), sentence));
+  }
+
+  /**
+   * Returns true if the image could be one into which the user has installed a worker by hand.
+   * Earlier releases ran those with configured servers, provided that their user was not root.
+   */
+  private boolean mayStartItsOwnWorker(ImageFacts facts) {
+    return !pods.settings().privateServer()
+        && pods.settings().program().handler() == null
+        && facts.user() == 0
+        && (facts.hasShell() || pods.job().pod().command().isEmpty());
+  }
+
+  @Override
+  public String scale(int count) {
+    KubernetesWorkerPool pool = workers;
+    if (pool != null) {
+      return pool.scale(count);
+    }
+    pods = new RunPods(pods.job().withParallelism(count), pods.settings());
+    return count + (count == 1 ? " pod" : " pods");
+  }
+
+  @Override
+  public Map<String, Integer> slots() {
+    return Optional.ofNullable(workers).map(WorkerPool::slots).orElse(Map.of());
+  }
+
+  @Override
+  public Status status() {
+    KubernetesWorkerPool pool = workers;
+    return pool == null ? new Status(0, over, Optional.empty()) : pool.status();
+  }
+
+  @Override
+  public void dismiss(Instant now) {
+    withWorkers(pool -> pool.dismiss(now));
+  }
+
+  @Override
+  public void settle(String workerId, WorkerEnd end, Instant now) {
+    withWorkers(pool -> pool.settle(workerId, end, now));
+  }
+
+  @Override
+  public void countExcused(String workerId, Instant now) {
+    withWorkers(pool -> pool.countExcused(workerId, now));
+  }
+
+  @Override
+  public void killAll() {
+    probe.close();
+    withWorkers(KubernetesWorkerPool::killAll);
+  }
+
+  @Override
+  public void close() {
+    probe.close();
+    if (uploader != null) {
+      uploader.close();
+    }
+    withWorkers(KubernetesWorkerPool::close);
+    if (programServer != null && pods.job().after().keep()) {
+      try {
+        programServer.deleteServer();
+      } catch (GleanerException e) {
+        say(
+            "%s stays until the Kubernetes Job is deleted: %s"
+                .formatted(programServer.name(), e.getMessage()));
+      }
+    }
+  }
+
+  private void withWorkers(Consumer<KubernetesWorkerPool> action) {
+    Optional.ofNullable(workers).ifPresent(action);
+  }
+
+  private void say(String sentence) {
+    listener.line("", sentence);
+  }
+}

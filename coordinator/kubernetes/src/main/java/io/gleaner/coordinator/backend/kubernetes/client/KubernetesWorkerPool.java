@@ -1,0 +1,246 @@
+package io.gleaner.coordinator.backend.kubernetes.client;
+
+import io.fabric8.kubernetes.api.model.DeletionPropagation;
+import io.gleaner.coordinator.backend.WorkerEnd;
+import io.gleaner.coordinator.backend.WorkerListener;
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.backend.WorkerPool.Status;
+import io.gleaner.coordinator.backend.kubernetes.Cluster;
+import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
+import io.gleaner.coordinator.backend.kubernetes.ProgressDeadline;
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The workers of a run on Kubernetes. This class creates and deletes the Kubernetes Job, whose
+ * controller keeps the pods running.
+ */
+final class KubernetesWorkerPool implements WorkerPool {
+  /**
+   * How long a finished run waits for its last pods, whose node may be lost, and for an unreachable
+   * cluster to delete the Job.
+   */
+  static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final KubernetesCluster cluster;
+  private final ClusterJob job;
+  private final WorkerListener listener;
+  private final Duration patience;
+  private JobWatcher watcher;
+  private PodReplacements replacements;
+  private final SurplusPods surplus = new SurplusPods();
+
+  /** The number of pods that the run was scaled to, or null if it never was. */
+  private @Nullable Integer scaledTo;
+
+  private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
+  private volatile boolean begun;
+  private boolean over;
+  private boolean suspended;
+
+  /** True while pods that die are to be replaced. */
+  private boolean active;
+
+  private Instant now = Instant.MIN;
+
+  /**
+   * When to stop waiting for pods. A pod on a lost node stays listed forever, and its leases expire
+   * by themselves.
+   */
+  private Instant givenUpAt = Instant.MAX;
+
+  private volatile boolean deleted;
+
+  KubernetesWorkerPool(
+      KubernetesCluster cluster, ClusterJob job, WorkerListener listener, Duration patience) {
+    this.cluster = cluster;
+    this.job = job;
+    this.listener = listener;
+    this.patience = patience;
+    this.watcher = new JobWatcher(() -> cluster.look(job), listener);
+    this.replacements = newReplacements();
+  }
+
+  private PodReplacements newReplacements() {
+    return new PodReplacements(
+        new ReplacementJobs(cluster, job),
+        job.name().value(),
+        job.parallelism(),
+        notice -> listener.line("", notice));
+  }
+
+  @Override
+  public void settle(String workerId, WorkerEnd end, Instant time) {
+    // The cluster's controller replaces a lost pod by itself.
+    if (!(end instanceof WorkerEnd.ContactLost)) {
+      replacements.judged(workerId, end instanceof WorkerEnd.Excused);
+    }
+  }
+
+  @Override
+  public String scale(int pods) {
+    scaledTo = pods;
+    return pods + (pods == 1 ? " pod" : " pods");
+  }
+
+  @Override
+  public Map<String, Integer> slots() {
+    return surplus.slots();
+  }
+
+  @Override
+  public void countExcused(String workerId, Instant time) {
+    replacements.countExcused(workerId);
+  }
+
+  /**
+   * Deletes the Kubernetes Job and creates it again, because a failed Job never starts pods again.
+   */
+  private void resubmit() {
+    listener.line(
+        "", "the Kubernetes Job counted a pod that an item may have killed: creating it again.");
+    watcher.close();
+    cluster.api().insist(() -> cluster.delete(job, DeletionPropagation.FOREGROUND));
+    watcher = new JobWatcher(() -> cluster.look(job), listener);
+    replacements = newReplacements();
+    cluster.submit(job);
+    watcher.start();
+  }
+
+  @Override
+  public void tick(JobSummary seen, boolean ready, Instant time) {
+    now = time;
+    boolean wanted = seen.view().suspended();
+    boolean toTell = begun ? wanted != suspended : ready;
+    if (toTell && !seen.view().isOver() && !over && !deleted) {
+      tell(wanted);
+    }
+    if (seen.view().isOver() && !over) {
+      over = true;
+      givenUpAt = now.plus(patience);
+    }
+    active = !seen.ended() && !deleted && !suspended;
+    if (active && !replacements.reconcile(watcher.snapshot().pods())) {
+      resubmit();
+    }
+    List<PodState> pods = watcher.snapshot().pods();
+    // Until an ended pod is handled, it is not known which Kubernetes Job has one pod too many.
+    if (scaledTo != null && active && watcher.seen() && !replacements.isUndecided(pods)) {
+      var workers = seen.workers().stream().map(JobSummary.RegisteredWorker::info).toList();
+      replacements.scale(surplus.reconcile(scaledTo, pods, workers));
+    }
+    if (watcher.seen() && watcher.snapshot().job() == null && !over && !deleted) {
+      throw GleanerException.permanent(
+          "The Kubernetes Job %s is gone: it was deleted from the cluster. What is done is kept; repeat the command to continue."
+              .formatted(job.name()));
+    }
+    if (active && !over) {
+      Cluster.WorkerProblem.throwIfFatal(watcher.snapshot().problems());
+    }
+    boolean stalled = !over && !deleted && !suspended && watcher.snapshot().stalled();
+    standstill.requireProgress(stalled, time);
+  }
+
+  @Override
+  public Status status() {
+    JobSnapshot snapshot = watcher.snapshot();
+    // While the Job is being deleted its controller may still replace a pod that has stopped.
+    long leaving = Math.max(snapshot.notEnded(), snapshot.job() == null ? 0 : 1);
+    long atWork = now.isAfter(givenUpAt) ? 0 : deleted ? leaving : snapshot.running();
+    Optional<String> exceeded = Optional.of(PodReplacements.BACKOFF_LIMIT_EXCEEDED);
+    if (active
+        && !deleted
+        && snapshot.failure().equals(exceeded)
+        && replacements.isUndecided(snapshot.pods())) {
+      return new Status(atWork, false, Optional.empty());
+    }
+    boolean finished = over || snapshot.finished();
+    Optional<String> failure =
+        deleted ? Optional.empty() : replacements.isLimitExceeded() ? exceeded : snapshot.failure();
+    return new Status(atWork, finished, failure);
+  }
+
+  /** Creates the Kubernetes Job if necessary, and suspends or resumes it. */
+  private void tell(boolean suspend) {
+    if (!begun) {
+      // This is set first, because the Job may be created even if no answer arrives.
+      begun = true;
+      if (!cluster.submit(job, notice -> listener.line("", notice))) {
+        replacements.adopt();
+      }
+      watcher.start();
+    }
+    if (suspend) {
+      replacements.withdraw();
+    }
+    if (!cluster.suspend(job.name(), job.uid(), suspend)) {
+      listener.line(job.name().value(), Cluster.NO_SUSPENSION);
+    }
+    suspended = suspend;
+  }
+
+  @Override
+  public void dismiss(Instant time) {
+    now = time;
+    if (begun && !deleted) {
+      boolean going = delete(DeletionPropagation.FOREGROUND);
+      givenUpAt = going ? now.plus(job.pod().grace()).plus(patience) : Instant.MIN;
+      watcher.lookAgain();
+    }
+  }
+
+  @Override
+  public void killAll() {
+    if (begun && !deleted) {
+      deleteNow(DeletionPropagation.BACKGROUND);
+    }
+  }
+
+  @Override
+  public void close() {
+    watcher.close();
+    boolean ended = over || watcher.snapshot().finished();
+    if (begun && !deleted && !(ended && job.after().keep())) {
+      delete(DeletionPropagation.BACKGROUND);
+    } else if (begun && !deleted) {
+      replacements.forget();
+    }
+  }
+
+  /**
+   * Deletes the Kubernetes Job, and returns whether that worked. It retries with its own timeout,
+   * because the run may already be stopping.
+   */
+  private boolean delete(DeletionPropagation how) {
+    try {
+      new RetryLoop(new StopSignal(patience), notice -> listener.line("", notice))
+          .insist(() -> cluster.delete(job, how));
+      deleted = true;
+      return true;
+    } catch (GleanerException e) {
+      return deleteNow(how);
+    }
+  }
+
+  /** Tries once to delete the Kubernetes Job, and reports a failure to the user. */
+  private boolean deleteNow(DeletionPropagation how) {
+    deleted = true;
+    try {
+      cluster.delete(job, how);
+      return true;
+    } catch (GleanerException e) {
+      listener.line(
+          job.name().value(),
+          "the Kubernetes Job %s could not be deleted: %s".formatted(job.name(), e.getMessage()));
+      return false;
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/** Runs workers as the pods of a Kubernetes Job, whose controller keeps them running. */
-@NullMarked
-package io.gleaner.coordinator.launch.kubernetes;
-
-import org.jspecify.annotations.NullMarked;

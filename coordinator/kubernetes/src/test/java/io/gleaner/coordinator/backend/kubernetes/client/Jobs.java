@@ -1,0 +1,104 @@
+package io.gleaner.coordinator.backend.kubernetes.client;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.backend.bundle.JavaRuntime;
+import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
+import io.gleaner.coordinator.backend.kubernetes.ClusterJob.WorkerPod;
+import io.gleaner.coordinator.backend.kubernetes.PodProgram;
+import io.gleaner.coordinator.backend.kubernetes.RunSettings;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
+import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.Specs;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Jobs to try. */
+final class Jobs {
+  static final String PASSWORD = "s3cret";
+
+  private Jobs() {}
+
+  /** Returns the settings of a run with configured servers, one item per pod and no resources. */
+  static RunSettings settings(@Nullable String template) {
+    return settings(template, handler(), /* privateServer= */ false);
+  }
+
+  static RunSettings settings(
+      @Nullable String template, HandlerSettings handler, boolean privateServer) {
+    return new RunSettings(
+        template == null ? null : new RunSettings.PodTemplate("pod.yaml", template),
+        handler,
+        RunSettings.ServerSettings.DEFAULT,
+        privateServer,
+        new PodProgram(
+            () -> List.of(Path.of("src/main/resources")),
+            List.of("-Xms32m"),
+            new JavaRuntime(Map.of(), /* allModules= */ false),
+            /* handler= */ null));
+  }
+
+  /** Returns the state of a Job that has not ended. */
+  static JobSummary summary(boolean suspended) {
+    return new JobSummary(
+        "thumbs",
+        "u1",
+        1,
+        Specs.of("{}"),
+        new JobView(Phase.ACTIVE, "", false, suspended, 1),
+        false,
+        0,
+        0,
+        10,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        "run",
+        0,
+        List.of(),
+        0);
+  }
+
+  static HandlerSettings handler() {
+    return HandlerSettings.DEFAULT.with(JobSettings.MAX_RESULT, 1024L);
+  }
+
+  static ClusterJob of(List<String> command) {
+    return of(command, null);
+  }
+
+  static ClusterJob of(List<String> command, @Nullable String template) {
+    return new ClusterJob(
+        new JobName("thumbs"),
+        "u1",
+        Endpoints.of("amqp://me:" + PASSWORD + "@broker", "redis://:" + PASSWORD + "@ledger"),
+        4,
+        6,
+        Duration.ofMinutes(10),
+        new WorkerPod(
+            "me/worker:1",
+            "IfNotPresent",
+            null,
+            null,
+            "256Mi",
+            List.of("--drain=5000ms"),
+            command,
+            Duration.ofSeconds(50),
+            template,
+            /* applied= */ template != null,
+            /* entryPoint= */ List.of(),
+            /* variables= */ Map.of()),
+        new ClusterJob.After(false, null));
+  }
+}

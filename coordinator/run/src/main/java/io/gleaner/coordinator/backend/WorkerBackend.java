@@ -1,0 +1,47 @@
+package io.gleaner.coordinator.backend;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.concurrent.StopToken;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A place where workers run, such as this machine or a Kubernetes cluster.
+ *
+ * <p>A backend only gets workers running, reports what became of each, and stops them. It knows
+ * nothing about items. A backend whose platform replaces failed workers implements {@link
+ * WorkerPool} itself. Any other implements {@link WorkerLauncher} and returns a {@link
+ * ReconciledPool}. {@code WorkerBackendContract} tests what all backends must do.
+ */
+@FunctionalInterface
+public interface WorkerBackend extends AutoCloseable {
+  /**
+   * Connects, and refuses a Job that could not run here. It is called before anything is stored.
+   *
+   * @param stop ends the wait for a platform that does not answer
+   */
+  default void prepare(JobName job, StopToken stop) {}
+
+  /**
+   * Returns the pool of a Job's workers. No worker starts before the pool's first {@link
+   * WorkerPool#tick}.
+   *
+   * @param listener is told what the workers print and what becomes of each
+   */
+  WorkerPool start(OpenJob job, WorkerListener listener);
+
+  /** Returns the folder on this machine in which commands run, or nothing if they run elsewhere. */
+  default Optional<Path> workingFolder() {
+    return Optional.empty();
+  }
+
+  /** Returns how long the backend needs to stop a worker, beyond the time that its items get. */
+  default Duration stopOverhead() {
+    return Duration.ofSeconds(3);
+  }
+
+  /** Closes the backend's connections. Its pools must have been closed first. */
+  @Override
+  default void close() {}
+}

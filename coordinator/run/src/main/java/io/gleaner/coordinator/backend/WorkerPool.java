@@ -1,0 +1,77 @@
+package io.gleaner.coordinator.backend;
+
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The workers of one Job on a {@link WorkerBackend}. The pool keeps them running by the rules of a
+ * Kubernetes Job with a work queue. Only {@link #killAll} may be called from other threads.
+ */
+public interface WorkerPool extends AutoCloseable {
+  /**
+   * Starts and stops workers as the Job's state requires. It is called several times a second, and
+   * throws if no worker can be started any more. A suspended Job has no workers.
+   *
+   * @param ready whether the Job's queue exists; no worker starts before it does
+   */
+  void tick(JobSummary job, boolean ready, Instant now);
+
+  /**
+   * Changes the run's parallelism, in the unit of its own {@code -p}. It takes effect with the next
+   * {@link #tick}. A pool never stops a busy worker for this, but lowers its {@link #slots}.
+   *
+   * @param parallelism at least 1
+   * @return a phrase for the new parallelism, such as "8 items at once"
+   * @throws GleanerException a configuration error if the pool cannot be scaled to this number
+   */
+  default String scale(int parallelism) {
+    throw GleanerException.configuration(
+        "This Job's workers were started separately, so start or stop some of them instead.");
+  }
+
+  /**
+   * Returns how many slots the workers should have, by id. Workers that are left out keep theirs.
+   * The run passes the numbers on through the ledger, so a backend needs no way to reach a worker.
+   * A worker with 0 slots finishes its running items and then exits with code 75.
+   */
+  default Map<String, Integer> slots() {
+    return Map.of();
+  }
+
+  /** Returns the pool's state as of the last call. */
+  Status status();
+
+  /** Asks all workers to stop gracefully and starts no more. It is called until none is left. */
+  void dismiss(Instant now);
+
+  /** Applies the run's verdict on a worker that was reported to the {@link WorkerListener}. */
+  default void settle(String workerId, WorkerEnd end, Instant now) {}
+
+  /** Counts an excused worker towards the back-off limit, because none of its items killed it. */
+  default void countExcused(String workerId, Instant now) {}
+
+  /** Returns the sentence with which a pool reports that it has counted an excused worker. */
+  static String countedSentence(String workerId) {
+    return "the items of worker %s have succeeded since, so its death counts towards the back-off limit."
+        .formatted(workerId);
+  }
+
+  /** Kills all workers without waiting for them. */
+  default void killAll() {}
+
+  /** Stops the remaining workers and removes what the pool created, within a bounded time. */
+  @Override
+  default void close() {}
+
+  /**
+   * The state of a pool.
+   *
+   * @param atWork how many workers have not ended
+   * @param finished whether the pool will start no more workers because the Job is over
+   * @param failure why the Job cannot continue, such as {@code BackoffLimitExceeded}
+   */
+  record Status(long atWork, boolean finished, Optional<String> failure) {}
+}

@@ -1,0 +1,55 @@
+package io.gleaner.coordinator.backend.local;
+
+import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.ReconciledPool;
+import io.gleaner.coordinator.backend.SlotPlan;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.backend.WorkerListener;
+import io.gleaner.coordinator.backend.WorkerOrder;
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.job.description.JobDescription;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Runs workers on this machine, in the current folder.
+ *
+ * @param backoffLimit how many workers may fail before the Job does
+ * @param program chooses how the workers of a Job are started
+ */
+public record LocalBackend(
+    JobDescription description,
+    SlotPlan plan,
+    int backoffLimit,
+    Function<OpenJob, StartedWorker.Starter> program)
+    implements WorkerBackend {
+  @Override
+  public WorkerPool start(OpenJob job, WorkerListener listener) {
+    Path command = job.files().keepCommand(description.command());
+    ProcessLauncher launcher =
+        new ProcessLauncher(
+            program.apply(job),
+            job.files().folder().createFolder("logs"),
+            ProcessLauncher.grace(description.handler().maxStopTime()),
+            listener);
+    return new ReconciledPool(
+        launcher,
+        slots ->
+            new WorkerOrder(
+                    job.name(),
+                    job.uid(),
+                    job.endpoints(),
+                    slots.workerOptions(description.handler()),
+                    command)
+                .writingTo(job.files().attempts()),
+        plan,
+        backoffLimit,
+        notice -> listener.line("", notice));
+  }
+
+  @Override
+  public Optional<Path> workingFolder() {
+    return Optional.of(Path.of("").toAbsolutePath());
+  }
+}

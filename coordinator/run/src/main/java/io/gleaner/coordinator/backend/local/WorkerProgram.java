@@ -1,0 +1,146 @@
+package io.gleaner.coordinator.backend.local;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.coordinator.backend.WorkerOrder;
+import io.gleaner.coordinator.backend.bundle.ProgramBundle;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.process.Executables;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Starts workers as separate processes. {@code command} is the part of the command line before the
+ * worker's own arguments.
+ */
+public record WorkerProgram(List<String> command) implements StartedWorker.Starter {
+  /** The environment variable that names Gleaner's installation folder. bin/gleaner sets it. */
+  public static final String HOME_VARIABLE = "GLEANER_HOME";
+
+  private static final String PERL =
+      "use POSIX (); POSIX::setsid(); exec { $ARGV[0] } @ARGV or exit 127";
+
+  /**
+   * The fallback without setsid or perl. It creates no session, but makes the program and its
+   * children ignore the terminal's signals.
+   */
+  private static final String SHELL = "trap '' INT QUIT; exec \"$@\"";
+
+  /**
+   * Returns the worker program of the current installation, run with the current Java. It bypasses
+   * bin/gleaner, which would only repeat its checks. Throws a configuration error if the
+   * installation is unknown or incomplete.
+   */
+  public static WorkerProgram ofDistribution(Map<String, String> env) {
+    List<String> command = java(env, "worker");
+    command.addAll(List.of("-cp", jar(env).toString(), ProgramBundle.WORKER_MAIN));
+    return new WorkerProgram(command);
+  }
+
+  /**
+   * Returns the worker's jar in the current installation, and throws as {@link #ofDistribution}
+   * does.
+   */
+  public static Path jar(Map<String, String> env) {
+    String home = env.getOrDefault(HOME_VARIABLE, "");
+    GleanerException.refuseIf(
+        home.isEmpty(),
+        "Gleaner cannot find its worker program, because %s is not set. Start Gleaner with bin/gleaner."
+            .formatted(HOME_VARIABLE));
+    return ProgramBundle.workerJar(Path.of(home));
+  }
+
+  /**
+   * Returns the installation's JVM flags and the user's options, for a worker on another machine.
+   */
+  public static List<String> portableOptions(Map<String, String> env) {
+    return words(
+        env.getOrDefault("GLEANER_JAVA_FLAGS", "")
+            + " "
+            + env.getOrDefault("GLEANER_JAVA_OPTS", ""));
+  }
+
+  /**
+   * Returns the start of a command line for the current Java, with the installation's JVM flags,
+   * the class data archive of {@code program} ("worker" or "coordinator"), and the user's options.
+   * The caller must add a class path.
+   */
+  public static List<String> java(Map<String, String> env, String program) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    // These are the flags that bin/gleaner uses. The user's options come later, so they take
+    // precedence.
+    command.addAll(words(env.getOrDefault("GLEANER_JAVA_FLAGS", "")));
+    Path archive = Path.of(env.getOrDefault(HOME_VARIABLE, ""), "lib", program + ".jsa");
+    if (Files.isRegularFile(archive)) {
+      command.add("-XX:SharedArchiveFile=" + archive);
+    }
+    command.addAll(words(env.getOrDefault("GLEANER_JAVA_OPTS", "")));
+    return command;
+  }
+
+  /**
+   * Returns a command prefix that runs a program in its own session, so that Ctrl-C in the terminal
+   * reaches only the coordinator. It uses setsid, or else perl, or else a shell that ignores
+   * Ctrl-C. Each of them execs the program, so the pid and the exit code are the program's own.
+   */
+  public static List<String> ownSession(Map<String, String> env) {
+    // A child of the JVM is not a process group leader, so setsid does not fork.
+    return Executables.onPath("setsid", env)
+        .map(setsid -> List.of(setsid.toString()))
+        .or(
+            () ->
+                Executables.onPath("perl", env)
+                    .map(perl -> List.of(perl.toString(), "-e", PERL, "--")))
+        .orElse(List.of("/bin/sh", "-c", SHELL, "gleaner-worker"));
+  }
+
+  /**
+   * Starts a worker in its own session. Its standard input is a pipe that is never written to. When
+   * this process ends for any reason, the pipe closes and the worker stops.
+   */
+  @Override
+  public StartedWorker start(String id, WorkerOrder order, Path log) throws IOException {
+    List<String> words = new ArrayList<>(ownSession(System.getenv()));
+    words.addAll(order.command(command, id, true));
+    ProcessBuilder builder =
+        new ProcessBuilder(words).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    // Pass the addresses themselves, because the files that the coordinator read them from may have
+    // changed.
+    builder.environment().remove(Endpoints.BROKER_FILE_VARIABLE);
+    builder.environment().remove(Endpoints.LEDGER_FILE_VARIABLE);
+    builder.environment().putAll(order.environment());
+    return new OfProcess(builder.start());
+  }
+
+  private record OfProcess(Process process) implements StartedWorker {
+    @Override
+    public InputStream output() {
+      return process.getErrorStream();
+    }
+
+    @Override
+    public int waitFor() throws InterruptedException {
+      return process.waitFor();
+    }
+
+    @Override
+    public void stop() {
+      // Process.destroy() would also close the streams, and the worker's last lines would be lost.
+      process.toHandle().destroy();
+    }
+
+    @Override
+    public void kill() {
+      process.toHandle().destroyForcibly();
+    }
+  }
+
+  private static List<String> words(String text) {
+    return text.isBlank() ? List.of() : List.of(text.strip().split("\\s+"));
+  }
+}

@@ -1,0 +1,105 @@
+package io.gleaner.coordinator.backend.slurm;
+
+import io.gleaner.coordinator.backend.SlotRange;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.WorkerInfo;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What a run knows about one worker that Slurm has accepted. Only the pool's thread uses it. */
+final class Allocation {
+  final String worker;
+
+  /** The id under which the {@link Scheduler} knows the allocation. */
+  final String id;
+
+  final SlotRange range;
+  final LogFollower log;
+  final Instant submittedAt;
+  ScriptReport report = ScriptReport.NOTHING;
+
+  /** What Slurm last said about the allocation, or null before that. */
+  @Nullable SlurmJob listed;
+
+  /** Since when Slurm has given its current reason for the allocation's state. */
+  Instant reasonSince;
+
+  /** Whether Slurm's reason shows that waiting will not let the allocation start. */
+  boolean canNeverStart;
+
+  /** Since when a limit holds the allocation back that a smaller one may pass, or null. */
+  @Nullable Instant tooLargeSince;
+
+  /** The slots that the worker should use since the run was scaled, or null for all of them. */
+  @Nullable Integer scaledSlots;
+
+  /** Since when only Slurm can say what becomes of the allocation, or null while it runs well. */
+  @Nullable Instant uncertainSince;
+
+  /** When the worker is to be asked to stop, or null if it is still needed. */
+  @Nullable Instant stopAt;
+
+  @Nullable Instant stopSentAt;
+
+  /** When the worker's heartbeats were first missed, or null if they arrive. */
+  @Nullable Instant silentSince;
+
+  /** Whether the ledger has ever listed the worker. */
+  boolean registered;
+
+  private boolean leaving;
+  private int running;
+
+  Allocation(String worker, String id, SlotRange range, LogFollower log, Instant now) {
+    this.worker = worker;
+    this.id = id;
+    this.range = range;
+    this.log = log;
+    this.submittedAt = now;
+    this.reasonSince = now;
+    this.uncertainSince = now;
+  }
+
+  /** Takes note of what the ledger says about the worker. */
+  void observe(JobSummary job, Optional<JobSummary.RegisteredWorker> record, Instant now) {
+    Optional<WorkerInfo> live = record.filter(job::isLive).map(JobSummary.RegisteredWorker::info);
+    registered |= record.isPresent();
+    leaving = live.filter(info -> info.state().equals(WorkerInfo.STOPPING)).isPresent();
+    running = live.map(WorkerInfo::running).orElse(0);
+    if (live.isPresent() || !registered) {
+      silentSince = null;
+    } else if (silentSince == null) {
+      silentSince = now;
+    }
+  }
+
+  /** Asks for the worker to be stopped at this time, unless that is due earlier. */
+  void stopBy(Instant time) {
+    if (stopAt == null || time.isBefore(stopAt)) {
+      stopAt = time;
+    }
+  }
+
+  /** Returns how many items the worker can run at once from now on. */
+  int usableSlots() {
+    if (stopAt != null || leaving || silentSince != null) {
+      return 0;
+    }
+    return scaledSlots == null ? range.size() : scaledSlots;
+  }
+
+  /** Returns how many items the worker is finishing without taking new ones in their place. */
+  int lastItems() {
+    return usableSlots() == 0 ? running : 0;
+  }
+
+  boolean isPending() {
+    return !report.hasStarted() && !registered;
+  }
+
+  /** Returns a name for messages, such as "Slurm job 17 on node3". */
+  String describe() {
+    return "Slurm job " + id + (report.hasStarted() ? " on " + report.node() : "");
+  }
+}

@@ -1,0 +1,190 @@
+package io.gleaner.coordinator.backend.slurm;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.backend.WorkerListener;
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.process.DaemonThreads;
+import io.gleaner.settings.HandlerSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs workers on the nodes of a Slurm cluster, in the current folder, which the nodes must share.
+ * Each worker gets an allocation of its own, unless the run is itself inside one.
+ */
+public final class SlurmBackend implements WorkerBackend {
+  /** A worker whose run has been gone for this long gives its allocation back. */
+  private static final String ORPHAN_TIMEOUT = "--orphan-timeout=45s";
+
+  private static final Duration STOP_OVERHEAD = Duration.ofSeconds(15);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  private final Request request;
+  private final SlurmSettings settings;
+  private final SlurmCommands slurm;
+  private final SbatchOptions options;
+  private final Resources item;
+  private @Nullable SurroundingJob surrounding;
+  private Partitions partitions = new Partitions(List.of(), false);
+
+  /**
+   * What to run.
+   *
+   * @param parallelism the value of {@code -p}; without it, the run uses one allocation
+   * @param countsWorkers whether that counts workers with the handler's concurrency, not items
+   * @param program the command line that starts a worker, before the worker's own arguments
+   */
+  public record Request(
+      JobDescription job,
+      OptionalInt parallelism,
+      boolean countsWorkers,
+      int backoffLimit,
+      List<String> program) {}
+
+  /** Creates a backend, which runs Slurm's programs from the PATH of {@code env}. */
+  public SlurmBackend(Request request, SlurmSettings settings, Map<String, String> env) {
+    this.request = request;
+    this.settings = settings;
+    this.slurm = new SlurmCommands(env);
+    this.options = settings.options().withDefaultsFrom(env);
+    this.item = Resources.of(request.job().handler().resources());
+  }
+
+  @Override
+  public void prepare(JobName job, StopToken stop) {
+    Future<Partitions> survey = Background.begin("slurm", this::survey);
+    try {
+      while (!survey.isDone()) {
+        stop.goOnOrThrow(POLL_INTERVAL);
+      }
+      partitions = Background.result(survey);
+    } finally {
+      survey.cancel(true);
+    }
+    if (surrounding != null && fittingInside() == 0) {
+      throw GleanerException.configuration(
+          "This run is inside Slurm job %s, which has too few CPUs or GPUs or too little memory for one worker. Ask for a larger job, or give options for new allocations with --slurm."
+              .formatted(surrounding.id()));
+    }
+  }
+
+  /** Finds out whether the run is inside a job, and returns the nodes that it can use. */
+  private Partitions survey() {
+    // Options for sbatch say that the user wants new allocations, even from inside one.
+    surrounding = options.isEmpty() ? SurroundingJob.find(slurm).orElse(null) : null;
+    if (surrounding != null) {
+      return new Partitions(surrounding.resources(), /* exclusive= */ false);
+    }
+    slurm.require("sbatch", "squeue", "scancel", "sinfo");
+    return Partitions.of(slurm, options);
+  }
+
+  /** Returns the value of {@code -p} that fills the surrounding job. */
+  private int fittingInside() {
+    int unit = Math.max(1, workerSlots());
+    return partitions.nodes().stream().mapToInt(node -> node.slotsFor(item) / unit).sum();
+  }
+
+  private int workerSlots() {
+    return request.countsWorkers() ? request.job().handler().concurrency() : Demand.ANY_SIZE;
+  }
+
+  @Override
+  public WorkerPool start(OpenJob job, WorkerListener listener) {
+    HandlerSettings handler = request.job().handler();
+    RunSetup setup =
+        RunSetup.open(
+            job,
+            new RunSetup.Worker(request.job(), request.program(), workerOptions()),
+            settings,
+            slurm.env());
+    Scheduler scheduler;
+    int parallelism;
+    if (surrounding != null) {
+      parallelism = request.parallelism().orElse(fittingInside());
+      listener.line("", usingSentence(surrounding, parallelism));
+      scheduler =
+          new StepScheduler(
+              slurm, surrounding, item, mostThatAWorkerHolds(Integer.MAX_VALUE), setup.folder());
+    } else {
+      AllocationSize size = new AllocationSize(item, options, partitions);
+      int slots =
+          request.countsWorkers()
+              ? handler.concurrency()
+              : mostThatAWorkerHolds(size.maxSlots(request.parallelism().orElse(1)));
+      parallelism = request.parallelism().orElse(request.countsWorkers() ? 1 : slots);
+      if (size.takesWholeNodes()) {
+        listener.line(
+            "",
+            "each allocation takes a whole node, and runs up to %s item%s at once."
+                .formatted(slots, slots == 1 ? "" : "s"));
+      }
+      scheduler =
+          new BatchScheduler(
+              slurm, job.name(), size, slots, !request.countsWorkers(), setup.folder());
+    }
+    return new SlurmPool(
+        scheduler,
+        setup,
+        new Demand(parallelism, workerSlots(), request.job().policy().speculate() ? 2 : 1),
+        new SlurmPool.Limits(
+            surrounding == null ? settings.maxPending() : Integer.MAX_VALUE,
+            request.backoffLimit(),
+            handler.maxStopTime()),
+        listener,
+        call -> DaemonThreads.start("slurm", call));
+  }
+
+  private int mostThatAWorkerHolds(int wanted) {
+    int slots = 1;
+    while (slots < wanted && request.job().handler().fitsInOneWorker(slots + 1)) {
+      slots++;
+    }
+    return slots;
+  }
+
+  private String usingSentence(SurroundingJob job, int parallelism) {
+    int nodes = job.nodes().size();
+    String using =
+        "using the %s of Slurm job %s".formatted(nodes == 1 ? "node" : nodes + " nodes", job.id());
+    return parallelism <= fittingInside()
+        ? using + "."
+        : "%s, which has room only for -p %s. To submit new allocations instead, give options with --slurm."
+            .formatted(using, fittingInside());
+  }
+
+  private List<String> workerOptions() {
+    List<String> words = new ArrayList<>(List.of("--preemptible", ORPHAN_TIMEOUT));
+    if (surrounding == null) {
+      words.add("--idle-timeout=" + settings.idleTimeout().toMillis() + "ms");
+      if (!options.has("time-min", "deadline")) {
+        // All allocations have the same time limit, so an item that outlasts one outlasts them all.
+        words.add("--fail-overlong-items");
+      }
+    }
+    return words;
+  }
+
+  @Override
+  public Optional<Path> workingFolder() {
+    return Optional.of(Path.of("").toAbsolutePath());
+  }
+
+  @Override
+  public Duration stopOverhead() {
+    return STOP_OVERHEAD;
+  }
+}

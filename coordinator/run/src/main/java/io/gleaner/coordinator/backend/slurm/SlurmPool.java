@@ -1,0 +1,462 @@
+package io.gleaner.coordinator.backend.slurm;
+
+import io.gleaner.coordinator.backend.NoWorkersLeftException;
+import io.gleaner.coordinator.backend.SlotRange;
+import io.gleaner.coordinator.backend.WorkerEnd;
+import io.gleaner.coordinator.backend.WorkerListener;
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.backend.slurm.Scheduler.Submission;
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps as many allocations as a Job can use. It learns what happens from their files and from the
+ * ledger, and asks Slurm only about what those cannot tell. Slurm's programs may be slow, so they
+ * run in the background, one at a time, and a later tick applies their answer.
+ */
+final class SlurmPool implements WorkerPool {
+  /** The error of an attempt that was cut short because its allocation ended. */
+  private static final String EXCUSE = "its Slurm allocation ended, or its node failed";
+
+  /** How long workers get to exit by themselves once the Job is over or suspended. */
+  private static final Duration TIME_TO_LEAVE = Duration.ofSeconds(3);
+
+  /** How long a request to stop may take to reach a worker, and its report to come back. */
+  private static final Duration STOP_LATENCY = Duration.ofSeconds(5);
+
+  /** A worker that sends no heartbeat for this long is replaced, whatever Slurm says. */
+  private static final Duration MAX_SILENCE = Duration.ofMinutes(2);
+
+  /** The files of each allocation add this to the time between two readings of all files. */
+  private static final Duration READ_INTERVAL_PER_ALLOCATION = Duration.ofMillis(20);
+
+  private static final Duration CLOSING_INTERVAL = Duration.ofMillis(100);
+
+  /**
+   * The limits of a pool.
+   *
+   * @param maxStopTime how long a worker may take to stop
+   */
+  record Limits(int maxPending, int backoffLimit, Duration maxStopTime) {}
+
+  private final Scheduler scheduler;
+  private final RunSetup setup;
+  private final Limits limits;
+  private final WorkerListener listener;
+  private final Executor background;
+  private final SubmissionPace pace;
+  private final SizeCap cap;
+  private final QueueWatch queue;
+  private final EndReports ends;
+
+  /** The allocations that have not ended. {@link #killAll} reads them from any thread. */
+  private final List<Allocation> allocations = new CopyOnWriteArrayList<>();
+
+  /** The Slurm jobs that have been or are being dealt with, so that none is taken for a stray. */
+  private final Set<String> known = new HashSet<>();
+
+  private final Set<String> strays = new HashSet<>();
+  private Demand demand;
+  private @Nullable Future<Consumer<Instant>> call;
+  private @Nullable GleanerException fatal;
+  private Instant latest = Instant.EPOCH;
+  private Instant readAt = Instant.MIN;
+
+  /** Whether Slurm may have jobs of this Job, or of this user, that the pool does not know. */
+  private boolean mustList;
+
+  private boolean userHasJobs = true;
+  private boolean finished;
+  private boolean closed;
+
+  SlurmPool(
+      Scheduler scheduler,
+      RunSetup setup,
+      Demand demand,
+      Limits limits,
+      WorkerListener listener,
+      Executor background) {
+    this.background = background;
+    this.scheduler = scheduler;
+    this.setup = setup;
+    this.demand = demand;
+    this.limits = limits;
+    this.listener = listener;
+    this.pace = new SubmissionPace(limits.backoffLimit(), notice -> listener.line("", notice));
+    this.cap = new SizeCap(scheduler, notice -> listener.line("", notice));
+    this.queue = new QueueWatch(notice -> listener.line("", notice));
+    this.ends = new EndReports(scheduler, setup, pace, listener);
+    this.mustList = setup.folder().followsUnfinishedRun();
+  }
+
+  @Override
+  public void tick(JobSummary job, boolean ready, Instant now) {
+    finished = job.view().isOver();
+    Map<String, JobSummary.RegisteredWorker> records = new HashMap<>();
+    job.workers().forEach(record -> records.put(record.info().id(), record));
+    for (Allocation each : allocations) {
+      each.observe(job, Optional.ofNullable(records.get(each.worker)), now);
+      ends.observe(each);
+    }
+    cap.observe(allocations);
+    boolean wanted =
+        fatal == null && !job.ended() && !job.view().suspended() && !job.view().draining();
+    if (wanted) {
+      demand.surplus(job, allocations).ifPresent(surplus -> surplus.stopBy(now));
+    } else {
+      for (Allocation each : allocations) {
+        if (fatal != null || each.isPending()) {
+          each.stopBy(now);
+        } else if (finished || job.view().suspended()) {
+          each.stopBy(now.plus(TIME_TO_LEAVE));
+        }
+      }
+    }
+    advance(now);
+    if (wanted && ready && fatal == null) {
+      submitIfNeeded(job, now);
+    }
+    if (fatal != null && !job.ended() && status().atWork() == 0) {
+      throw fatal;
+    }
+  }
+
+  @Override
+  public void dismiss(Instant now) {
+    allocations.forEach(each -> each.stopBy(now));
+    advance(now);
+  }
+
+  /** Takes in what has happened, and then starts the most urgent call other than a submission. */
+  private void advance(Instant now) {
+    latest = now;
+    if (call != null && call.isDone()) {
+      Future<Consumer<Instant>> done = call;
+      call = null;
+      try {
+        Background.result(done).accept(now);
+      } catch (GleanerException e) {
+        fail(e);
+      }
+    }
+    if (!now.isBefore(readAt)) {
+      readAt = now.plus(readInterval());
+      allocations.forEach(each -> readFiles(each, now));
+    }
+    abandonUnresponsive(now);
+    if (call == null
+        && !sendStops(now)
+        && (mustList || queue.isDue(allocations, now))
+        && queue.mayAsk(now)) {
+      list(now);
+    }
+  }
+
+  private Duration readInterval() {
+    return READ_INTERVAL_PER_ALLOCATION.multipliedBy(allocations.size());
+  }
+
+  private void readFiles(Allocation allocation, Instant now) {
+    ScriptReport before = allocation.report;
+    ScriptReport report = setup.folder().report(allocation.worker);
+    allocation.report = report.hasStarted() ? report : before;
+    if (report.hasStarted() && !before.hasStarted()) {
+      allocation.uncertainSince = null;
+      int slots = allocation.range.size();
+      if (allocation.stopAt == null) {
+        tell(
+            "%s has started, for %s item%s at once."
+                .formatted(allocation.describe(), slots, slots == 1 ? "" : "s"));
+      }
+    }
+    boolean unused = allocation.log.read();
+    Optional<AllocationEnd> end = AllocationEnd.reported(report, allocation.registered);
+    if (end.isPresent()) {
+      ended(allocation, end.get(), now);
+    } else if (report.exitCode().isPresent() && allocation.uncertainSince == null) {
+      allocation.uncertainSince = now;
+    }
+  }
+
+  private void abandonUnresponsive(Instant now) {
+    Duration patience =
+        (finished ? Duration.ZERO : limits.maxStopTime()).plus(STOP_LATENCY).plus(readInterval());
+    List<Allocation> overdue =
+        allocations.stream()
+            .filter(
+                it ->
+                    isOlder(it.stopSentAt, patience, now)
+                        || isOlder(it.silentSince, MAX_SILENCE, now))
+            .toList();
+    if (!overdue.isEmpty()) {
+      scheduler.cancel(ids(overdue));
+      overdue.forEach(each -> ended(each, new AllocationEnd.Lost("not responding", true), now));
+    }
+  }
+
+  private static boolean isOlder(@Nullable Instant time, Duration age, Instant now) {
+    return time != null && time.plus(age).isBefore(now);
+  }
+
+  /** Asks Slurm to stop what is due to be stopped. Returns false if there is nothing. */
+  private boolean sendStops(Instant now) {
+    List<Allocation> due =
+        allocations.stream()
+            .filter(it -> it.stopSentAt == null && it.stopAt != null && !now.isBefore(it.stopAt))
+            .toList();
+    Set<String> ids = new HashSet<>(strays);
+    ids.addAll(ids(due));
+    if (ids.isEmpty()) {
+      return false;
+    }
+    strays.clear();
+    inBackground(
+        () -> {
+          scheduler.stop(List.copyOf(ids));
+          return time -> due.forEach(each -> stopSent(each, time));
+        });
+    return true;
+  }
+
+  private void stopSent(Allocation allocation, Instant now) {
+    allocation.stopSentAt = now;
+    // Only Slurm can confirm that a pending job is gone.
+    mustList |= allocation.isPending() && allocations.contains(allocation);
+  }
+
+  private void list(Instant now) {
+    queue.asked(now);
+    inBackground(
+        () -> {
+          try {
+            List<SlurmJob> jobs = scheduler.list();
+            return time -> listed(jobs, time);
+          } catch (GleanerException e) {
+            return time -> queue.failed(e);
+          }
+        });
+  }
+
+  private void listed(List<SlurmJob> jobs, Instant now) {
+    queue.answered(jobs, now);
+    mustList = false;
+    userHasJobs = jobs.stream().anyMatch(job -> !job.hasEnded());
+    Map<String, SlurmJob> byId = new HashMap<>();
+    for (SlurmJob job : jobs) {
+      byId.put(job.id(), job);
+      if (!job.hasEnded() && setup.folder().isOriginOf(job) && known.add(job.id())) {
+        tell("stopping Slurm job %s, which was left behind.".formatted(job.id()));
+        strays.add(job.id());
+      }
+    }
+    List<Allocation> before = List.copyOf(allocations);
+    for (Allocation each : before) {
+      SlurmJob job = byId.get(each.id);
+      if (job == null || job.hasEnded()) {
+        each.report = setup.folder().report(each.worker);
+        ended(each, AllocationEnd.of(each.report, each.registered, job), now);
+      } else if (each.stopAt == null) {
+        queue.update(each, job, now);
+        if (cap.lowerForPending(each, job, now)) {
+          each.stopBy(now);
+        }
+      }
+    }
+    // An allocation that has only just ended may yet get a replacement that can start.
+    if (allocations.size() == before.size()) {
+      QueueWatch.deadlock(allocations).ifPresent(this::giveUp);
+    }
+    if (allocations.stream().noneMatch(Allocation::isPending)) {
+      queue.nonePending();
+    }
+  }
+
+  /** If the same options have worked before, it is the cluster that has changed. */
+  private void giveUp(String reason) {
+    fail(
+        ends.anyStarted()
+            ? new NoWorkersLeftException(reason)
+            : GleanerException.configuration(reason));
+  }
+
+  private void submitIfNeeded(JobSummary job, Instant now) {
+    if (call != null
+        || ends.unsettled() > 0
+        || !pace.allows(now)
+        || allocations.stream().filter(Allocation::isPending).count() >= limits.maxPending()) {
+      return;
+    }
+    Optional<SlotRange> next = demand.next(job, allocations, cap.slots(), scheduler.isElastic());
+    if (next.isEmpty()) {
+      if (allocations.isEmpty() && demand.shortage(job, allocations) > 0) {
+        fail(
+            new NoWorkersLeftException(
+                "The allocation has too little time left for another item, or none of its nodes is left."));
+      }
+      return;
+    }
+    SlotRange range = next.get();
+    boolean mayBeTooLarge = job.total() < 0 && range.size() > demand.shortage(job, allocations);
+    if (mayBeTooLarge && scheduler.isElastic() && pace.awaitsInput(now)) {
+      return;
+    }
+    String worker = setup.prepareWorker(range);
+    inBackground(
+        () -> {
+          Submission answer = scheduler.submit(worker, range.size());
+          return time -> submitted(worker, range, answer, time);
+        });
+  }
+
+  private void submitted(String worker, SlotRange range, Submission answer, Instant now) {
+    if (answer instanceof Submission.Accepted accepted) {
+      pace.accepted();
+      known.add(accepted.id());
+      listener.mayVanish(worker, EXCUSE);
+      Allocation allocation =
+          new Allocation(worker, accepted.id(), range, setup.follow(worker, listener), now);
+      allocations.add(allocation);
+      resize(allocation, now);
+      return;
+    }
+    // Slurm may have accepted a job although sbatch failed. Without its files, it ends at once.
+    setup.folder().removeWorker(worker);
+    if (answer instanceof Submission.Rejected rejected
+        && cap.lowerAfterRejection(range.size(), rejected.message())) {
+      return;
+    }
+    mustList |=
+        answer instanceof Submission.Failed
+            || (answer instanceof Submission.OverLimit && allocations.isEmpty());
+    pace.refused(answer, !allocations.isEmpty(), userHasJobs, now);
+  }
+
+  private void ended(Allocation allocation, AllocationEnd end, Instant now) {
+    allocations.remove(allocation);
+    allocation.log.finish();
+    pace.allocationEnded(now);
+    ends.report(allocation, end, now).ifPresent(this::fail);
+    setup.folder().removeWorker(allocation.worker);
+  }
+
+  /** Ends the run with this error once all allocations have been stopped. */
+  private void fail(GleanerException error) {
+    fatal = Objects.requireNonNullElse(fatal, error);
+  }
+
+  @Override
+  public void settle(String workerId, WorkerEnd end, Instant now) {
+    ends.settle(workerId, end, now);
+  }
+
+  @Override
+  public void countExcused(String workerId, Instant now) {
+    tell(WorkerPool.countedSentence(workerId));
+    pace.countFailure();
+  }
+
+  @Override
+  public String scale(int parallelism) {
+    demand = demand.withParallelism(parallelism);
+    allocations.forEach(each -> resize(each, latest));
+    return demand.describe();
+  }
+
+  private void resize(Allocation allocation, Instant now) {
+    int allowed = demand.allowedOf(allocation.range);
+    if (allowed == 0 && allocation.isPending()) {
+      allocation.stopBy(now);
+    }
+    if (allowed < allocation.range.size() || allocation.scaledSlots != null) {
+      allocation.scaledSlots = allowed;
+    }
+  }
+
+  @Override
+  public Map<String, Integer> slots() {
+    Map<String, Integer> slots = new HashMap<>();
+    for (Allocation each : allocations) {
+      if (each.scaledSlots != null) {
+        slots.put(each.worker, each.scaledSlots);
+      }
+    }
+    return slots;
+  }
+
+  @Override
+  public Status status() {
+    return new Status(allocations.size() + ends.unsettled(), finished, pace.failure());
+  }
+
+  @Override
+  public void killAll() {
+    List<String> ids = ids(allocations);
+    if (!ids.isEmpty()) {
+      scheduler.cancel(ids);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    boolean clean = false;
+    try {
+      Instant began = latest;
+      long beganNanos = System.nanoTime();
+      StopSignal timeout = new StopSignal(limits.maxStopTime().plus(STOP_LATENCY.multipliedBy(2)));
+      while ((call != null || !allocations.isEmpty() || !strays.isEmpty())
+          && timeout.pause(CLOSING_INTERVAL)) {
+        dismiss(began.plusNanos(System.nanoTime() - beganNanos));
+      }
+      killAll();
+      boolean mayHaveJobs = mustList || !known.isEmpty();
+      clean =
+          call == null
+              && (!mayHaveJobs
+                  || FinalSweep.run(
+                      scheduler,
+                      job -> known.contains(job.id()) || setup.folder().isOriginOf(job)));
+    } finally {
+      if (call != null) {
+        call.cancel(true);
+      }
+      setup.close(clean);
+    }
+  }
+
+  /** Starts a call, which returns what to do with its answer at the time of a later tick. */
+  private void inBackground(Supplier<Consumer<Instant>> work) {
+    FutureTask<Consumer<Instant>> task = new FutureTask<>(work::get);
+    call = task;
+    background.execute(task);
+  }
+
+  private static List<String> ids(List<Allocation> some) {
+    return some.stream().map(each -> each.id).toList();
+  }
+
+  private void tell(String sentence) {
+    listener.line("", sentence);
+  }
+}

@@ -1,0 +1,153 @@
+package io.gleaner.coordinator.backend.slurm;
+
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs each worker through {@code srun}, as a step of the job that this run is part of. */
+final class StepScheduler implements Scheduler {
+  private static final Logger LOG = LoggerFactory.getLogger(StepScheduler.class);
+
+  private final SlurmCommands slurm;
+  private final SurroundingJob job;
+  private final Resources item;
+  private final int maxSlots;
+  private final RunFolder folder;
+  private final Map<String, Step> steps = new LinkedHashMap<>();
+  private final Set<String> avoided = new HashSet<>();
+  private int started;
+
+  private record Step(String worker, String node, int slots, Process srun) {}
+
+  StepScheduler(
+      SlurmCommands slurm, SurroundingJob job, Resources item, int maxSlots, RunFolder folder) {
+    this.slurm = slurm;
+    this.job = job;
+    this.item = item;
+    this.maxSlots = maxSlots;
+    this.folder = folder;
+  }
+
+  @Override
+  public synchronized int room() {
+    return Math.min(maxSlots, emptiestNode().map(this::freeSlots).orElse(0));
+  }
+
+  private Optional<String> emptiestNode() {
+    return job.nodes().keySet().stream()
+        .filter(node -> !avoided.contains(node))
+        .max(Comparator.comparingInt(this::freeSlots));
+  }
+
+  private int freeSlots(String node) {
+    int used =
+        steps.values().stream()
+            .filter(step -> step.node().equals(node) && step.srun().isAlive())
+            // srun outlives its worker by a moment.
+            .filter(step -> folder.hasWorker(step.worker()))
+            .mapToInt(Step::slots)
+            .sum();
+    // Each step sees all of the node's GPUs, so two workers would hand out the same ones.
+    return used > 0 && item.gpus() > 0 ? 0 : resources(node).slotsFor(item) - used;
+  }
+
+  private Resources resources(String node) {
+    return job.node(node).resources();
+  }
+
+  @Override
+  public boolean halvingEases(SizeLimit limit, int slots) {
+    return false;
+  }
+
+  @Override
+  public synchronized void avoid(String node) {
+    avoided.add(node);
+  }
+
+  @Override
+  public boolean isElastic() {
+    return false;
+  }
+
+  @Override
+  public synchronized Submission submit(String worker, int slots) {
+    String node = emptiestNode().orElse(null);
+    if (node == null || freeSlots(node) < slots) {
+      return new Submission.TooLarge();
+    }
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "srun",
+                "--jobid=" + job.id(),
+                "--job-name=gleaner-worker",
+                "--nodes=1",
+                "--ntasks=1",
+                "--nodelist=" + node,
+                "--mpi=none",
+                "--export=ALL"));
+    command.addAll(job.stepRequest(node));
+    command.add("/bin/bash");
+    command.addAll(folder.scriptCall(worker));
+    command.add("step");
+    ProcessBuilder srun =
+        slurm
+            .prepare(command)
+            .redirectErrorStream(true)
+            .redirectOutput(Redirect.appendTo(folder.log(worker).toFile()));
+    // This run may itself be a step that holds the CPUs. Unlike --overlap, old versions accept
+    // this.
+    srun.environment().put("SLURM_OVERLAP", "1");
+    try {
+      String id = job.id() + " (worker " + ++started + ")";
+      steps.put(id, new Step(worker, node, slots, srun.start()));
+      return new Submission.Accepted(id);
+    } catch (IOException e) {
+      return new Submission.Failed("srun cannot be started: " + e.getMessage());
+    }
+  }
+
+  @Override
+  public synchronized List<SlurmJob> list() {
+    List<SlurmJob> jobs = new ArrayList<>();
+    steps.forEach((id, step) -> jobs.add(new SlurmJob(id, state(step.srun()), "", "", "")));
+    return jobs;
+  }
+
+  private static String state(Process srun) {
+    return srun.isAlive() ? "RUNNING" : srun.exitValue() == 0 ? "COMPLETED" : "FAILED";
+  }
+
+  /** Closes standard input, because Slurm would send a signal to the running items too. */
+  @Override
+  public synchronized void stop(List<String> ids) {
+    for (Process srun : processes(ids)) {
+      try {
+        srun.getOutputStream().close();
+      } catch (IOException e) {
+        LOG.debug("srun has already exited", e);
+      }
+    }
+  }
+
+  @Override
+  public synchronized void cancel(List<String> ids) {
+    // srun answers SIGTERM by killing its step.
+    processes(ids).forEach(Process::destroy);
+  }
+
+  private List<Process> processes(List<String> ids) {
+    return ids.stream().flatMap(id -> Stream.ofNullable(steps.get(id))).map(Step::srun).toList();
+  }
+}

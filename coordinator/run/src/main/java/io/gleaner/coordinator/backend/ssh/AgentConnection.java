@@ -1,0 +1,175 @@
+package io.gleaner.coordinator.backend.ssh;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.gleaner.agent.Channel;
+import io.gleaner.agent.HostCapacity;
+import io.gleaner.agent.Tunnel;
+import io.gleaner.agent.WorkerProtocol.Launch;
+import io.gleaner.config.Endpoints;
+import io.gleaner.coordinator.backend.WorkerOrder;
+import io.gleaner.coordinator.backend.bundle.ProgramBundle;
+import io.gleaner.coordinator.backend.local.StartedWorker;
+import io.gleaner.item.Bytes;
+import io.gleaner.process.DaemonThreads;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The connection to the agent on a host, through which workers start and reach the private Redis.
+ */
+final class AgentConnection implements HostConnection {
+  private static final String HANDLER_CLASS_PATH = "--handler-classpath=";
+
+  private final SshProcess ssh;
+  private final Tunnel tunnel;
+  private final Bootstrap.Ready host;
+  private final Workload workload;
+  private final CompletableFuture<String> ended = new CompletableFuture<>();
+
+  /**
+   * What the workers on all hosts have in common.
+   *
+   * @param launch the options of a worker's JVM, followed by its main class
+   * @param variables what is added to a worker's environment
+   * @param privateRedis the embedded server, or empty if workers connect to configured ones
+   */
+  record Workload(
+      ProgramBundle program,
+      List<String> launch,
+      List<Bytes> command,
+      Map<String, String> variables,
+      Optional<URI> privateRedis) {
+    @Override
+    public String toString() {
+      return "a workload, whose addresses and variables may be secret";
+    }
+  }
+
+  private AgentConnection(SshProcess ssh, Tunnel tunnel, Bootstrap.Ready host, Workload workload) {
+    this.ssh = ssh;
+    this.tunnel = tunnel;
+    this.host = host;
+    this.workload = workload;
+  }
+
+  /** Takes over a connection whose agent has just said that it is ready. */
+  static AgentConnection open(
+      SshProcess ssh, Bootstrap.Ready host, Workload workload, Duration maxSilence) {
+    Tunnel tunnel =
+        Tunnel.start(
+            Tunnel.Side.COORDINATOR,
+            ssh.input(),
+            ssh.output(),
+            maxSilence,
+            channel -> DaemonThreads.start("relay-to-redis", () -> relay(channel, workload)));
+    return new AgentConnection(ssh, tunnel, host, workload);
+  }
+
+  /**
+   * Connects a channel to the private Redis, which is the only thing that a host can reach here.
+   */
+  private static void relay(Channel channel, Workload workload) {
+    try (channel;
+        SocketChannel socket = SocketChannel.open()) {
+      if (workload.privateRedis().isPresent()) {
+        URI redis = workload.privateRedis().get();
+        socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        socket.connect(new InetSocketAddress(redis.getHost(), redis.getPort()));
+        channel.relay(socket);
+      }
+    } catch (IOException e) {
+      // Redis is restarting. The worker sees its connection close, and tries again.
+    }
+  }
+
+  @Override
+  public HostCapacity capacity() {
+    return host.capacity();
+  }
+
+  @Override
+  public boolean sharesFolder() {
+    return host.sharesFolder();
+  }
+
+  @Override
+  public WorkerOrder adapt(WorkerOrder order) {
+    String query = "?socket=" + URLEncoder.encode(host.socket(), UTF_8).replace("+", "%20");
+    Endpoints servers =
+        workload
+            .privateRedis()
+            .map(redis -> URI.create(redis + query))
+            .map(relayed -> new Endpoints(relayed, relayed))
+            .orElse(order.endpoints());
+    List<String> options = order.options().stream().map(this::withCopiedHandler).toList();
+    return new WorkerOrder(order.job(), order.uid(), servers, options, /* commandFile= */ null);
+  }
+
+  /** A Java program's handler is on its class path, and so has been copied with the program. */
+  private String withCopiedHandler(String option) {
+    if (!option.startsWith(HANDLER_CLASS_PATH)) {
+      return option;
+    }
+    return workload
+        .program()
+        .nameOf(Path.of(option.substring(HANDLER_CLASS_PATH.length())))
+        .map(name -> HANDLER_CLASS_PATH + host.programFolder() + "/" + name)
+        .orElse(option);
+  }
+
+  @Override
+  public StartedWorker.Starter starter(int position) {
+    return (id, order, log) -> {
+      Map<String, String> environment = new HashMap<>(workload.variables());
+      environment.putAll(order.environment());
+      List<String> variables = new ArrayList<>();
+      environment.forEach((name, value) -> variables.add(name + "=" + value));
+      List<String> arguments = order.command(workload.launch(), id, /* tied= */ true);
+      String subfolder = sharesFolder() ? "" : Integer.toString(position + 1);
+      Channel channel = tunnel.open();
+      channel.writeNow(
+          new Launch(id, subfolder, arguments, variables, workload.command()).encode());
+      return new RemoteWorker(channel, log, ended);
+    };
+  }
+
+  @Override
+  public boolean isOpen() {
+    return tunnel.isOpen();
+  }
+
+  @Override
+  public Duration silence() {
+    return tunnel.silence();
+  }
+
+  @Override
+  public String awaitEnd() {
+    String reason = tunnel.awaitEnd();
+    if (tunnel.silence().toSeconds() > 1) {
+      ssh.kill();
+    }
+    // The end of its input makes the agent exit. The script then removes its files, and ssh exits.
+    SshProcess.End end = ssh.end();
+    ended.complete(reason.equals(Tunnel.CLOSED) ? end.reason() : reason);
+    return ended.join();
+  }
+
+  @Override
+  public void close() {
+    tunnel.close();
+  }
+}

@@ -1,0 +1,36 @@
+package io.gleaner.coordinator.backend.ssh;
+
+import io.gleaner.agent.HostCapacity;
+import io.gleaner.coordinator.backend.WorkerOrder;
+import io.gleaner.coordinator.backend.local.StartedWorker;
+import java.time.Duration;
+
+/** A host on which workers can be started now. It is thread-safe. */
+interface HostConnection {
+  HostCapacity capacity();
+
+  /** Returns whether commands on the host run in the run's own folder. */
+  boolean sharesFolder();
+
+  /**
+   * Returns what starts a worker without blocking.
+   *
+   * @param position tells the workers of this host apart; a replacement has the same
+   */
+  StartedWorker.Starter starter(int position);
+
+  /** Returns the order with the paths and addresses that are right on this host. */
+  WorkerOrder adapt(WorkerOrder order);
+
+  /** Returns false as soon as the connection has ended. */
+  boolean isOpen();
+
+  /** Returns for how long the host has not answered. */
+  Duration silence();
+
+  /** Waits until the connection has ended and is cleaned up, and returns the reason. */
+  String awaitEnd();
+
+  /** Ends the connection without waiting. Workers that still run on another machine are lost. */
+  void close();
+}

@@ -1,0 +1,181 @@
+package io.gleaner.coordinator.backend.ssh;
+
+import io.gleaner.agent.HostCapacity;
+import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.SlotRange;
+import io.gleaner.coordinator.backend.WorkerListener;
+import io.gleaner.coordinator.backend.WorkerOrder;
+import io.gleaner.coordinator.backend.local.ProcessLauncher;
+import io.gleaner.coordinator.backend.local.StartedWorker;
+import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.PythonHandler;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts and stops single workers on any host, each with a log on this machine. It passes their
+ * reports on to the run, and adds the host's name to their own messages.
+ */
+final class HostLauncher implements AutoCloseable {
+  private static final String WORKER_MESSAGE = "gleaner worker: ";
+
+  /**
+   * How long a worker's own message is held back. If it is the worker's reason for a configuration
+   * error, it is reported as the reason why the host is left out instead.
+   */
+  private static final long MESSAGE_DELAY_MILLIS = 2_000;
+
+  private final HandlerSettings handler;
+  private final OpenJob job;
+  private final @Nullable Path commandFile;
+  private final int slotsPerWorker;
+  private final WorkerListener listener;
+  private final ProcessLauncher launcher;
+  private final Map<SshHost, Supplier<String>> ids = new HashMap<>();
+  private final Map<String, SshHost> hosts = new ConcurrentHashMap<>();
+  private final Map<String, Message> lastMessages = new ConcurrentHashMap<>();
+  private final Map<String, String> fatalErrors = new ConcurrentHashMap<>();
+  private boolean explainedScratchFolder;
+
+  HostLauncher(
+      JobDescription description,
+      boolean fixedConcurrency,
+      OpenJob job,
+      StartedWorker.Starter local,
+      WorkerListener listener) {
+    this.handler = description.handler();
+    this.job = job;
+    this.commandFile = job.files().keepCommand(description.command());
+    this.slotsPerWorker = fixedConcurrency ? handler.concurrency() : mostSlots(handler);
+    this.listener = listener;
+    this.launcher =
+        new ProcessLauncher(
+            local,
+            job.files().folder().createFolder("logs"),
+            ProcessLauncher.grace(handler.maxStopTime()),
+            new Reports());
+  }
+
+  private static int mostSlots(HandlerSettings handler) {
+    int slots = HostCapacity.MAX_SLOTS;
+    while (slots > 1 && !handler.fitsInOneWorker(slots)) {
+      slots--;
+    }
+    return slots;
+  }
+
+  int slotsPerWorker() {
+    return slotsPerWorker;
+  }
+
+  /**
+   * Starts a worker and returns its id. Throws a configuration error if the Job cannot run on a
+   * host that does not share the run's folder.
+   */
+  String launch(SshHost host, HostConnection connection, SlotRange slots) {
+    HandlerSettings settings = connection.sharesFolder() ? handler : handler.sendingOutput();
+    List<String> options = new ArrayList<>(slots.workerOptions(settings));
+    options.add("--check-script");
+    WorkerOrder order =
+        new WorkerOrder(job.name(), job.uid(), job.endpoints(), options, commandFile);
+    long pid = ProcessHandle.current().pid();
+    String id = ids.computeIfAbsent(host, it -> ProcessLauncher.ids(it.label(), pid)).get();
+    hosts.put(id, host);
+    if (!host.isThisMachine()) {
+      listener.mayVanish(id, "the connection to %s was lost".formatted(host.name()));
+    }
+    launcher.launch(id, connection.adapt(order), connection.starter(slots.position()));
+    if (!connection.sharesFolder() && handler.output() == null && !explainedScratchFolder) {
+      explainedScratchFolder = true;
+      listener.line(id, scratchFolderNotice(host));
+    }
+    return id;
+  }
+
+  private String scratchFolderNotice(SshHost host) {
+    return host.name()
+        + " does not share this folder. Items run in a scratch folder, and files that they leave there are deleted. "
+        + (PythonHandler.isPickled(handler.handler())
+            ? "send= copies files there."
+            : "--send and --send-input copy files there, and --output brings them back.");
+  }
+
+  /** Returns the host on which a worker runs or has run. */
+  SshHost hostOf(String id) {
+    return Objects.requireNonNull(hosts.get(id), id);
+  }
+
+  /** Returns why a worker has exited with a configuration error, or else an empty string. */
+  String takeFatalError(String id) {
+    return Objects.requireNonNullElse(fatalErrors.remove(id), "");
+  }
+
+  void stop(String id) {
+    launcher.stop(id);
+  }
+
+  void killAll() {
+    launcher.killAll();
+  }
+
+  @Override
+  public void close() {
+    launcher.close();
+  }
+
+  /** Prints a worker's message, unless that has been done. */
+  private void print(String id, Message message) {
+    if (message.printed().compareAndSet(false, true)) {
+      listener.line(id, hostOf(id).name() + ": " + message.text());
+    }
+  }
+
+  private record Message(String text, AtomicBoolean printed) {}
+
+  private final class Reports implements WorkerListener {
+    @Override
+    public void exited(String id, int exitCode) {
+      Message last = lastMessages.remove(id);
+      if (last != null && exitCode == ExitCode.USAGE.code()) {
+        last.printed().set(true);
+        fatalErrors.put(id, last.text());
+      } else if (last != null) {
+        print(id, last);
+      }
+      listener.exited(id, exitCode);
+    }
+
+    @Override
+    public void contactLost(String id, String reason) {
+      lastMessages.remove(id);
+      listener.contactLost(id, reason);
+    }
+
+    @Override
+    public void line(String id, String line) {
+      if (!line.startsWith(WORKER_MESSAGE)) {
+        listener.line(id, line);
+        return;
+      }
+      Message message = new Message(line.substring(WORKER_MESSAGE.length()), new AtomicBoolean());
+      Message previous = lastMessages.put(id, message);
+      if (previous != null) {
+        print(id, previous);
+      }
+      CompletableFuture.delayedExecutor(MESSAGE_DELAY_MILLIS, TimeUnit.MILLISECONDS)
+          .execute(() -> print(id, message));
+    }
+  }
+}

@@ -1,0 +1,280 @@
+package io.gleaner.coordinator.backend.ssh;
+
+import io.gleaner.agent.HostCapacity;
+import io.gleaner.coordinator.backend.NoWorkersLeftException;
+import io.gleaner.coordinator.backend.WorkerEnd;
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.backend.ssh.HostConnector.Down;
+import io.gleaner.coordinator.backend.ssh.HostConnector.LeftOut;
+import io.gleaner.coordinator.backend.ssh.HostConnector.Starting;
+import io.gleaner.coordinator.backend.ssh.HostConnector.State;
+import io.gleaner.coordinator.backend.ssh.HostConnector.Up;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.WorkerInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The workers of a Job on all of its SSH hosts. The run goes on while any host can work. */
+final class HostPool implements WorkerPool {
+  /** How long a run that is ending waits for a host that does not answer. */
+  static final Duration SILENCE_AT_END = Duration.ofSeconds(4);
+
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
+
+  private final SshSettings settings;
+  private final List<HostWorkers> hosts;
+  private final HostLauncher launcher;
+  private final Consumer<String> notices;
+  private OptionalInt parallelism;
+  private boolean over;
+  private boolean anyUsed;
+  private Optional<String> failure = Optional.empty();
+
+  /** When the run gives up because no host is up, or null while one is. */
+  private @Nullable Instant deadline;
+
+  HostPool(
+      SshSettings settings,
+      List<HostWorkers> hosts,
+      HostLauncher launcher,
+      Consumer<String> notices) {
+    this.settings = settings;
+    this.hosts = hosts;
+    this.launcher = launcher;
+    this.notices = notices;
+    this.parallelism = settings.parallelism();
+  }
+
+  @Override
+  public void tick(JobSummary job, boolean ready, Instant now) {
+    over = job.view().isOver();
+    if (job.ended()) {
+      // The workers exit by themselves.
+      abandonSilentHosts();
+    } else if (job.view().suspended()) {
+      deadline = null;
+      hosts.forEach(HostWorkers::stopAll);
+    } else {
+      List<State> states = hosts.stream().map(HostWorkers::state).toList();
+      if (ready) {
+        provideSlots(states, job, now);
+        anyUsed |= status().atWork() > 0;
+      }
+      requireHosts(states, now);
+    }
+    hosts.forEach(HostWorkers::announceIfLeftOut);
+  }
+
+  private void provideSlots(List<State> states, JobSummary job, Instant now) {
+    if (parallelism.isPresent()) {
+      divideSlots(parallelism.getAsInt(), states, job, now);
+      return;
+    }
+    for (int at = 0; at < hosts.size(); at++) {
+      HostWorkers workers = hosts.get(at);
+      int slots = 0;
+      if (states.get(at) instanceof Up up) {
+        HostCapacity capacity = up.connection().capacity();
+        int usual = workers.host.slots().orElse(capacity.usual());
+        slots = Math.min(settings.perHost().applyAsInt(usual), capacity.max());
+      }
+      workers.provide(slots, now);
+    }
+  }
+
+  /**
+   * Moves each host towards its share of the total. A host grows only as others give up slots, so
+   * that no more than the total ever run at once.
+   */
+  private void divideSlots(int total, List<State> states, JobSummary job, Instant now) {
+    int[] shares = SlotShares.divide(total, claims(states));
+    Map<String, WorkerInfo> heartbeats = new HashMap<>();
+    job.workers().forEach(worker -> heartbeats.put(worker.info().id(), worker.info()));
+    int[] held = new int[shares.length];
+    int free = total;
+    for (int at = 0; at < shares.length; at++) {
+      HostWorkers workers = hosts.get(at);
+      shares[at] = states.get(at) instanceof Up ? shares[at] : 0;
+      held[at] = Math.max(Math.min(workers.slots(), shares[at]), workers.slotsInUse(heartbeats));
+      free -= held[at];
+    }
+    for (int at = 0; at < shares.length; at++) {
+      int slots = Math.min(shares[at], held[at] + Math.max(0, free));
+      free -= Math.max(0, slots - held[at]);
+      hosts.get(at).provide(slots, now);
+    }
+  }
+
+  /** A host that is still starting keeps a share, and is taken to be as large as the largest. */
+  private List<SlotShares.Claim> claims(List<State> states) {
+    int largest =
+        states.stream()
+            .mapToInt(it -> it instanceof Up up ? up.connection().capacity().usual() : 1)
+            .max()
+            .orElse(1);
+    List<SlotShares.Claim> claims = new ArrayList<>();
+    for (int at = 0; at < hosts.size(); at++) {
+      OptionalInt given = hosts.get(at).host.slots();
+      int limit = given.orElse(HostCapacity.MAX_SLOTS);
+      if (states.get(at) instanceof Up up) {
+        HostCapacity capacity = up.connection().capacity();
+        claims.add(
+            new SlotShares.Claim(
+                given.orElse(capacity.usual()),
+                Math.min(limit, capacity.max()),
+                hosts.get(at).slots()));
+      } else {
+        claims.add(
+            new SlotShares.Claim(
+                given.orElse(largest), states.get(at) instanceof Starting ? limit : 0, -1));
+      }
+    }
+    return claims;
+  }
+
+  /** Ends the run if no host can work any more, or if none has been up for too long. */
+  private void requireHosts(List<State> states, Instant now) {
+    if (states.stream().anyMatch(Up.class::isInstance)) {
+      deadline = null;
+    } else if (status().atWork() > 0 || states.stream().anyMatch(Starting.class::isInstance)) {
+      return;
+    } else if (states.stream().anyMatch(Down.class::isInstance)) {
+      awaitHosts(states, now);
+    } else if (hosts.stream().allMatch(HostWorkers::exceededBackoffLimit)) {
+      failure = Optional.of("BackoffLimitExceeded");
+    } else {
+      throw GleanerException.configuration(
+          "No host can run this Job, and no item has failed because of that. " + reasons(states));
+    }
+  }
+
+  private void awaitHosts(List<State> states, Instant now) {
+    String time = Texts.about(settings.maxWait().toMillis());
+    if (deadline == null) {
+      hosts.forEach(HostWorkers::announceIfLeftOut);
+      deadline = now.plus(settings.maxWait());
+      notices.accept(
+          "no host is available. The run ends unless one comes back within %s.".formatted(time));
+    } else if (!now.isBefore(deadline)) {
+      throw new NoWorkersLeftException(
+          "No host has been available for %s. %s".formatted(time, reasons(states)));
+    }
+  }
+
+  /** Lists the distinct reasons why hosts are not up, each with the hosts that have it. */
+  private String reasons(List<State> states) {
+    Map<String, List<String>> names = new LinkedHashMap<>();
+    for (int at = 0; at < hosts.size(); at++) {
+      String reason =
+          states.get(at) instanceof Down down ? down.reason() : ((LeftOut) states.get(at)).reason();
+      names.computeIfAbsent(reason, first -> new ArrayList<>()).add(hosts.get(at).host.name());
+    }
+    return names.entrySet().stream()
+        .map(entry -> String.join(", ", entry.getValue()) + ": " + entry.getKey() + ".")
+        .collect(Collectors.joining(" "));
+  }
+
+  /** A short Job can end before the login to a host that is down has timed out. */
+  private void announceUnusedHosts() {
+    List<String> silent =
+        hosts.stream()
+            .filter(workers -> !workers.connector.hasAnswered())
+            .map(workers -> workers.host.name())
+            .toList();
+    hosts.forEach(HostWorkers::announceIfLeftOut);
+    if (!silent.isEmpty()) {
+      notices.accept(
+          "%s had not answered when the Job ended, and ran no items."
+              .formatted(String.join(", ", silent)));
+    }
+  }
+
+  private void abandonSilentHosts() {
+    for (HostWorkers workers : hosts) {
+      if (workers.connector.state() instanceof Up up
+          && up.connection().silence().compareTo(SILENCE_AT_END) >= 0) {
+        up.connection().close();
+      }
+    }
+  }
+
+  @Override
+  public String scale(int wanted) {
+    int most = hosts.stream().mapToInt(it -> it.host.slots().orElse(HostCapacity.MAX_SLOTS)).sum();
+    GleanerException.refuseIf(
+        wanted > most, "The run's list of hosts allows at most %s items at once.".formatted(most));
+    parallelism = OptionalInt.of(wanted);
+    return wanted + (wanted == 1 ? " item at once" : " items at once");
+  }
+
+  @Override
+  public Map<String, Integer> slots() {
+    Map<String, Integer> resized = new HashMap<>();
+    hosts.forEach(workers -> workers.addResized(resized));
+    return resized;
+  }
+
+  @Override
+  public Status status() {
+    return new Status(hosts.stream().mapToLong(HostWorkers::count).sum(), over, failure);
+  }
+
+  @Override
+  public void dismiss(Instant now) {
+    for (HostWorkers workers : hosts) {
+      workers.stopAll();
+      if (workers.count() == 0) {
+        workers.connector.close();
+      }
+    }
+    abandonSilentHosts();
+  }
+
+  @Override
+  public void settle(String id, WorkerEnd end, Instant now) {
+    workersOf(id).settle(id, end, now);
+  }
+
+  @Override
+  public void countExcused(String id, Instant now) {
+    notices.accept(WorkerPool.countedSentence(id));
+    workersOf(id).countFailure(now);
+  }
+
+  private HostWorkers workersOf(String id) {
+    return hosts.get(settings.hosts().indexOf(launcher.hostOf(id)));
+  }
+
+  @Override
+  public void killAll() {
+    launcher.killAll();
+    // An ssh that is asking for a password would otherwise keep the terminal.
+    hosts.stream()
+        .map(workers -> workers.connector)
+        .filter(connector -> !(connector.state() instanceof Up))
+        .forEach(HostConnector::close);
+  }
+
+  @Override
+  public void close() {
+    if (over && anyUsed) {
+      announceUnusedHosts();
+    }
+    abandonSilentHosts();
+    launcher.close();
+    hosts.forEach(workers -> workers.connector.close());
+    hosts.forEach(workers -> workers.connector.awaitClosed(CLOSE_TIMEOUT));
+  }
+}

@@ -1,0 +1,221 @@
+package io.gleaner.coordinator.backend.ssh;
+
+import io.gleaner.agent.HostCapacity;
+import io.gleaner.coordinator.backend.SlotRange;
+import io.gleaner.coordinator.backend.WorkerEnd;
+import io.gleaner.coordinator.backend.ssh.HostConnector.LeftOut;
+import io.gleaner.coordinator.backend.ssh.HostConnector.State;
+import io.gleaner.coordinator.backend.ssh.HostConnector.Up;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.WorkerInfo;
+import io.gleaner.reconnect.ExponentialBackoff;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The workers of one host. It keeps as many running as the host's slots need, and leaves the host
+ * out of the run if they cannot work there. Only the run's main thread uses it.
+ */
+final class HostWorkers {
+  private static final ExponentialBackoff RESTART_DELAYS =
+      new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
+
+  /** The exit codes of a worker that has done nothing wrong. */
+  private static final Set<Integer> ORDERLY =
+      Set.of(ExitCode.COMPLETE.code(), ExitCode.JOB_FAILED.code(), ExitCode.STOPPED.code());
+
+  final SshHost host;
+  final HostConnector connector;
+
+  private final int index;
+  private final HostLauncher launcher;
+  private final int backoffLimit;
+  private final Consumer<String> notices;
+  private final Map<String, Worker> workers = new HashMap<>();
+  private int slots;
+  private int failures;
+  private boolean announced;
+  private Instant nextStart = Instant.MIN;
+
+  /** Why the host's workers cannot work, or null. */
+  private @Nullable String unfit;
+
+  private static final class Worker {
+    final int position;
+    final HostConnection connection;
+    int slots;
+    boolean resized;
+    boolean stopping;
+
+    Worker(int position, HostConnection connection, int slots) {
+      this.position = position;
+      this.connection = connection;
+      this.slots = slots;
+    }
+  }
+
+  /** Creates the workers of the host at this index of the list, of which none runs yet. */
+  HostWorkers(
+      SshHost host,
+      int index,
+      HostConnector connector,
+      HostLauncher launcher,
+      int backoffLimit,
+      Consumer<String> notices) {
+    this.host = host;
+    this.index = index;
+    this.connector = connector;
+    this.launcher = launcher;
+    this.backoffLimit = backoffLimit;
+    this.notices = notices;
+  }
+
+  State state() {
+    return unfit == null ? connector.state() : new LeftOut(unfit);
+  }
+
+  /** Tells the user, once, if the host is left out. */
+  void announceIfLeftOut() {
+    if (!announced && state() instanceof LeftOut out) {
+      announced = true;
+      notices.accept("%s is left out of this run: %s.".formatted(host.name(), out.reason()));
+    }
+  }
+
+  /** Returns how many slots the host should have. */
+  int slots() {
+    return slots;
+  }
+
+  /** Returns how many workers have not ended. */
+  int count() {
+    return workers.size();
+  }
+
+  boolean exceededBackoffLimit() {
+    return failures > backoffLimit;
+  }
+
+  /** Returns how many items may be running here, according to the workers' last heartbeats. */
+  int slotsInUse(Map<String, WorkerInfo> heartbeats) {
+    int inUse = 0;
+    for (String id : workers.keySet()) {
+      WorkerInfo info = heartbeats.get(id);
+      inUse += info == null ? 0 : Math.max(info.slots(), info.running());
+    }
+    return inUse;
+  }
+
+  /** Adds the slots of each worker that has other slots than it started with. */
+  void addResized(Map<String, Integer> resized) {
+    workers.forEach(
+        (id, worker) -> {
+          if (worker.resized) {
+            resized.put(id, worker.slots);
+          }
+        });
+  }
+
+  /** Gives the host this many slots, by resizing workers and starting those that are missing. */
+  void provide(int wanted, Instant now) {
+    slots = wanted;
+    for (Worker worker : workers.values()) {
+      int size = sizeAt(worker.position);
+      worker.resized |= size != worker.slots;
+      worker.slots = size;
+    }
+    Set<Integer> taken =
+        workers.values().stream().map(it -> it.position).collect(Collectors.toSet());
+    for (int position = 0; sizeAt(position) > 0 && !now.isBefore(nextStart); position++) {
+      if (!taken.contains(position) && state() instanceof Up up && up.connection().isOpen()) {
+        start(up.connection(), position);
+      }
+    }
+  }
+
+  private int sizeAt(int position) {
+    int perWorker = launcher.slotsPerWorker();
+    return Math.max(0, Math.min(perWorker, slots - position * perWorker));
+  }
+
+  private void start(HostConnection connection, int position) {
+    // Each host has its own thousand of slot numbers, so it can grow whatever the others do.
+    int first = 1 + index * HostCapacity.MAX_SLOTS + position * launcher.slotsPerWorker();
+    SlotRange range = new SlotRange(position, first, sizeAt(position));
+    try {
+      workers.put(
+          launcher.launch(host, connection, range), new Worker(position, connection, range.size()));
+    } catch (GleanerException e) {
+      if (e.kind() != ErrorKind.CONFIGURATION) {
+        throw e;
+      }
+      leaveOut("it does not share this folder. " + e.getMessage());
+    }
+  }
+
+  /** Asks all workers to stop. */
+  void stopAll() {
+    workers.forEach(
+        (id, worker) -> {
+          if (!worker.stopping) {
+            worker.stopping = true;
+            launcher.stop(id);
+          }
+        });
+  }
+
+  /** Takes note of a worker's end. */
+  void settle(String id, WorkerEnd end, Instant now) {
+    Worker worker = Objects.requireNonNull(workers.remove(id), id);
+    String error = launcher.takeFatalError(id);
+    if (!worker.stopping && end instanceof WorkerEnd.Exited exit) {
+      if (exit.exitCode() == ExitCode.USAGE.code()) {
+        leaveOut(explain(error, worker.connection));
+      } else if (!ORDERLY.contains(exit.exitCode())) {
+        countFailure(now);
+      }
+    }
+    disconnectIfUnfit();
+  }
+
+  private static String explain(String error, HostConnection connection) {
+    String reason = error.isEmpty() ? "its worker cannot start" : error;
+    return connection.sharesFolder() || !reason.matches(".*(does not exist|cannot be read).*")
+        ? reason
+        : reason.replaceFirst("\\.$", "")
+            + ". The host does not share this folder: --send FILE copies a file there";
+  }
+
+  /** Counts a failed worker towards this host's back-off limit, and delays the next start. */
+  void countFailure(Instant now) {
+    failures++;
+    nextStart = now.plus(RESTART_DELAYS.after(failures, /* random= */ 0));
+    if (exceededBackoffLimit()) {
+      leaveOut(
+          "its workers have failed %s".formatted(failures == 1 ? "once" : failures + " times"));
+    }
+  }
+
+  private void leaveOut(String reason) {
+    if (unfit == null) {
+      unfit = reason.replaceFirst("\\.$", "");
+      stopAll();
+      disconnectIfUnfit();
+    }
+  }
+
+  private void disconnectIfUnfit() {
+    if (unfit != null && workers.isEmpty()) {
+      connector.close();
+    }
+  }
+}

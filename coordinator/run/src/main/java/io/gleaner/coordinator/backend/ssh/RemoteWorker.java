@@ -1,0 +1,121 @@
+package io.gleaner.coordinator.backend.ssh;
+
+import io.gleaner.agent.Channel;
+import io.gleaner.agent.WorkerProtocol;
+import io.gleaner.agent.WorkerProtocol.Report;
+import io.gleaner.coordinator.backend.local.StartedWorker;
+import io.gleaner.failure.ExitCode;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+
+/** A worker that an agent runs. Its end is noticed by the thread that reads its {@link #output}. */
+final class RemoteWorker implements StartedWorker {
+  private final Channel channel;
+  private final Path log;
+  private final CompletableFuture<String> connectionEnd;
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private volatile int exitCode = ExitCode.ERROR.code();
+  private volatile @Nullable String lostBecause;
+
+  /**
+   * Creates the near end of a worker whose launch has been sent.
+   *
+   * @param log receives the worker's standard output
+   * @param connectionEnd gives the reason once the whole connection has ended
+   */
+  RemoteWorker(Channel channel, Path log, CompletableFuture<String> connectionEnd) {
+    this.channel = channel;
+    this.log = log;
+    this.connectionEnd = connectionEnd;
+  }
+
+  @Override
+  public InputStream output() {
+    return new InputStream() {
+      private InputStream piece = InputStream.nullInputStream();
+
+      @Override
+      public int read() throws IOException {
+        return fill() ? piece.read() : -1;
+      }
+
+      @Override
+      public int read(byte[] buffer, int offset, int length) throws IOException {
+        return fill() ? piece.read(buffer, offset, length) : -1;
+      }
+
+      private boolean fill() throws IOException {
+        while (piece.available() == 0 && ended.getCount() > 0) {
+          piece = nextPiece();
+        }
+        return piece.available() > 0;
+      }
+    };
+  }
+
+  /** Handles the agent's next report, and returns the part of standard error that it has. */
+  private InputStream nextPiece() {
+    try {
+      Report report = Report.read(new DataInputStream(channel));
+      switch (report.type()) {
+        case WorkerProtocol.ERROR -> {
+          return new ByteArrayInputStream(report.content().array());
+        }
+        case WorkerProtocol.OUTPUT -> appendToLog(report.content().array());
+        default -> {
+          exitCode = Integer.parseInt(report.content().text());
+          ended.countDown();
+        }
+      }
+    } catch (EOFException e) {
+      lost("some of its commands could not be killed");
+    } catch (IOException e) {
+      lost(connectionEnd.join());
+    }
+    return InputStream.nullInputStream();
+  }
+
+  private void lost(String reason) {
+    lostBecause = reason;
+    ended.countDown();
+  }
+
+  private void appendToLog(byte[] bytes) {
+    try {
+      Files.write(log, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      // A full disk must not block the worker.
+    }
+  }
+
+  @Override
+  public int waitFor() throws InterruptedException {
+    ended.await();
+    return exitCode;
+  }
+
+  @Override
+  public Optional<String> lostContact() {
+    return Optional.ofNullable(lostBecause);
+  }
+
+  @Override
+  public void stop() {
+    channel.writeNow(new byte[] {WorkerProtocol.STOP});
+  }
+
+  @Override
+  public void kill() {
+    channel.writeNow(new byte[] {WorkerProtocol.KILL});
+  }
+}

@@ -1,0 +1,75 @@
+package io.gleaner.coordinator.backend.ssh;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * Finds out whether a host's folder is the run's own folder, and not just one with the same path.
+ * The host looks for a file that exists only for that moment. Its name is new, so no NFS client can
+ * remember it as missing.
+ */
+final class SharedFolderProbe implements AutoCloseable {
+  private final Path folder;
+  private final Path file;
+
+  SharedFolderProbe(Path folder) {
+    this.folder = folder;
+    this.file = folder.resolve(".gleaner-probe-" + UUID.randomUUID());
+  }
+
+  /** Returns the paths under which a host may see the folder: the shell's, and the real one. */
+  static List<String> paths(Path folder, Map<String, String> env) {
+    String logical = env.getOrDefault("PWD", "");
+    try {
+      if (logical.startsWith("/")
+          && !logical.equals(folder.toString())
+          && Files.isSameFile(Path.of(logical), folder)) {
+        return List.of(logical, folder.toString());
+      }
+    } catch (IOException e) {
+      // The variable is out of date.
+    }
+    return List.of(folder.toString());
+  }
+
+  /**
+   * Returns a name that exists in the host's folder only if that is the run's folder.
+   *
+   * @param identity the inode number and the change time of the host's folder, which decide if the
+   *     run's folder is read-only
+   */
+  String nameToFind(String identity) {
+    try {
+      Files.write(file, new byte[0]);
+    } catch (IOException readOnly) {
+      if (identity.equals(identity())) {
+        return ".";
+      }
+    }
+    return String.valueOf(file.getFileName());
+  }
+
+  private String identity() {
+    try {
+      FileTime changed = (FileTime) Files.getAttribute(folder, "unix:ctime");
+      return Files.getAttribute(folder, "unix:ino") + " " + changed.toInstant().getEpochSecond();
+    } catch (IOException e) {
+      return "unknown";
+    }
+  }
+
+  /** Removes the file, if it exists. */
+  void remove() {
+    boolean unused = file.toFile().delete();
+  }
+
+  @Override
+  public void close() {
+    remove();
+  }
+}

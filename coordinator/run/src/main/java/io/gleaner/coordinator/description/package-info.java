@@ -1,5 +1,0 @@
-/** The description of a Job that flags, manifests and the Java API all produce. */
-@NullMarked
-package io.gleaner.coordinator.description;
-
-import org.jspecify.annotations.NullMarked;

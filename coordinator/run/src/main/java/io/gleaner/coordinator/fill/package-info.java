@@ -1,5 +1,0 @@
-/** Publishes a Job's items to its queue, and publishes them again if they are lost. */
-@NullMarked
-package io.gleaner.coordinator.fill;
-
-import org.jspecify.annotations.NullMarked;

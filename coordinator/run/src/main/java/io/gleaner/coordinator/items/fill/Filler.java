@@ -1,0 +1,394 @@
+package io.gleaner.coordinator.items.fill;
+
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.items.fill.LostItemsCheck.Audit;
+import io.gleaner.coordinator.items.input.ItemCursor;
+import io.gleaner.coordinator.items.input.ItemDigest;
+import io.gleaner.coordinator.items.input.ItemDigest.HighWaterMark;
+import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.queue.ItemPublisher;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.OptionalLong;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes the items of an input to an open Job's queue, and then seals the Job, which fixes its
+ * number of items.
+ *
+ * <p>Progress is recorded in the ledger as a high-water mark: the number of items that the broker
+ * has confirmed. If the process is killed, another filler with the same input resumes from the
+ * mark. An item may then be published twice, which is harmless, but is never skipped.
+ */
+public final class Filler {
+  private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
+  private static final String QUEUE_RECREATED =
+      "The queue no longer existed. It was recreated, and %s";
+  private static final long ITEMS_PER_MARK = 1_000;
+  private static final long MIN_MARK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long MAX_MARK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final JobSession session;
+  private final QueueAccess queue;
+  private final ItemSource input;
+  private final JobFiles files;
+  private final RetryLoop retry;
+  private final Audit audit;
+  private final CancelledItems cancelled;
+  private HighWaterMark mark;
+  private final Deque<HighWaterMark> unconfirmed = new ArrayDeque<>();
+  private long passes;
+  private long markedNanos = System.nanoTime();
+
+  /**
+   * Checks that the queue returns unacknowledged messages for redelivery. The check runs alongside
+   * publishing, and must pass before the Job is sealed.
+   */
+  private final FutureTask<Boolean> returnCheck;
+
+  /**
+   * The broker has confirmed all items below this index, although the high-water mark may not cover
+   * them yet.
+   */
+  private long confirmed;
+
+  /**
+   * How many items have been compared with an earlier run's input, or -1 if no comparison is in
+   * progress.
+   */
+  private volatile long checked;
+
+  private Runnable declared = () -> {};
+  private LongConsumer marked = items -> {};
+
+  /**
+   * Creates a filler without starting it. The stop token does not interrupt a read that is blocked
+   * on the input.
+   */
+  public Filler(
+      JobSession session,
+      QueueAccess queue,
+      ItemSource input,
+      JobFiles files,
+      StopToken stopToken,
+      Consumer<String> notices) {
+    this.session = session;
+    this.queue = queue;
+    this.input = input;
+    this.files = files;
+    this.retry = new RetryLoop(stopToken, notices);
+    this.audit = new Audit(queue.admin());
+    this.cancelled = new CancelledItems(session, input);
+    this.returnCheck =
+        new FutureTask<>(() -> retry.insistOn(queue.admin()::verifyRedelivery), true);
+    this.mark = new HighWaterMark(session.opened().mark(), session.opened().digest());
+    this.checked = mark.items() > 0 ? 0 : -1;
+  }
+
+  /** Sets the callback that runs once the Job's queue exists, so that workers may start. */
+  public void whenDeclared(Runnable next) {
+    declared = next;
+  }
+
+  /**
+   * Sets the callback that receives the number of published items, including those of earlier runs,
+   * a few times a second.
+   */
+  public void whenMarked(LongConsumer next) {
+    marked = next;
+  }
+
+  /** Returns the number of items in the input, once it is known. May be called from any thread. */
+  public OptionalLong total() {
+    return input.total();
+  }
+
+  /**
+   * Returns how many items have been compared with an earlier run's input. It is empty unless that
+   * comparison, which precedes the start of workers, is in progress. May be called from any thread.
+   */
+  public OptionalLong checked() {
+    long items = checked;
+    return items < 0 ? OptionalLong.empty() : OptionalLong.of(items);
+  }
+
+  /**
+   * Publishes every item and waits for the broker's confirmations. With {@code seal}, it then seals
+   * the Job durably. Returns early if it is stopped. Throws a configuration error if the Job was
+   * started with a different input.
+   */
+  public FillResult fill(boolean seal) {
+    // Check before publishing anything, so that a wrong input changes nothing.
+    requireSameInput();
+    declare();
+    Thread unused = Background.run("proof", returnCheck, error -> {});
+    try {
+      boolean sealed = session.opened().total() >= 0;
+      FillResult all = sealed ? new FillResult(mark.items(), true) : retry.insist(this::pass);
+      if (all.complete()) {
+        Background.result(returnCheck);
+        if (seal && !sealed) {
+          seal(all.items());
+        }
+      }
+      return all;
+    } finally {
+      // If the broker is blocking publishers, the check would otherwise wait on after filling has
+      // ended.
+      returnCheck.cancel(true);
+    }
+  }
+
+  /**
+   * Throws a configuration error unless the input begins with the items that the Job already has.
+   * For a sealed Job, the input must have exactly those items.
+   */
+  public void requireSameInput() {
+    try (ItemCursor cursor = input.items()) {
+      ItemDigest unused = mark.check(mark.items() == 0 ? cursor : () -> counted(cursor.next()));
+      if (session.opened().total() >= 0 && cursor.next() != null) {
+        throw HighWaterMark.otherInput(
+            "it has more than the " + mark.items() + " items of before.");
+      }
+    }
+    checked = -1;
+  }
+
+  private @Nullable WorkItem counted(@Nullable WorkItem item) {
+    if (item != null) {
+      checked = item.index() + 1;
+    }
+    return item;
+  }
+
+  /** Ensures that the queue exists and holds every unfinished item below the high-water mark. */
+  private void declare() {
+    // If this run created the Job, it created the queue at the same time.
+    if (!session.opened().created()) {
+      retry.insistOn(this::recreateQueueIfLost);
+      retry.insist(queue.admin()::create);
+    }
+    // Start the workers before publishing, because a full queue gets room only when they consume.
+    declared.run();
+    if (files.mayMissItems()) {
+      retry.insistOn(() -> restore("The queue had to be recreated: %s"));
+    }
+    new Republisher(session, queue, retry).resume();
+  }
+
+  /**
+   * Recreates the queue if it is missing or stuck. Its items stay missing until {@link #restore}
+   * publishes them again.
+   */
+  private void recreateQueueIfLost() {
+    queue.admin().deleteIfStuck();
+    if (audit.depth().items() < 0) {
+      files.mayMissItems(mark.items() > 0);
+      confirmed = 0;
+      queue.admin().create();
+    }
+  }
+
+  /**
+   * Recreates the queue if necessary, and publishes again any items that it may have lost. This
+   * precedes further publishing, because a restarted broker may have a queue that never confirms
+   * messages.
+   */
+  private void restore(String sentence) {
+    recreateQueueIfLost();
+    if (files.mayMissItems() && !session.summary().ended()) {
+      publishMissing(sentence);
+      files.mayMissItems(false);
+    }
+  }
+
+  /**
+   * Publishes again every unfinished item that is below the high-water mark or was added by another
+   * item, and returns how many there were.
+   *
+   * @param sentence the notice to show if there were any, with a {@code %s} for "N items were
+   *     published again."
+   */
+  public long publishMissing(String sentence) {
+    BitSet settled = session.read(LedgerReading::settled);
+    long count = 0;
+    try (ItemCursor cursor = input.items();
+        ItemPublisher publisher = publisher()) {
+      for (long index = 0; index < mark.items(); index++) {
+        WorkItem item = cursor.next();
+        if (item != null && !settled.get(Math.toIntExact(index))) {
+          publisher.publish(item);
+          count++;
+        }
+        retry.stopToken().goOnOrThrow(Duration.ZERO);
+      }
+      publisher.flush();
+    }
+    count += new Republisher(session, queue, retry).publishFound(settled);
+    if (count > 0) {
+      String items = "%s item%s published again.".formatted(count, count == 1 ? " was" : "s were");
+      retry.notices().accept(sentence.formatted(items));
+    }
+    return count;
+  }
+
+  private ItemPublisher publisher() {
+    int chunk = session.spec().paced() ? 0 : session.spec().chunk();
+    ItemPublisher messages = queue.waitingPublisher(session, retry.stopToken());
+    return ChunkingPublisher.of(new WriteAheadPublisher(input, messages), chunk);
+  }
+
+  /**
+   * Watches for lost items after filling has finished: it publishes again what the queue has lost,
+   * recreates a deleted queue, and makes dead letters of cancelled items. It checks every second
+   * until {@code until} stops it, even after the Job has ended, because a retry may reopen the Job.
+   */
+  public void audit(StopToken until) {
+    RetryLoop auditRetry = new RetryLoop(until, retry.notices());
+    while (until.pause(AUDIT_INTERVAL)) {
+      auditRetry.insistOn(() -> auditOnce(session.summary(), auditRetry));
+    }
+  }
+
+  private void auditOnce(JobSummary job, RetryLoop auditRetry) {
+    if (job.ended()) {
+      return;
+    }
+    cancelled.bury(job, auditRetry.stopToken());
+    restore(QUEUE_RECREATED);
+    if (new Republisher(session, queue, auditRetry).resume() > 0) {
+      // A retry has just put failed items back into the queue.
+      audit.reset();
+    } else if (audit.missingFor(job) >= Audit.toleranceMillis(job)) {
+      // A false alarm does little harm: a worker sets a duplicate aside, or acknowledges it if the
+      // item has finished.
+      audit.reset();
+      String why = "Some items were neither in the queue nor with a worker: %s" + audit.cause();
+      files.mayMissItems(true);
+      auditRetry.insistOn(() -> restore(why));
+    }
+  }
+
+  private FillResult pass() {
+    if (passes++ > 0) {
+      restore(QUEUE_RECREATED);
+    }
+    try (ItemCursor cursor = input.bufferedItems();
+        ItemPublisher publisher = publisher()) {
+      ItemDigest digest = mark.check(cursor);
+      try {
+        return publish(cursor, digest, publisher);
+      } finally {
+        confirmed = Math.max(confirmed, publisher.confirmedBelow());
+      }
+    }
+  }
+
+  private FillResult publish(ItemCursor cursor, ItemDigest digest, ItemPublisher publisher) {
+    // Skip items that have finished since an earlier pass, so that they take no room in a full
+    // queue.
+    BitSet settled = session.read(LedgerReading::settled);
+    unconfirmed.clear();
+    boolean ended;
+    do {
+      WorkItem item = cursor.next();
+      if (returnCheck.isDone()) {
+        Background.result(returnCheck);
+      }
+      ended = item == null;
+      if (item != null) {
+        if (item.index() >= LedgerSpec.MAX_ITEMS) {
+          throw GleanerException.configuration(
+              ("The input has more than %s items, the maximum for one job. Job %s has taken"
+                      + " that many and cannot finish: delete it, and split the input among several"
+                      + " jobs.")
+                  .formatted(LedgerSpec.MAX_ITEMS, session.job()));
+        }
+        if (item.index() >= confirmed && !settled.get(Math.toIntExact(item.index()))) {
+          publisher.publish(item);
+        }
+        digest.add(item.body());
+        moveMark(digest, publisher);
+      }
+    } while (!ended && retry.stopToken().pause(Duration.ZERO));
+    publisher.flush();
+    if (digest.count() > mark.items()) {
+      advance(digest.mark());
+    }
+    return new FillResult(digest.count(), ended);
+  }
+
+  /**
+   * Advances the high-water mark every thousand items, but at most fifty times a second, and twice
+   * a second if items arrive slowly. A digest is valid for one exact item count, so it is taken
+   * when the items are published and held until the broker has confirmed them.
+   */
+  private void moveMark(ItemDigest published, ItemPublisher publisher) {
+    long now = System.nanoTime();
+    HighWaterMark last = unconfirmed.isEmpty() ? mark : unconfirmed.getLast();
+    boolean many = published.count() - last.items() >= ITEMS_PER_MARK;
+    if (now - markedNanos >= (many ? MIN_MARK_INTERVAL_NANOS : MAX_MARK_INTERVAL_NANOS)) {
+      unconfirmed.add(published.mark());
+      markedNanos = now;
+    }
+    HighWaterMark next = null;
+    while (!unconfirmed.isEmpty() && unconfirmed.getFirst().items() <= publisher.confirmedBelow()) {
+      next = unconfirmed.removeFirst();
+    }
+    if (next != null) {
+      advance(next);
+    }
+  }
+
+  private void seal(long total) {
+    while (true) {
+      LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Seal(token, total));
+      if (!(reply instanceof LedgerReply.SealRefused refused)) {
+        return;
+      }
+      if (refused.total() >= 0 || refused.mark() > total) {
+        String what = refused.total() >= 0 ? "is sealed with" : "has taken";
+        throw GleanerException.configuration(
+            "Job %s %s %s items already, but this input has %s: another process filled it from a different input. Use that input, or another job name."
+                .formatted(session.job(), what, refused.mark(), total));
+      }
+      // A restart of Redis has lost the latest mark. The broker did confirm those items, so record
+      // it again.
+      advance(mark);
+    }
+  }
+
+  private void advance(HighWaterMark to) {
+    // The items below the mark must be readable again in case the queue is lost.
+    input.sync();
+    session.asLeader(token -> new LedgerRequest.Filled(token, to.items(), to.digest()));
+    mark = to;
+    marked.accept(to.items());
+  }
+
+  /**
+   * The outcome of filling a Job.
+   *
+   * @param items how many items were read from the input
+   * @param complete true if the end of the input was reached, false if filling was stopped earlier
+   */
+  public record FillResult(long items, boolean complete) {}
+}

@@ -1,0 +1,107 @@
+package io.gleaner.coordinator.items.fill;
+
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.queue.ItemPublisher;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/**
+ * Puts failed items (dead letters) back into the queue. The ledger lists them as pending until they
+ * have been published, so if the process is killed, the next coordinator finishes the work.
+ */
+public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry) {
+
+  /**
+   * Puts the failed items with these indexes back, or all of them if the list is empty, together
+   * with any that an interrupted retry left pending. Reopens the Job if it has ended. Returns a
+   * sentence for the user, or throws a configuration error if the Job cannot be reopened yet.
+   */
+  public String retry(List<Long> indexes) {
+    long before = session.summary().generation();
+    LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Retry(token, indexes));
+    if (reply instanceof LedgerReply.Busy busy) {
+      String workers = busy.workers() == 1 ? "1 worker is" : busy.workers() + " workers are";
+      throw GleanerException.configuration(
+          ("Job %s has ended, but %s still registered or finishing: wait until all"
+                  + " workers have exited, then retry.")
+              .formatted(session.job(), workers));
+    }
+    if (!(reply instanceof LedgerReply.Retrying)) {
+      throw JobSession.unexpected(reply);
+    }
+    // The reply cannot be used for this: if the request was sent twice, the first one reopened the
+    // Job.
+    boolean reopened = session.summary().generation() > before;
+    long items = resume();
+    String open = reopened ? "; job " + session.job() + " is open again" : "";
+    return "%s item%s put back%s.".formatted(items, items == 1 ? "" : "s", open);
+  }
+
+  /**
+   * Publishes all items that the ledger lists as pending a retry, and returns how many there were.
+   */
+  public long resume() {
+    return LongStream.generate(this::publishSome).takeWhile(items -> items > 0).sum();
+  }
+
+  /**
+   * Publishes one batch of pending items and returns its size. All of them together might not fit
+   * in the heap.
+   */
+  private long publishSome() {
+    List<WorkItem> items = session.read(LedgerReading::toRepublish);
+    if (items.isEmpty()) {
+      return 0;
+    }
+    retry.insist(queue.admin()::create);
+    retry.insistOn(
+        () -> {
+          try (ItemPublisher publisher =
+              queue.publishers().open(session.uid(), /* awaitsRoom= */ false)) {
+            items.forEach(publisher::publish);
+            publisher.flush();
+          }
+        });
+    List<Long> indexes = items.stream().map(WorkItem::index).toList();
+    session.asLeader(token -> new LedgerRequest.Republished(token, indexes));
+    return items.size();
+  }
+
+  /**
+   * Publishes the unfinished items that other items added to the Job, and returns how many there
+   * were. They are not in the input, so they are read from the ledger.
+   */
+  long publishFound(BitSet settled) {
+    JobSummary job = session.summary();
+    long count = 0;
+    if (job.total() <= job.mark()) {
+      return count;
+    }
+    try (ItemPublisher publisher = queue.waitingPublisher(session, retry.stopToken())) {
+      for (long from = job.mark(); from < job.total(); ) {
+        long first = from;
+        List<WorkItem> some = session.read(it -> it.found(first, job.total()));
+        from = some.isEmpty() ? job.total() : some.get(some.size() - 1).index() + 1;
+        for (WorkItem item : some) {
+          if (!settled.get(Math.toIntExact(item.index()))) {
+            publisher.publish(item);
+            count++;
+          }
+        }
+        session.calls().retry().stopToken().goOnOrThrow(Duration.ZERO);
+      }
+      publisher.flush();
+    }
+    return count;
+  }
+}

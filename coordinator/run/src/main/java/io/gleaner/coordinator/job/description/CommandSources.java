@@ -1,0 +1,142 @@
+package io.gleaner.coordinator.job.description;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.gleaner.coordinator.items.input.ItemDigest;
+import io.gleaner.item.Bytes;
+import io.gleaner.process.Executables;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.PythonHandler;
+import io.gleaner.transfer.FileTree;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+
+/**
+ * Finds what a Job's results depend on besides the words of its command: the variables that {@code
+ * --env} names, the scripts that the command mentions, and the files that are sent.
+ */
+public final class CommandSources {
+  /** The prefix of the names of variables. */
+  public static final String VARIABLE = "--env ";
+
+  /** Once this much of one path has been read, its files are judged by size and time. */
+  private static final long MAX_BYTES_READ = 256L << 20;
+
+  private static final Pattern WORD_SEPARATORS = Pattern.compile("[\\s;|&()<>'\"`]+");
+  private static final Pattern SCRIPT_NAME =
+      Pattern.compile(
+          "(?i).*\\.(sh|bash|zsh|py|r|pl|rb|js|mjs|ts|jl|lua|tcl|php|awk|sed|jq|sql|m|jar|java|ipynb)");
+  private static final Pattern GENERATED = Pattern.compile("(.*/)?(__pycache__|\\.git)(/.*)?");
+
+  private CommandSources() {}
+
+  /**
+   * Returns a digest of each source that exists here, by the name under which the user knows it.
+   */
+  public static Map<String, String> of(JobDescription job, Map<String, String> env) {
+    HandlerSettings handler = job.handler();
+    Map<String, String> sources = new TreeMap<>();
+    for (String name : handler.setup().exported()) {
+      sources.put(VARIABLE + name, digest(name + "=" + env.getOrDefault(name, "")));
+    }
+    for (String variable : handler.setup().variables()) {
+      sources.put(VARIABLE + variable.split("=", 2)[0], digest(variable));
+    }
+    if (PythonHandler.isPickled(handler.handler())) {
+      // The Python package compares its code itself, and sends files that differ from run to run.
+      return sources;
+    }
+    List<String> words = job.command().stream().map(Bytes::text).toList();
+    for (String word : words) {
+      addIfScript(word, sources);
+      WORD_SEPARATORS.splitAsStream(word).forEach(part -> addIfScript(part, sources));
+    }
+    if (!words.isEmpty() && words.get(0).matches("[\\w.+-]+")) {
+      // Of the programs on the PATH, only scripts are likely to be the user's own.
+      Executables.onPath(words.get(0), env)
+          .filter(CommandSources::hasInterpreterLine)
+          .ifPresent(script -> add(script.toString(), sources));
+    }
+    PythonHandler.sourceOfHandler(handler.handler()).ifPresent(path -> add(path, sources));
+    if (handler.classpath() != null) {
+      List.of(handler.classpath().split(File.pathSeparator, -1)).forEach(it -> add(it, sources));
+    }
+    handler.send().files().forEach(path -> add(path, sources));
+    return sources;
+  }
+
+  /** Leaves out other files that the command names, because it may be writing to them. */
+  private static void addIfScript(String word, Map<String, String> sources) {
+    try {
+      Path file = Path.of(word);
+      if (Files.isRegularFile(file)
+          && (SCRIPT_NAME.matcher(word).matches()
+              || hasInterpreterLine(file)
+              || (word.contains("/") && Files.isExecutable(file)))) {
+        add(word, sources);
+      }
+    } catch (InvalidPathException e) {
+      // The word names no file.
+    }
+  }
+
+  private static boolean hasInterpreterLine(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      return in.read() == '#' && in.read() == '!';
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private static void add(String name, Map<String, String> sources) {
+    try {
+      if (!name.isEmpty() && !sources.containsKey(name)) {
+        sources.put(name, checksum(Path.of(name)));
+      }
+    } catch (IOException | InvalidPathException e) {
+      // The file is not on this machine, or a later step reports that it cannot be read.
+    }
+  }
+
+  /**
+   * A checksum is enough to notice an edit, and much faster than a hash in a JVM that has just
+   * started.
+   */
+  private static String checksum(Path root) throws IOException {
+    CRC32C sum = new CRC32C();
+    long read = 0;
+    FileTree tree = new FileTree(root);
+    for (FileTree.Entry entry = tree.next(); entry != null; entry = tree.next()) {
+      if (entry.attributes().isDirectory() || GENERATED.matcher(entry.name()).matches()) {
+        continue;
+      }
+      long size = entry.attributes().size();
+      sum.update((entry.name() + "\0" + size + "\0").getBytes(UTF_8));
+      if (read + size > MAX_BYTES_READ) {
+        sum.update(entry.attributes().lastModifiedTime().toString().getBytes(UTF_8));
+      } else {
+        try (InputStream in = new CheckedInputStream(Files.newInputStream(entry.path()), sum)) {
+          read += in.transferTo(OutputStream.nullOutputStream());
+        }
+      }
+    }
+    return Long.toHexString(sum.getValue());
+  }
+
+  /** Hashes a variable, so that its value is not stored. */
+  private static String digest(String variable) {
+    return HexFormat.of().formatHex(ItemDigest.sha256(Bytes.utf8(variable)));
+  }
+}

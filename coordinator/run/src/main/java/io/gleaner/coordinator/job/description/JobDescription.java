@@ -1,0 +1,54 @@
+package io.gleaner.coordinator.job.description;
+
+import io.gleaner.coordinator.items.input.InputRule;
+import io.gleaner.coordinator.items.input.ItemFormat;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.Naming;
+import io.gleaner.settings.Setting.Applier;
+import io.gleaner.settings.Settings;
+import io.gleaner.settings.SettingsCheck;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/**
+ * What a Job does, wherever it runs. Flags, manifests and the Java API all produce this value, and
+ * {@link #check} is the one place that validates it.
+ *
+ * @param format how the input is split into items
+ * @param command the command for each item, with its placeholders; empty for a Java handler
+ */
+public record JobDescription(
+    ItemFormat format, List<Bytes> command, HandlerSettings handler, JobPolicy policy) {
+  /** Describes a Job with these settings, which may be invalid. */
+  public static JobDescription of(ItemFormat format, List<Bytes> command, Settings settings) {
+    return new JobDescription(
+        format,
+        command,
+        new HandlerSettings(settings.appliedBy(Applier.WORKERS)),
+        new JobPolicy(settings.appliedBy(Applier.LEDGER)));
+  }
+
+  /**
+   * Reports each invalid setting.
+   *
+   * @param invalid receives a setting's name, and a phrase that completes a sentence about it
+   */
+  public void check(Naming naming, BiConsumer<String, String> invalid) {
+    List<String> words = command.stream().map(Bytes::text).toList();
+    SettingsCheck.run(handler.values().withAll(policy.values()), words, naming, invalid);
+  }
+
+  /** Returns what the ledger stores for a valid description whose input is read by this rule. */
+  public LedgerSpec ledgerSpec(InputRule rule) {
+    return policy.ledgerSpec(
+        JobParameters.withInputRule(JobParameters.text(format, handler, command), rule),
+        handler.chunk());
+  }
+
+  /** Returns a copy with other handler settings. */
+  public JobDescription with(HandlerSettings other) {
+    return new JobDescription(format, command, other, policy);
+  }
+}

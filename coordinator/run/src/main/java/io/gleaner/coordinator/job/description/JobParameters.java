@@ -1,0 +1,118 @@
+package io.gleaner.coordinator.job.description;
+
+import static io.gleaner.settings.JobSettings.COLUMNS;
+import static io.gleaner.settings.JobSettings.HANDLER;
+import static io.gleaner.settings.JobSettings.OUTPUT;
+import static io.gleaner.settings.JobSettings.STDIN;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.coordinator.items.input.InputRule;
+import io.gleaner.coordinator.items.input.ItemFormat;
+import io.gleaner.item.Bytes;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.Setting;
+import io.gleaner.settings.Setting.Resuming;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
+
+/**
+ * Builds the JSON text that the ledger stores to identify a Job. A Job cannot be resumed with
+ * different parameters. The text is built by hand because starting a Jackson mapper would take
+ * about 5% of a short run.
+ */
+public final class JobParameters {
+  /**
+   * The settings of the command that have members of their own. All others that need {@code
+   * --new-command} are listed in the member {@code style}, unless they have their defaults.
+   */
+  private static final Set<Setting<?>> OWN_MEMBERS = Set.of(STDIN, COLUMNS, HANDLER, OUTPUT);
+
+  private JobParameters() {}
+
+  /**
+   * Returns the parameters of a Job whose workers are started separately, so that its command is
+   * unknown.
+   */
+  public static String text(ItemFormat format) {
+    return items(format).toString();
+  }
+
+  /**
+   * Returns the parameters of a Job including its handler. The command is ignored for a Java
+   * handler.
+   */
+  public static String text(ItemFormat format, HandlerSettings handler, List<Bytes> command) {
+    StringJoiner json = items(format);
+    if (handler.classpath() != null) {
+      return json.add(field("handler", Objects.toString(handler.handler(), ""))).toString();
+    }
+    StringJoiner words = new StringJoiner(",", "[", "]");
+    for (Bytes word : command) {
+      String base64 = Base64.getEncoder().encodeToString(word.array());
+      words.add(quoted(word.isUtf8() ? word.text() : "base64:" + base64));
+    }
+    json.add("\"command\":" + words).add("\"stdin\":" + handler.stdin());
+    if (handler.columns()) {
+      json.add("\"columns\":true");
+    }
+    List<String> style =
+        handler.workerOptions(
+            setting ->
+                setting.resuming() == Resuming.NEW_COMMAND && !OWN_MEMBERS.contains(setting));
+    if (!style.isEmpty()) {
+      json.add(field("style", String.join(" ", style)));
+    }
+    if (handler.isStream()) {
+      json.add(field("handler", Objects.requireNonNull(handler.handler())));
+    }
+    if (handler.output() != null) {
+      json.add(field("output", handler.output().file()));
+    }
+    return json.toString();
+  }
+
+  /** Adds a Job's input rule to its parameters. {@link InputRule#RAW} leaves them unchanged. */
+  public static String withInputRule(String parameters, InputRule rule) {
+    if (rule.equals(InputRule.RAW)) {
+      return parameters;
+    }
+    String members =
+        "\"cleaned\":%s,\"slots\":%s,\"updated\":%s"
+            .formatted(rule.cleaned(), rule.slots(), rule.updated());
+    return parameters.substring(0, parameters.length() - 1) + ",\"input\":{" + members + "}}";
+  }
+
+  /** Returns the input rule in a Job's parameters, which is the raw one if they have none. */
+  public static InputRule inputRule(String parameters) {
+    try {
+      JsonNode rule = new JsonMapper().readTree(parameters).path("input");
+      return new InputRule(
+          rule.path("cleaned").asBoolean(),
+          rule.path("slots").asInt(),
+          rule.path("updated").asBoolean());
+    } catch (JsonProcessingException e) {
+      // Another program has opened the Job. The comparison of the parameters will refuse it.
+      return InputRule.RAW;
+    }
+  }
+
+  private static StringJoiner items(ItemFormat format) {
+    String name = format.name().toLowerCase(Locale.ROOT);
+    return new StringJoiner(",", "{", "}").add(field("items", name));
+  }
+
+  private static String field(String name, String value) {
+    return quoted(name) + ":" + quoted(value);
+  }
+
+  private static String quoted(String text) {
+    return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+  }
+}

@@ -1,0 +1,394 @@
+package io.gleaner.coordinator.job.session;
+
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.items.input.Spool;
+import io.gleaner.coordinator.job.upgrade.FolderUpgrade;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.store.EarlierResults;
+import io.gleaner.coordinator.results.store.OutputFolder;
+import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.disk.AppendChannel;
+import io.gleaner.disk.AttemptFolder;
+import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.FileErrors;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.itemlog.LogFolder;
+import io.gleaner.process.RawArguments;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files that a coordinator keeps for a Job in its state folder. Their names contain the Job's
+ * uid, so the files of a deleted Job are never mistaken for those of a later Job with the same
+ * name. The files and the folder are created only when needed.
+ *
+ * @param deliveredBeforeUpgrade see {@link io.gleaner.ledger.redis.StoredJob}
+ */
+public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBeforeUpgrade) {
+  private static final Pattern JOB_FILE_NAME =
+      Pattern.compile(
+          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts|sources)-.*");
+
+  /**
+   * The prefix of the file that tells the next Job of this name to inherit an earlier Job's files.
+   */
+  private static final String NEXT = "next-";
+
+  /** The files that the next Job of this name takes over. */
+  private static final Set<String> INHERITED = Set.of("results", "known", "folder", "sources");
+
+  private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9-]");
+
+  /** Creates the files of a Job whose results are all in its log. */
+  public JobFiles(StateFolder folder, String uid) {
+    this(folder, uid, OptionalLong.empty());
+  }
+
+  /** Returns the file with the copy of an input that can be read only once, such as a pipe. */
+  public Path items() {
+    return file("items");
+  }
+
+  /** Returns true if a folder has a log of results, which runs of release c732534 did not keep. */
+  public static boolean keepResults(StateFolder folder) {
+    return names(folder).stream().anyMatch(name -> name.startsWith("results-"));
+  }
+
+  /** Returns whether a folder has a complete copy of its last Job's input. */
+  public static boolean keepWholeInput(StateFolder folder) {
+    return keptInputs(folder).stream().anyMatch(Spool::hasEnd);
+  }
+
+  /** Returns the files in which a folder keeps inputs that could be read only once. */
+  public static List<Path> keptInputs(StateFolder folder) {
+    return names(folder).stream()
+        .filter(name -> name.startsWith("items-"))
+        .map(folder::file)
+        .toList();
+  }
+
+  /** Returns the folder that holds the streams of the Job's attempts. It may not exist. */
+  public AttemptFolder attempts() {
+    return new AttemptFolder(file("attempts"));
+  }
+
+  /** Returns the folder that holds the logs of the Job's attempts. It may not exist. */
+  public LogFolder logs() {
+    return new LogFolder(attempts());
+  }
+
+  /** Returns the file that holds the log of collected results. */
+  public Path results() {
+    return file("results");
+  }
+
+  /**
+   * Opens a result log for appending. {@code file} is {@link #results} or a file that replaces it.
+   */
+  public Results openResults(Path file) {
+    return resultsIn(ResultLog.open(file, folder.job().value(), earlier()));
+  }
+
+  /**
+   * Returns whether another process has the result log open for appending. Do not call it while
+   * this process has the log open, because that would release its lock.
+   */
+  boolean resultsAreInUse() {
+    try {
+      if (Files.exists(results())) {
+        new AppendChannel(results()).close();
+      }
+      return false;
+    } catch (GleanerException e) {
+      return e.kind() == ErrorKind.TRANSIENT;
+    }
+  }
+
+  /** Opens a result log for reading while another process may be appending to it. */
+  public Results followResults(Path file) {
+    return resultsIn(ResultLog.follow(file, folder.job().value(), earlier()));
+  }
+
+  private Results resultsIn(ResultLog log) {
+    deliveredBeforeUpgrade.ifPresent(count -> log.continueAfter(upgrade().delivered(count)));
+    // If the user's own file is the log, the state folder may be small or may not last.
+    Path hidden = log.file().toAbsolutePath().resolveSibling(".gleaner-" + named("attempts"));
+    return new Results(log, log.file().equals(results()) ? attempts() : new AttemptFolder(hidden));
+  }
+
+  private FolderUpgrade upgrade() {
+    return new FolderUpgrade(folder, safeUid());
+  }
+
+  private EarlierResults earlier() {
+    return EarlierResults.read(file("earlier"), uid);
+  }
+
+  /**
+   * Returns whether this Job has inherited results from earlier versions of its list. Those must be
+   * kept when the Job ends.
+   */
+  public boolean haveEarlier() {
+    return Files.exists(file("earlier"));
+  }
+
+  /** Returns how many items of the list were done by earlier Jobs with the same name. */
+  public int doneBefore() {
+    return earlier().standing().cardinality();
+  }
+
+  /**
+   * Returns the file with the digests of done items, which {@code --update} uses to recognize them.
+   */
+  public Path known() {
+    return file("known");
+  }
+
+  /** Records that a run has finished, and how many bytes of the result log it has printed. */
+  public void noteShown(long bytes) {
+    folder.write(named("ended"), Long.toString(bytes));
+  }
+
+  /**
+   * Returns how many bytes of the result log the last finished run had printed, or 0 if no run has
+   * finished.
+   */
+  public long shownBytes() {
+    // A power cut may have left the file empty. Printing results twice is better than not printing
+    // them.
+    return read("ended").filter(it -> it.matches("[0-9]+")).map(Long::parseLong).orElse(0L);
+  }
+
+  /**
+   * Returns the file for the items of the next Job of this name, after deleting any old version of
+   * it.
+   */
+  public Path nextItems() {
+    folder.delete(named("list"));
+    return file("list");
+  }
+
+  /**
+   * Returns the file that holds the Job's parameters while {@code --update} replaces the Job with
+   * the next one.
+   */
+  public Path parameters() {
+    return file("list-parameters");
+  }
+
+  /** Durably keeps the Job's parameters in {@link #parameters}. */
+  public void keepParameters(String parameters) {
+    writeDurably(named("list-parameters"), parameters);
+  }
+
+  /**
+   * Durably records that the next Job of this name inherits the results and the new list. This Job
+   * may be deleted afterwards.
+   */
+  public void leave(EarlierResults results) {
+    writeDurably(named("next"), results.json());
+  }
+
+  private void writeDurably(String name, String content) {
+    folder.write(name, content);
+    Path file = folder.file(name);
+    try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      written.force(true);
+      AppendChannel.syncFolder(folder.path());
+    } catch (IOException e) {
+      throw FileErrors.writing(file, e);
+    }
+  }
+
+  /** Returns the files that a Job has left for its successor, if no Job has taken them over yet. */
+  public static Optional<JobFiles> left(StateFolder folder) {
+    return names(folder).stream()
+        .filter(name -> name.startsWith(NEXT) && !name.endsWith(".new"))
+        .map(name -> new JobFiles(folder, name.substring(NEXT.length())))
+        .findFirst();
+  }
+
+  /** Returns the file from which workers read the command for each item. */
+  public Path command() {
+    return file("command");
+  }
+
+  /**
+   * Writes the command file and returns its path, or returns null for an empty command. Arguments
+   * are written as bytes, because they may not be valid text in this locale.
+   */
+  public @Nullable Path keepCommand(List<Bytes> words) {
+    if (words.isEmpty()) {
+      return null;
+    }
+    try {
+      return DiskSpace.insist(command(), () -> Files.write(command(), RawArguments.join(words)));
+    } catch (IOException e) {
+      throw FileErrors.opening(command(), e);
+    }
+  }
+
+  /**
+   * Records the working folder of the Job's commands. Unless {@code mayChange} is set, throws a
+   * configuration error if an earlier run used another folder, where the same command may refer to
+   * other files.
+   */
+  public void runIn(String here, boolean mayChange) {
+    String before = read("folder").filter(it -> !it.isEmpty()).orElse(here);
+    GleanerException.refuseIf(
+        !mayChange && !before.equals(here),
+        "Job %s was started in the folder %s, and its command may refer to different files here. Use another --job for the files in this folder. To go on with this Job, run it in that folder, or add --new-command to keep its results and run any remaining items here."
+            .formatted(folder.job(), before));
+    folder.write(named("folder"), here);
+  }
+
+  /** Returns what {@link #keepSources} has stored, if anything. */
+  Optional<String> sources() {
+    return read("sources");
+  }
+
+  /** Stores the digests of the scripts and variables with which the results were made. */
+  void keepSources(String digests) {
+    folder.write(named("sources"), digests);
+  }
+
+  /** Returns the file that records which cluster runs the Job's workers. It may not exist. */
+  public Path cluster() {
+    return file("cluster");
+  }
+
+  /** Records which cluster runs the Job's workers. */
+  public void keepCluster(String note) {
+    folder.write(named("cluster"), note);
+  }
+
+  /** Returns the file that records which results were printed to an output destination. */
+  public Path shown(String place) {
+    return file("shown-" + place);
+  }
+
+  /**
+   * Returns whether items that were published earlier may be missing from the queue. The flag stays
+   * set until they have been published again.
+   */
+  public boolean mayMissItems() {
+    return Files.exists(file("republish"));
+  }
+
+  /** Sets or clears the flag that says that published items may be missing from the queue. */
+  public void mayMissItems(boolean possible) {
+    if (possible) {
+      folder.write(named("republish"), "The queue was new although items had been published.\n");
+    } else {
+      folder.delete(named("republish"));
+    }
+  }
+
+  /**
+   * Calls {@link #takeOver()}, and then removes the remaining files of earlier Jobs with this name.
+   */
+  public JobFiles prepare() {
+    takeOver();
+    names(folder).stream()
+        .filter(name -> JOB_FILE_NAME.matcher(name).matches() && !isOwn(name))
+        .forEach(folder::delete);
+    return this;
+  }
+
+  /**
+   * Creates the folder if necessary, converts files of older releases, and takes over the files
+   * that an earlier Job left for this one.
+   */
+  public JobFiles takeOver() {
+    folder.create();
+    upgrade().run();
+    left(folder).filter(other -> !other.named("").equals(named(""))).ifPresent(this::takeOver);
+    return this;
+  }
+
+  private boolean isOwn(String name) {
+    return name.endsWith(named("")) || name.equals(named("results") + OutputFolder.SUFFIX);
+  }
+
+  private void takeOver(JobFiles other) {
+    Optional<String> note = other.read("next");
+    if (note.isEmpty()) {
+      // Another process of this Job has just completed the takeover.
+      return;
+    }
+    // Write this first, because a process that finds the inherited results needs it to interpret
+    // them.
+    writeDurably(named("earlier"), note.get());
+    String end = other.named("");
+    for (String name : names(folder)) {
+      String what = name.endsWith(end) ? name.substring(0, name.length() - end.length()) : "";
+      if (INHERITED.contains(what) || what.startsWith("shown-")) {
+        rename(name, named(what));
+      }
+    }
+    rename(other.named("results") + OutputFolder.SUFFIX, named("results") + OutputFolder.SUFFIX);
+    rename(other.named("list"), named("items"));
+    // Delete this last, so that the next process completes the takeover if this one is killed.
+    folder.delete(other.named("next"));
+  }
+
+  private void rename(String from, String to) {
+    try {
+      Files.move(folder.file(from), folder.file(to), StandardCopyOption.ATOMIC_MOVE);
+    } catch (NoSuchFileException e) {
+      // The file never existed, or another process of this Job has already renamed it.
+    } catch (IOException e) {
+      throw FileErrors.writing(folder.file(from), e);
+    }
+  }
+
+  private static List<String> names(StateFolder folder) {
+    try (Stream<Path> files = Files.list(folder.path())) {
+      return files.map(file -> String.valueOf(file.getFileName())).toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw FileErrors.reading(folder.path(), e);
+    }
+  }
+
+  private Optional<String> read(String what) {
+    try {
+      return Optional.of(Files.readString(file(what)));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw FileErrors.reading(file(what), e);
+    }
+  }
+
+  private Path file(String what) {
+    return folder.file(named(what));
+  }
+
+  private String named(String what) {
+    return what + "-" + safeUid();
+  }
+
+  /**
+   * Returns the uid in a form that is safe in a file name. It comes from the ledger, which other
+   * programs can write to.
+   */
+  private String safeUid() {
+    return UNSAFE.matcher(uid).replaceAll("_");
+  }
+}

@@ -1,0 +1,305 @@
+package io.gleaner.coordinator.job.session;
+
+import io.gleaner.config.JobName;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.itemlog.LogFeed;
+import io.gleaner.itemlog.StreamFeed;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.LedgerSpec;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/**
+ * One process's connection to one Job in the ledger. It retries requests until they are answered,
+ * and becomes the Job's leader (its only active coordinator) when a request requires that. It
+ * identifies the Job by uid, so a later Job with the same name is never mistaken for it.
+ * Thread-safe.
+ *
+ * @param calls the ledger connection, which is closed with the session
+ * @param spec the Job's settings as this process requested them
+ * @param opened the Job's high-water mark, input digest and total when the session began
+ */
+public record JobSession(
+    LedgerCalls calls,
+    JobName job,
+    LedgerSpec spec,
+    LedgerReply.Opened opened,
+    Leadership leadership)
+    implements AutoCloseable {
+  private JobSession(
+      LedgerCalls calls, JobName job, LedgerSpec spec, LedgerReply.Opened opened, String holder) {
+    this(calls, job, spec, opened, new Leadership(calls, job.value(), holder));
+  }
+
+  /**
+   * Durably creates the Job, or opens the existing one. If an existing Job differs only in settings
+   * that may change, they are updated once this process is the leader.
+   *
+   * @param newCommand whether the command may change too
+   * @param holder a unique name for this process, which other coordinators show to their users
+   * @throws GleanerException a configuration error that lists the differences, if the existing Job
+   *     is incompatible
+   */
+  public static JobSession open(
+      LedgerCalls calls, JobName job, LedgerSpec asked, boolean newCommand, String holder) {
+    String uid = UUID.randomUUID().toString();
+    LedgerSpec spec = asked;
+    LedgerReply reply = openDurably(calls, uid, spec);
+    boolean amended = false;
+    while (reply instanceof LedgerReply.Taken taken) {
+      // A Job from before chunks existed has none, whatever size its command gets by default.
+      spec = taken.spec().chunk() == 0 ? asked.withChunk(0) : asked;
+      SpecDifference.check(job, taken.spec(), spec, newCommand);
+      amended = !taken.spec().equals(spec);
+      reply = openDurably(calls, uid, taken.spec());
+    }
+    if (!(reply instanceof LedgerReply.Opened opened)) {
+      throw unexpected(reply);
+    }
+    JobSession session = new JobSession(calls, job, spec, opened, holder);
+    if (amended) {
+      session.asLeaderDurably(token -> new LedgerRequest.Amend(token, session.spec()));
+    }
+    return session;
+  }
+
+  private static LedgerReply openDurably(LedgerCalls calls, String uid, LedgerSpec spec) {
+    return calls.durably(() -> calls.send(new LedgerRequest.Open(uid, spec)));
+  }
+
+  /**
+   * Creates or opens the Job with this uid, and throws a configuration error if the name belongs to
+   * a Job with another uid. An existing Job keeps its stored spec, which an older release may have
+   * derived differently from the same manifest.
+   */
+  public static JobSession openAs(
+      LedgerCalls calls, JobName job, String uid, LedgerSpec asked, String holder) {
+    LedgerSpec spec =
+        calls
+            .read(LedgerReading::summary)
+            .filter(found -> found.uid().equals(uid))
+            .map(JobSummary::spec)
+            .orElse(asked);
+    if (openDurably(calls, uid, spec) instanceof LedgerReply.Opened opened
+        && opened.uid().equals(uid)) {
+      return new JobSession(calls, job, spec, opened, holder);
+    }
+    throw GleanerException.configuration(
+        ("A job named %s already exists and was not created by gleaner apply. Remove"
+                + " it with gleaner delete %s, or apply this one under another name.")
+            .formatted(job, job));
+  }
+
+  /** Opens a session for an existing Job, or throws a configuration error if there is none. */
+  public static JobSession attach(LedgerCalls calls, JobName job, String holder) {
+    JobSummary found = calls.read(LedgerReading::summary).orElse(null);
+    if (found == null) {
+      throw GleanerException.configuration(
+          "There is no job %s in this ledger: check its name and the ledger's address."
+              .formatted(job));
+    }
+    // The connection learns the Job's uid only from an Open request, which does not change an
+    // existing Job.
+    if (calls.send(new LedgerRequest.Open(found.uid(), found.spec()))
+            instanceof LedgerReply.Opened now
+        && now.uid().equals(found.uid())) {
+      JobSession session = new JobSession(calls, job, found.spec(), now, holder);
+      if (!now.created()) {
+        return session;
+      }
+      // The Job was deleted after it was read, so the Open request has recreated it by mistake.
+      session.asLeader(LedgerRequest.Delete::new);
+    }
+    throw gone(job);
+  }
+
+  /** Returns this session with {@link #opened} read again. Only one of the two is to be closed. */
+  public JobSession refreshed() {
+    LedgerReply.Opened now = attach(calls, job, leadership.holder).opened;
+    if (now.uid().equals(uid())) {
+      return new JobSession(calls, job, spec, now, leadership);
+    }
+    throw gone(job);
+  }
+
+  /** Returns the Job's unique id, which distinguishes it from other Jobs that had the same name. */
+  public String uid() {
+    return opened.uid();
+  }
+
+  /**
+   * Waits until this process is the Job's leader, and keeps renewing the leadership. Without this
+   * call, leadership is acquired only when a request needs it.
+   */
+  public void lead() {
+    if (leadership.acquire() == 0) {
+      throw gone(job);
+    }
+    leadership.keep();
+  }
+
+  /**
+   * Becomes the Job's leader in order to collect its results. A restart of Redis ends all
+   * leadership, so if another process still has the result log open, this one lets it become the
+   * leader again and waits for it.
+   */
+  public void lead(JobFiles files) {
+    do {
+      lead();
+    } while (files.resultsAreInUse() && leadership.giveWay());
+  }
+
+  /**
+   * Waits until this process is the leader, and sends the request, possibly more than once. Throws
+   * if the Job no longer exists.
+   */
+  public LedgerReply asLeader(LongFunction<LedgerRequest> request) {
+    return present(leadership.send(request));
+  }
+
+  /** Sends a request as the leader, and returns a reply that a crash of Redis cannot undo. */
+  public LedgerReply asLeaderDurably(LongFunction<LedgerRequest> request) {
+    return durably(() -> asLeader(request));
+  }
+
+  /**
+   * Durably suspends or resumes the Job. This is a user's request, so it does not require
+   * leadership.
+   */
+  public void suspend(boolean suspended) {
+    durably(() -> present(calls.send(new LedgerRequest.Suspend(0, suspended))));
+  }
+
+  /**
+   * Durably stops the Job from starting items, and suspends it once the running ones have ended.
+   */
+  public void drain() {
+    durably(() -> present(calls.send(new LedgerRequest.Drain(0))));
+  }
+
+  /**
+   * Durably fails the Job with the reason {@value JobView#CANCELLED}, unless it has ended. It also
+   * lifts a suspension, because a run does not end while its Job is suspended.
+   */
+  public void cancel() {
+    durably(
+        () -> {
+          present(calls.send(new LedgerRequest.Fail(0, JobView.CANCELLED)));
+          return present(calls.send(new LedgerRequest.Suspend(0, false)));
+        });
+  }
+
+  /** Durably marks items as cancelled: see {@link LedgerRequest.Cancel}. */
+  public LedgerReply.Cancelling cancel(List<Long> indexes) {
+    LedgerReply reply = durably(() -> present(calls.send(new LedgerRequest.Cancel(indexes))));
+    if (reply instanceof LedgerReply.Cancelling cancelling) {
+      return cancelling;
+    }
+    throw unexpected(reply);
+  }
+
+  /**
+   * Durably asks the Job's leader to put all failed items back into the queue, which it does within
+   * a second or two.
+   */
+  public void retry() {
+    LedgerReply unused = retry(List.of());
+  }
+
+  /**
+   * Like {@link #retry()}, for the items with these indexes, or all if there are none. Returns the
+   * ledger's reply.
+   */
+  public LedgerReply retry(List<Long> indexes) {
+    return durably(() -> present(calls.send(new LedgerRequest.Retry(0, indexes))));
+  }
+
+  /** Durably deletes the Job. It is not an error if the Job no longer exists. */
+  public void delete() {
+    LedgerReply unused = durably(() -> leadership.send(LedgerRequest.Delete::new));
+  }
+
+  /** See {@link LedgerCalls#durably}. */
+  public <T> T durably(Supplier<T> question) {
+    return calls.durably(question);
+  }
+
+  /**
+   * Returns the last part of a permanently failed item's standard error, or an empty string if the
+   * item was put back for a retry.
+   */
+  public String errorTail(long index) {
+    List<NumberedDeadLetter> next = read(ledger -> ledger.deadLetters(index, 1));
+    return next.isEmpty() || next.get(0).index() != index ? "" : next.get(0).letter().errorTail();
+  }
+
+  /** Returns the recent logs of workers that do not write to the Job's state folder. */
+  public LogFeed logFeed() {
+    return new StreamFeed(calls::streams);
+  }
+
+  /** Reads from the ledger, retrying after transient errors. */
+  public <T> T read(Function<LedgerReading, T> question) {
+    return calls.read(question);
+  }
+
+  /**
+   * Returns the Job's current state and counters. Throws a permanent error if the Job was deleted
+   * or replaced.
+   */
+  public JobSummary summary() {
+    return read(LedgerReading::summary)
+        .filter(found -> found.uid().equals(uid()))
+        .orElseThrow(() -> gone(job));
+  }
+
+  /** Makes the ledger check the Job's deadline, which it does only when it handles a request. */
+  public void checkDeadline() {
+    present(calls.send(new LedgerRequest.CheckDeadline(0)));
+  }
+
+  /** Returns whether another process was the Job's leader when this summary was read. */
+  public boolean isLedByAnother(JobSummary seen) {
+    return !seen.leader().isEmpty() && !seen.leader().equals(leadership.holder);
+  }
+
+  public void tell(String sentence) {
+    calls.retry().notices().accept(sentence);
+  }
+
+  private static GleanerException gone(JobName job) {
+    return GleanerException.permanent(
+        "Job %s is gone from the ledger: it was deleted, or Redis has lost its data."
+            .formatted(job));
+  }
+
+  private LedgerReply present(LedgerReply reply) {
+    if (reply instanceof LedgerReply.Absent) {
+      throw gone(job);
+    }
+    return reply;
+  }
+
+  /** Gives up the leadership and closes the ledger connection. */
+  @Override
+  public void close() {
+    try (calls) {
+      leadership.close();
+    }
+  }
+
+  public static GleanerException unexpected(LedgerReply reply) {
+    return new GleanerException(
+        ErrorKind.INVARIANT_BROKEN,
+        "Internal error: the ledger sent an unexpected reply: " + reply.getClass().getSimpleName());
+  }
+}

@@ -1,0 +1,174 @@
+package io.gleaner.coordinator.job.session;
+
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.ByteStreams;
+import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes blocking calls to a ledger, and retries them across lost connections and restarts of Redis.
+ * Thread-safe.
+ */
+public final class LedgerCalls implements AutoCloseable {
+  private final Ledger ledger;
+  private final LedgerReading reading;
+  private final RetryLoop retry;
+  private final AtomicLong breaks = new AtomicLong();
+  private volatile boolean alone;
+  private volatile boolean closed;
+
+  /**
+   * Takes ownership of a ledger connection, which {@link #close} closes.
+   *
+   * @param alone true if the caller has just started this Redis with a new password and all earlier
+   *     workers are dead, so that no other process holds a lease
+   * @param notices receives messages for the user, from any thread
+   */
+  public <L extends Ledger & LedgerReading> LedgerCalls(
+      L ledger, boolean alone, StopToken stopToken, Consumer<String> notices) {
+    this.ledger = ledger;
+    this.reading = ledger;
+    this.alone = alone;
+    // A closed ledger looks unreachable, so without this check a pending call would retry forever.
+    this.retry = new RetryLoop(duration -> !closed && stopToken.pause(duration), notices);
+    ledger.subscribe(
+        new Ledger.Hints() {
+          @Override
+          public void disconnected(String why) {
+            breaks.incrementAndGet();
+          }
+        });
+  }
+
+  /**
+   * Creates an object that takes ownership of this connection. If that fails, the connection is
+   * closed.
+   */
+  public <T> T handOver(Function<LedgerCalls, T> factory) {
+    try {
+      return factory.apply(this);
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** Sends a request, and repeats it until the reply is not {@link LedgerReply.Restarted}. */
+  public LedgerReply send(LedgerRequest request) {
+    while (true) {
+      LedgerReply reply = retry.insist(() -> attempt(request));
+      if (!(reply instanceof LedgerReply.Restarted)) {
+        return reply;
+      }
+      retry.stopToken().goOnOrThrow(Duration.ZERO);
+    }
+  }
+
+  /**
+   * Sends a request once, and starts recovery if Redis has restarted. Throws a transient error if
+   * there is no reply.
+   */
+  LedgerReply attempt(LedgerRequest request) {
+    LedgerReply reply = await(ledger.send(request));
+    if (reply instanceof LedgerReply.Restarted) {
+      await(ledger.send(new LedgerRequest.Recover(alone)));
+    }
+    // After the first reply there may be workers, so a later restart must give them time to
+    // reconnect.
+    alone = false;
+    return reply;
+  }
+
+  /** Makes a call to the Job's streams of bytes, retrying after transient errors. */
+  public <T> T streams(Function<ByteStreams, CompletionStage<T>> call) {
+    return retry.insist(() -> await(call.apply(ledger.streams())));
+  }
+
+  /** Registers a listener for the ledger's notifications, until this connection is closed. */
+  public void subscribe(Ledger.Hints listener) {
+    ledger.subscribe(listener);
+  }
+
+  /** Reads from the ledger, retrying after transient errors. */
+  public <T> T read(Function<LedgerReading, T> question) {
+    return retry.insist(() -> question.apply(reading));
+  }
+
+  /**
+   * Returns an answer that a crash of Redis cannot undo. It calls {@code question} and then waits
+   * for the ledger's durability barrier. Both are repeated if the barrier fails or the connection
+   * breaks in between.
+   */
+  public <T> T durably(Supplier<T> question) {
+    while (true) {
+      long before = breaks.get();
+      T answer = question.get();
+      boolean passed = retry.insist(() -> barrier(before));
+      if (passed) {
+        return answer;
+      }
+      retry.stopToken().goOnOrThrow(Duration.ZERO);
+    }
+  }
+
+  /**
+   * Waits for the durability barrier. Returns false if the connection has broken since the count
+   * {@code before} was read, because the answer may have come from a Redis process that has
+   * crashed.
+   */
+  private boolean barrier(long before) {
+    // Check first too, because retrying the barrier is pointless once the connection has broken.
+    if (breaks.get() != before) {
+      return false;
+    }
+    try {
+      await(ledger.barrier());
+    } catch (GleanerException e) {
+      if (e.kind() == ErrorKind.TRANSIENT) {
+        breaks.incrementAndGet();
+      }
+      throw e;
+    }
+    return breaks.get() == before;
+  }
+
+  /**
+   * Returns how many times the ledger connection has broken. Each time, Redis may have lost recent
+   * writes.
+   */
+  public long breaks() {
+    return breaks.get();
+  }
+
+  /** Returns the retry loop of these calls, with its stop token and its receiver of notices. */
+  public RetryLoop retry() {
+    return retry;
+  }
+
+  /** Closes the ledger connection. Pending calls end with a {@link StoppedException}. */
+  @Override
+  public void close() {
+    if (!closed) {
+      closed = true;
+      ledger.close();
+    }
+  }
+
+  private static <T extends @Nullable Object> T await(CompletionStage<T> answer) {
+    return Background.result(answer.toCompletableFuture());
+  }
+}

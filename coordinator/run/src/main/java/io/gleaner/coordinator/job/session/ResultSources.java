@@ -1,0 +1,98 @@
+package io.gleaner.coordinator.job.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.gleaner.coordinator.job.description.CommandSources;
+import io.gleaner.ledger.JobSummary;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Remembers with which variables and files a Job's results were made, and notices when a later run
+ * has others. The stored text has a line for each: its URL-encoded name, and then every digest that
+ * it has had while items ran.
+ */
+public final class ResultSources {
+  private static final String ABSENT = "-";
+  private static final int MAX_NAMES_SHOWN = 5;
+
+  private ResultSources() {}
+
+  /**
+   * Compares this run's sources with those of the Job's results, and records them.
+   *
+   * @param now the digest of each source, by the name under which the user knows it
+   * @param accept whether the user has accepted a change, so that later runs need not mention it
+   * @return a notice for the user, if something has changed
+   */
+  public static Optional<String> compare(
+      JobFiles files, JobSummary job, Map<String, String> now, boolean accept) {
+    boolean hasResults = job.done() > 0 || files.haveEarlier();
+    Optional<String> stored = files.sources().filter(text -> hasResults);
+    Map<String, Set<String>> seen = stored.map(ResultSources::parse).orElseGet(TreeMap::new);
+    Map<String, String> current = new TreeMap<>(now);
+    seen.keySet().stream()
+        .filter(name -> name.startsWith(CommandSources.VARIABLE))
+        .forEach(name -> current.putIfAbsent(name, ABSENT));
+    current.forEach(
+        (name, digest) -> {
+          boolean added = stored.isPresent() && name.startsWith(CommandSources.VARIABLE);
+          seen.putIfAbsent(name, new TreeSet<>(Set.of(added ? ABSENT : digest)));
+        });
+    List<String> changed =
+        current.keySet().stream()
+            .filter(name -> !Set.of(current.get(name)).equals(seen.get(name)))
+            .toList();
+    if (accept) {
+      seen.clear();
+    }
+    if (accept || !job.ended()) {
+      (accept ? now : current)
+          .forEach((name, digest) -> seen.computeIfAbsent(name, n -> new TreeSet<>()).add(digest));
+      files.keepSources(format(seen));
+    }
+    return changed.isEmpty() ? Optional.empty() : Optional.of(notice(job.job(), changed, accept));
+  }
+
+  private static String notice(String job, List<String> changed, boolean accept) {
+    String names = changed.stream().limit(MAX_NAMES_SHOWN).collect(Collectors.joining(", "));
+    int more = changed.size() - MAX_NAMES_SHOWN;
+    return "%s%s %s changed since job %s recorded results, and finished items do not run again. To start anew, run gleaner delete %s, or use another --job.%s"
+        .formatted(
+            names,
+            more > 0 ? " and " + more + " more" : "",
+            changed.size() == 1 ? "has" : "have",
+            job,
+            job,
+            accept ? "" : " To accept the change, add --new-command once.");
+  }
+
+  private static Map<String, Set<String>> parse(String text) {
+    Map<String, Set<String>> seen = new TreeMap<>();
+    for (String line : text.lines().toList()) {
+      String[] words = line.split(" ", -1);
+      seen.put(
+          URLDecoder.decode(words[0], UTF_8), new TreeSet<>(Stream.of(words).skip(1).toList()));
+    }
+    return seen;
+  }
+
+  private static String format(Map<String, Set<String>> seen) {
+    StringBuilder text = new StringBuilder();
+    seen.forEach(
+        (name, digests) ->
+            text.append(URLEncoder.encode(name, UTF_8))
+                .append(' ')
+                .append(String.join(" ", digests))
+                .append('\n'));
+    return text.toString();
+  }
+}

@@ -1,0 +1,83 @@
+package io.gleaner.coordinator.job.session;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.config.JobName;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.LedgerSpec;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Predicate;
+
+/**
+ * Compares an existing Job's parameters with the requested ones, and reports those that must not
+ * change.
+ */
+public final class SpecDifference {
+  private static final Set<String> COMMAND =
+      Set.of("command", "stdin", "columns", "style", "handler", "output");
+
+  private SpecDifference() {}
+
+  static void check(JobName job, LedgerSpec old, LedgerSpec asked, boolean newCommand) {
+    check(job, old, asked, name -> newCommand && COMMAND.contains(name));
+  }
+
+  /**
+   * Throws a configuration error if an update of a Job's list would change its command. Other
+   * differences are allowed.
+   */
+  public static void checkCommand(JobName job, LedgerSpec old, LedgerSpec asked) {
+    check(job, old, asked, name -> !COMMAND.contains(name));
+  }
+
+  private static void check(
+      JobName job, LedgerSpec old, LedgerSpec asked, Predicate<String> mayDiffer) {
+    Map<String, String> before = fixed(old);
+    Map<String, String> now = fixed(asked);
+    Set<String> names = new LinkedHashSet<>(before.keySet());
+    names.addAll(now.keySet());
+    names.removeIf(name -> mayDiffer.test(name) || Objects.equals(before.get(name), now.get(name)));
+    if (names.isEmpty()) {
+      return;
+    }
+    StringJoiner differences = new StringJoiner("; ");
+    for (String name : names) {
+      String there = before.getOrDefault(name, "not set");
+      String here = now.getOrDefault(name, "not set");
+      differences.add("%s was %s and is now %s".formatted(name, there, here));
+    }
+    boolean isCommand = COMMAND.containsAll(names);
+    String hint = isCommand ? "--new-command to run the remaining items with this command, " : "";
+    throw GleanerException.configuration(
+        "Job %s exists with other parameters: %s. Give the same ones to resume it, %sor another name for a new job."
+            .formatted(job, differences, hint));
+  }
+
+  /**
+   * Returns the settings that are fixed for a Job: each parameter as JSON text, and the lease,
+   * speculation and chunk size. Parameters that are not a JSON object become one entry.
+   */
+  private static Map<String, String> fixed(LedgerSpec spec) {
+    Map<String, String> all = new LinkedHashMap<>();
+    try {
+      new JsonMapper()
+          .readTree(spec.parameters())
+          .properties()
+          .forEach(field -> all.put(field.getKey(), field.getValue().toString()));
+    } catch (JsonProcessingException e) {
+      // Another program wrote these parameters, so they are shown unparsed.
+    }
+    if (all.isEmpty()) {
+      all.put("parameters", spec.parameters());
+    }
+    all.put("lease", spec.leaseMillis() + " ms");
+    all.put("speculate", String.valueOf(spec.speculate()));
+    all.put("chunk", String.valueOf(spec.chunk()));
+    return all;
+  }
+}

@@ -1,5 +1,0 @@
-/** The interface for starting workers. Each backend has a package below this one. */
-@NullMarked
-package io.gleaner.coordinator.launch;
-
-import org.jspecify.annotations.NullMarked;

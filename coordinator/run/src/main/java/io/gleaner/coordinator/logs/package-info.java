@@ -1,5 +1,0 @@
-/** Selects the logs of a Job's attempts, and formats them for people. */
-@NullMarked
-package io.gleaner.coordinator.logs;
-
-import org.jspecify.annotations.NullMarked;

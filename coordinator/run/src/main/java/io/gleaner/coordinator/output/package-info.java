@@ -1,5 +1,0 @@
-/** Writes results where the user asked for them: standard output, tables and job logs. */
-@NullMarked
-package io.gleaner.coordinator.output;
-
-import org.jspecify.annotations.NullMarked;

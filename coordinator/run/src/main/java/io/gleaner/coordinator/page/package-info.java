@@ -1,5 +1,0 @@
-/** The live web page, and the HTML report that is a single file. */
-@NullMarked
-package io.gleaner.coordinator.page;
-
-import org.jspecify.annotations.NullMarked;

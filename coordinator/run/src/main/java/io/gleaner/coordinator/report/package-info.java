@@ -1,5 +1,0 @@
-/** Shows the progress and the outcome of a Job: the progress line, summaries and metrics. */
-@NullMarked
-package io.gleaner.coordinator.report;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,312 @@
+package io.gleaner.coordinator.results.collect;
+
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.ledger.ItemResult;
+import io.gleaner.ledger.JobView;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReading.PendingStep;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.ResultPage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves a Job's results from the ledger to the result log on disk, and prints them from there.
+ *
+ * <p>The steps are, in this order: read a page of results, wait until Redis has made it durable,
+ * move the items' output files into place, append to the log, sync the log, and discard the page
+ * from the ledger. If the process is killed at any point, the next collector continues after the
+ * last result in the log.
+ *
+ * <p>Large outputs reach the disk before their results are committed: a {@link StreamReceiver} on
+ * another thread writes those that workers send. The log takes over only the file that a result
+ * names.
+ *
+ * <p>Printing has its own thread, so a reader that stalls blocks neither the workers nor the exit
+ * of an interrupted run.
+ */
+public final class Collector {
+  private static final long PAGE_BYTES = 4L << 20;
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+  private static final long MAX_PAUSE_MILLIS = 1_000;
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  /**
+   * A round costs three requests and a disk sync however few results it finds, so a round that logs
+   * less than this is followed by a pause.
+   */
+  private static final long SMALL_ROUND_BYTES = 2L << 20;
+
+  /** How many poll intervals an interrupted run waits for printing to finish before it gives up. */
+  private static final int MAX_POLLS_AFTER_INTERRUPT = 40;
+
+  private final JobSession session;
+  private final Results results;
+  private final Consumer<RuntimeException> failed;
+  private final OutputFileMover files;
+  private final StreamReceiver receiver;
+  private final AttemptOutputs outputs;
+  private final StopSignal stopCollecting = new StopSignal();
+  private final StopSignal stopPrinting = new StopSignal();
+  private volatile boolean caughtUp;
+  private volatile boolean over;
+  private volatile @Nullable RuntimeException printFailure;
+  private @Nullable Thread collecting;
+  private @Nullable Thread receiving;
+  private @Nullable Thread printing;
+  private long discarded;
+  private long breaksAtDiscard;
+
+  public Collector(JobSession session, Results results, Consumer<RuntimeException> failed) {
+    this.session = session;
+    this.results = results;
+    results.readLogsFrom(session.logFeed());
+    this.failed = failed;
+    this.files = new OutputFileMover(session);
+    this.receiver = new StreamReceiver(session.calls(), results.attempts());
+    this.outputs = new AttemptOutputs(session, results.attempts(), receiver);
+  }
+
+  /**
+   * Collects and prints the results that are available now, on the calling thread. If another
+   * process is collecting, prints what that process has written to the log.
+   */
+  public static void showNow(JobSession session, Results results) {
+    if (results.claim()) {
+      Collector collector = new Collector(session, results, error -> {});
+      collector.receiver.receiveBriefly();
+      collector.catchUp();
+    } else {
+      results.readLogsFrom(session.logFeed());
+      results.refresh();
+      if (results.beginFollowing()) {
+        notePutBack(session, results);
+      }
+    }
+    results.print(false);
+  }
+
+  /**
+   * Collects and prints all results of a Job that has ended. Returns false if the reader closed the
+   * output first.
+   */
+  public static boolean showAll(JobSession session, Results results) {
+    try {
+      showNow(session, results);
+      if (results.claim()) {
+        new Collector(session, results, error -> {}).tidy(session.summary().view());
+      }
+      results.print(true);
+      return true;
+    } catch (OutputClosedException e) {
+      return false;
+    }
+  }
+
+  public void start() {
+    collecting = Background.run("collector", this::collect, failed);
+    receiving = Background.run("receiver", () -> receiver.receiveUntil(stopCollecting), failed);
+    if (results.prints()) {
+      printing = Background.run("printer", this::print, failed);
+    }
+  }
+
+  /** Collects until it is stopped, and polls less often while no results arrive. */
+  private void collect() {
+    catchUp();
+    caughtUp = true;
+    Duration pause = MIN_PAUSE;
+    long sweepAt = System.nanoTime();
+    while (!stopCollecting.requested()) {
+      if (System.nanoTime() - sweepAt >= 0) {
+        outputs.sweep(this::catchUp);
+        sweepAt = System.nanoTime() + SWEEP_INTERVAL.toNanos();
+      }
+      long bytesBefore = results.bytes();
+      if (collectOnce()) {
+        pause = MIN_PAUSE;
+        if (results.bytes() - bytesBefore < SMALL_ROUND_BYTES) {
+          stopCollecting.pause(pause);
+        }
+      } else {
+        stopCollecting.pause(pause);
+        pause = Duration.ofMillis(Math.min(pause.toMillis() * 3 / 2, MAX_PAUSE_MILLIS));
+      }
+    }
+  }
+
+  /**
+   * Collects all waiting results, and notes which of the logged failures have since been put back
+   * for a retry.
+   */
+  private void catchUp() {
+    // Bring up to date any output file that has fewer results than the log.
+    results.sync();
+    while (collectOnce()) {
+      // Repeat until no result is waiting.
+    }
+    notePutBack(session, results);
+  }
+
+  private static void notePutBack(JobSession session, Results results) {
+    if (results.hasFailures() && !session.summary().ended()) {
+      BitSet ended = session.read(LedgerReading::settled);
+      session
+          .read(ledger -> ledger.indexesAwaiting(PendingStep.REPUBLISH))
+          .forEach(index -> ended.clear(Math.toIntExact(index)));
+      results.putBack(index -> !ended.get(Math.toIntExact(index)));
+    }
+  }
+
+  /**
+   * Collects the results that are waiting now, and returns false if there were none. A backlog is
+   * pipelined in three stages: one page is read while another is appended and a third is synced and
+   * discarded.
+   */
+  private boolean collectOnce() {
+    long before = discarded;
+    ResultPage page = read(before);
+    Future<?> syncing = CompletableFuture.completedFuture(null);
+    Runnable last;
+    try {
+      while (page.rest().isPresent()) {
+        long rest = page.rest().getAsLong();
+        Future<ResultPage> ahead = Background.begin("collector's read", () -> read(rest));
+        Runnable syncAndDiscard = append(page);
+        Background.result(syncing);
+        syncing = Background.begin("collector's sync", Executors.callable(syncAndDiscard));
+        page = Background.result(ahead);
+      }
+      last = append(page);
+    } finally {
+      Background.result(syncing);
+    }
+    last.run();
+    return discarded > before;
+  }
+
+  /**
+   * Reads a page of results durably. A result may be logged only when no crash of Redis can undo
+   * it.
+   */
+  private ResultPage read(long from) {
+    return session.durably(() -> session.read(ledger -> ledger.results(from, PAGE_BYTES)));
+  }
+
+  /**
+   * Appends a page to the log. Returns a task that syncs the log and then discards the page from
+   * the ledger.
+   */
+  private Runnable append(ResultPage page) {
+    // The page may begin with results that are already logged, by a collector that was killed
+    // before it could discard them.
+    long firstNew = results.next();
+    // From the first result with a file onwards, results are batched so that each folder is synced
+    // only once.
+    List<ItemResult> withFiles = new ArrayList<>();
+    page.stream()
+        .forEach(
+            result -> {
+              if (result.file().isThere()
+                  || AttemptOutputs.areUsedBy(result)
+                  || !withFiles.isEmpty()) {
+                withFiles.add(result);
+              } else if (result.number() >= firstNew) {
+                results.add(result);
+              }
+            });
+    files
+        .place(
+            withFiles.stream()
+                .filter(result -> result.number() >= firstNew)
+                .map(outputs::locate)
+                .toList())
+        .forEach(results::add);
+    long through = results.next();
+    return () -> {
+      if (through > firstNew) {
+        results.sync();
+      }
+      files.clean(withFiles);
+      outputs.clean(withFiles);
+      discard(through);
+    };
+  }
+
+  private void discard(long through) {
+    long breaks = session.calls().breaks();
+    // A restart of Redis can bring discarded results back, and they would count against the limit
+    // on waiting results. So discard again after a lost connection.
+    if (through > discarded || (through > 0 && breaks != breaksAtDiscard)) {
+      session.asLeader(token -> new LedgerRequest.Discard(token, through));
+      discarded = through;
+      breaksAtDiscard = breaks;
+    }
+  }
+
+  /** Removes what attempts that were not committed have left. */
+  private void tidy(JobView job) {
+    outputs.sweep(this::catchUp);
+    if (job.isOver()) {
+      outputs.finish();
+    }
+  }
+
+  private void print() {
+    try {
+      while (stopPrinting.pause(POLL_INTERVAL)) {
+        if (caughtUp) {
+          results.print(false);
+        }
+      }
+      results.print(over);
+    } catch (RuntimeException e) {
+      printFailure = e;
+      throw e;
+    }
+  }
+
+  public void stop() {
+    stopCollecting.request();
+    Background.join(collecting, Duration.ZERO);
+    Background.join(receiving, Duration.ZERO);
+  }
+
+  /**
+   * Collects and prints the remaining results after {@link #stop}. Returns false if the reader
+   * closed the output early, or had not read everything two seconds after {@code hurry} was
+   * requested.
+   */
+  public boolean finish(StopSignal hurry) {
+    catchUp();
+    JobView end = session.summary().view();
+    over = end.phase().terminal();
+    files.finish(end.isOver());
+    tidy(end);
+    stopPrinting.request();
+    int polls = 0;
+    while (printing != null && printing.isAlive()) {
+      Background.join(printing, POLL_INTERVAL);
+      if (hurry.requested() && ++polls > MAX_POLLS_AFTER_INTERRUPT) {
+        return false;
+      }
+    }
+    RuntimeException failure = printFailure;
+    if (failure != null && !(failure instanceof OutputClosedException)) {
+      throw failure;
+    }
+    return failure == null;
+  }
+}

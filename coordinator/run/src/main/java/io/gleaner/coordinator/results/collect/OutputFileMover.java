@@ -1,0 +1,203 @@
+package io.gleaner.coordinator.results.collect;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.DSYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.results.store.OutputFolder;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.disk.AppendChannel;
+import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.PrivateFile;
+import io.gleaner.disk.RawPath;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.OutputFile;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.ItemResult;
+import io.gleaner.transfer.FileArchive;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Moves the output files of items from their temporary names to their final names. It runs after
+ * the ledger has durably decided which attempt finished an item, so the file of another attempt
+ * never gets the final name. If the process is killed, the next collector finishes the work.
+ */
+final class OutputFileMover {
+  /**
+   * Limits how many output folders are remembered for the final cleanup. Few Jobs write to more.
+   */
+  private static final int MAX_REMEMBERED_FOLDERS = 10_000;
+
+  private final JobSession session;
+  private final String job;
+  private final Set<Path> folders = new HashSet<>();
+  private long openedAt = -1;
+  private long upToDate;
+  private long replaced;
+  private long setAside;
+
+  OutputFileMover(JobSession session) {
+    this.session = session;
+    this.job = session.job().value();
+  }
+
+  /**
+   * Durably moves the files into place, and returns the results with the final file names. It is
+   * safe to repeat until {@link #clean} has been called.
+   */
+  List<ItemResult> place(List<ItemResult> results) {
+    List<ItemResult> placed = new ArrayList<>();
+    Set<Path> changed = new HashSet<>();
+    for (ItemResult result : results) {
+      OutputFile file = OutputFile.NONE;
+      if (result.done() && result.file().isThere()) {
+        Path path = RawPath.of(result.file().path());
+        PrivateFile temporary =
+            result.file().isSent()
+                ? PrivateFile.of(path, job, result.index(), result.number())
+                : PrivateFile.at(path, job, result.index()).orElse(null);
+        if (temporary == null) {
+          upToDate++;
+        } else {
+          path = temporary.target();
+          changed.addAll(place(result, temporary).changed);
+        }
+        file = OutputFile.at(RawPath.name(path));
+      }
+      placed.add(result.with(file));
+    }
+    changed.forEach(AppendChannel::syncFolder);
+    if (folders.size() < MAX_REMEMBERED_FOLDERS) {
+      folders.addAll(changed);
+    }
+    return placed;
+  }
+
+  private OutputPlacement place(ItemResult result, PrivateFile temporary) {
+    Path target = temporary.target();
+    try {
+      if (result.file().isSent()) {
+        receive(result.file(), temporary);
+      } else if (!Files.exists(temporary.attemptFolder()) && LateFiles.isOnNetwork(target)) {
+        LateFiles.await(
+            temporary.attemptFolder(), session.calls().retry().stopToken(), session::tell);
+      }
+      OutputPlacement placement =
+          new OutputPlacement(temporary, result.file().isSent(), this::openedAt);
+      report(new WorkItem(result.index(), result.item()), DiskSpace.insist(target, placement::run));
+      if (result.file().isSent()) {
+        temporary.remove();
+      }
+      return placement;
+    } catch (NoSuchFileException e) {
+      throw GleanerException.permanent(
+          ("Cannot find the file %s that worker %s wrote for %s. Collect the results on"
+                  + " a machine that can see its folder, or start the workers with --send-output.")
+              .formatted(
+                  temporary.path(), result.worker(), new WorkItem(result.index(), result.item())),
+          e);
+    } catch (IOException e) {
+      throw FileErrors.writing(target, e);
+    }
+  }
+
+  /** Reports the first case of each kind, and counts them all. */
+  private void report(WorkItem item, OutputPlacement placement) {
+    for (Path path : placement.overwritten) {
+      if (++replaced == 1) {
+        session.tell(
+            "%s has replaced %s, which was written while the job ran: do several items write to that name?"
+                .formatted(item, path));
+      }
+    }
+    placement.setAside.forEach(
+        (folder, kept) -> {
+          if (++setAside == 1) {
+            session.tell(
+                "%s has replaced the folder %s. The old one is kept as %s until you delete it."
+                    .formatted(item, folder, kept.getFileName()));
+          }
+        });
+  }
+
+  /** Writes a file that a remote worker has sent. Its path must be inside the current folder. */
+  private static void receive(OutputFile file, PrivateFile to) throws IOException {
+    if (!to.target().normalize().startsWith(Path.of("").toAbsolutePath())) {
+      throw GleanerException.permanent(
+          "A worker has sent a file for " + to.target() + ", which is not below this folder.");
+    }
+    DiskSpace.insist(
+        to.target(),
+        () -> {
+          // An earlier try may have left a part of the files.
+          to.remove();
+          to.makeFolders();
+          if (file.isArchive()) {
+            try (InputStream archive =
+                file.large().isThere()
+                    ? Files.newInputStream(Path.of(file.large().name()))
+                    : new ByteArrayInputStream(file.content().array())) {
+              FileArchive.unpack(archive, to.attemptFolder());
+            }
+            to.sync();
+            return to.path();
+          }
+          if (file.large().isThere()) {
+            OutputFolder.linkOrCopy(Path.of(file.large().name()), to.path());
+            return to.path();
+          }
+          return Files.write(to.path(), file.content().array(), CREATE, TRUNCATE_EXISTING, DSYNC);
+        });
+  }
+
+  private long openedAt() {
+    openedAt = openedAt < 0 ? session.summary().openedAt() : openedAt;
+    return openedAt;
+  }
+
+  /**
+   * Removes the temporary files of all attempts at these items, whose results must already be
+   * logged.
+   */
+  void clean(List<ItemResult> results) {
+    for (ItemResult result : results) {
+      if (result.file().isThere()) {
+        PrivateFile.at(RawPath.of(result.file().path()), job, result.index())
+            .ifPresent(PrivateFile::removeAll);
+      }
+    }
+  }
+
+  /**
+   * Reports how many items were skipped and how many files were overwritten. If the Job is {@code
+   * over}, also removes its remaining temporary files.
+   */
+  void finish(boolean over) {
+    if (upToDate > 0) {
+      session.tell(
+          "skipped because the --output file is up to date: "
+              + Texts.count(upToDate, "item")
+              + ".");
+    }
+    if (replaced > 0) {
+      session.tell("overwritten by other items' --output: " + Texts.count(replaced, "file") + ".");
+    }
+    if (setAside > 1) {
+      session.tell("replaced, and kept as NAME.replaced: " + Texts.count(setAside, "folder") + ".");
+    }
+    if (over) {
+      folders.forEach(folder -> PrivateFile.removeAll(folder, job));
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package io.gleaner.coordinator.results.joblog;
+
+import io.gleaner.coordinator.results.store.DeliveredResults;
+import io.gleaner.coordinator.results.store.ResultSink;
+import io.gleaner.disk.AppendChannel;
+import io.gleaner.disk.LineReader;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ItemResult;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file of {@code --joblog}, in GNU parallel's columns: Seq (index + 1), Host (the worker),
+ * Starttime (seconds since 1970), JobRuntime (seconds), Send (always 0), Receive (bytes of output),
+ * Exitval, Signal, Command (newlines as NUL bytes).
+ *
+ * <p>Exitval is 0 for done items only: -1 for one that failed although its command exited with 0.
+ * For a command ended by a signal, Exitval is 128 + Signal. With {@code parallelExitValues} it is 0
+ * as in parallel, or -1 after a timeout.
+ */
+public final class JobLog implements ResultSink {
+  static final String HEADER =
+      "Seq\tHost\tStarttime\tJobRuntime\tSend\tReceive\tExitval\tSignal\tCommand";
+
+  private static final Pattern LINE = Pattern.compile("[0-9]+\t[^\t]+\t[0-9]+\\.[0-9]{3}\t");
+
+  /** A prefix that no line has. */
+  private static final String NOTHING = "\0";
+
+  private final AppendChannel lines;
+  private final Function<ItemResult, Bytes> commands;
+  private final boolean parallelExitValues;
+
+  /**
+   * Whether a line of this Job has been found. Without one, the log belongs to another Job and is
+   * replaced.
+   */
+  private boolean ours;
+
+  /** The reader of the lines that earlier runs wrote, or null once all are read. */
+  private @Nullable LineReader earlier;
+
+  /** The leading columns of all existing lines, if {@link #keepAll} was called. */
+  private @Nullable Set<String> listed;
+
+  /** Opens or creates a job log. Call {@link #goOn} or {@link #keepAll} next. */
+  public JobLog(Path file, Function<ItemResult, Bytes> commands, boolean parallelExitValues) {
+    this.lines = new AppendChannel(file);
+    this.commands = commands;
+    this.parallelExitValues = parallelExitValues;
+    this.earlier = lines.lines(0);
+  }
+
+  /**
+   * Continues after the lines of earlier runs. Throws a configuration error if the file is not a
+   * job log, or was edited.
+   *
+   * @param outcomes passes all of the Job's results so far to this log
+   */
+  public void goOn(Runnable outcomes) {
+    if (!isThere(HEADER)) {
+      lines.append((HEADER + "\n").getBytes(StandardCharsets.US_ASCII));
+    }
+    outcomes.run();
+    boolean unused = isThere(NOTHING);
+  }
+
+  /**
+   * Keeps all lines that are there, for a Job that an older release began: it listed outcomes that
+   * the Job's results no longer have, or have without their start times. Replaces {@link #goOn}.
+   */
+  public void keepAll() {
+    Set<String> identities = new HashSet<>();
+    LineReader found = earlier;
+    if (found == null || !isThere(HEADER)) {
+      lines.append((HEADER + "\n").getBytes(StandardCharsets.US_ASCII));
+    } else {
+      while (found.next()) {
+        String[] columns = new String(found.line(), StandardCharsets.UTF_8).split("\t", -1);
+        identities.add(Stream.of(columns).limit(4).collect(Collectors.joining("\t", "", "\t")));
+      }
+      lines.truncate(found.offset());
+    }
+    earlier = null;
+    listed = identities;
+  }
+
+  @Override
+  public void accept(ItemResult outcome) {
+    String identity = identity(outcome);
+    boolean kept =
+        listed != null
+            && (outcome.startedAt() == DeliveredResults.UNKNOWN_START || listed.contains(identity));
+    if (!kept && !isThere(identity)) {
+      lines.append(line(outcome, commands.apply(outcome), parallelExitValues));
+    }
+  }
+
+  /**
+   * Returns whether an earlier run wrote the next line, and checks that the line has the expected
+   * prefix.
+   */
+  private boolean isThere(String beginning) {
+    LineReader found = earlier;
+    if (found == null) {
+      return false;
+    }
+    boolean whole = found.next();
+    String line = new String(found.line(), StandardCharsets.UTF_8);
+    byte[] expected = beginning.getBytes(StandardCharsets.UTF_8);
+    if (whole ? !line.startsWith(beginning) : !found.isTorn(expected)) {
+      if (ours || !LINE.matcher(line).lookingAt()) {
+        throw GleanerException.configuration(
+            "Cannot append to the job log %s: it is not this job's. Name another file with --joblog, or move this one away."
+                .formatted(lines.path()));
+      }
+      whole = false;
+    }
+    if (!whole) {
+      lines.truncate(found.offset());
+      earlier = null;
+    }
+    ours = whole && found.offset() > 0;
+    return whole;
+  }
+
+  /** Returns the line of an outcome, with its newline. */
+  static byte[] line(ItemResult outcome, Bytes command, boolean parallelExitValues) {
+    int code = outcome.exitCode();
+    boolean timedOut = outcome.error().startsWith("timed out");
+    // A command that exits with 137 has the same code as one that SIGKILL ended.
+    boolean signalled = code > 128 && (timedOut || outcome.error().contains("killed by signal"));
+    int exitValue = code == 0 && !outcome.done() ? -1 : code;
+    if (signalled && parallelExitValues) {
+      exitValue = timedOut ? -1 : 0;
+    }
+    int signal = signalled ? code - 128 : 0;
+    String figures = "0\t" + outcome.outputSize() + "\t" + exitValue + "\t" + signal + "\t";
+    String text = command.latin1().replace('\n', '\0');
+    return Bytes.latin1(Bytes.utf8(identity(outcome) + figures).latin1() + text + "\n").array();
+  }
+
+  /** Returns the leading columns of a result's line, which are unique to that result. */
+  static String identity(ItemResult outcome) {
+    String runtime = seconds(outcome.durationMillis());
+    String padded = " ".repeat(Math.max(0, 10 - runtime.length())) + runtime;
+    String started = seconds(outcome.startedAt());
+    return (outcome.index() + 1) + "\t" + outcome.worker() + "\t" + started + "\t" + padded + "\t";
+  }
+
+  private static String seconds(long millis) {
+    return BigDecimal.valueOf(millis, 3).toString();
+  }
+
+  @Override
+  public void sync() {
+    lines.sync();
+  }
+
+  @Override
+  public void close() {
+    lines.close();
+  }
+}

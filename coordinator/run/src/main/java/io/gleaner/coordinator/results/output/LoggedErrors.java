@@ -1,0 +1,146 @@
+package io.gleaner.coordinator.results.output;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.FileErrors;
+import io.gleaner.item.Bytes;
+import io.gleaner.itemlog.LogFeed;
+import io.gleaner.itemlog.LogFolder;
+import io.gleaner.itemlog.LogListener;
+import io.gleaner.itemlog.LogReader;
+import io.gleaner.itemlog.LogRecord.Ending;
+import io.gleaner.itemlog.LogStream;
+import io.gleaner.itemlog.LoggedAttempt;
+import io.gleaner.ledger.ItemResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.BitSet;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the standard error of each result's attempt in the logs. It reads the logs once, and keeps
+ * each attempt's standard error in a scratch file until the result arrives. Not thread-safe.
+ */
+final class LoggedErrors implements AutoCloseable {
+  private final Path scratch;
+  private final ResultLog results;
+  private final LogFeed feed;
+  private final LogReader reader;
+
+  /** The done items whose standard error is not needed any more. */
+  private final BitSet done = new BitSet();
+
+  /** The logs have been read for all results with a lower number. */
+  private long readBelow;
+
+  /** Creates a finder whose {@code scratch} folder is made when needed, and removed on closing. */
+  LoggedErrors(Path scratch, ResultLog results, LogFolder logs, LogFeed feed) {
+    this.scratch = scratch;
+    this.results = results;
+    this.feed = feed;
+    this.reader = new LogReader(logs, this::listener);
+  }
+
+  /** Notes that a result's standard error is not needed. */
+  void skip(ItemResult result) {
+    if (result.done() && index(result) >= 0) {
+      done.set(Math.toIntExact(index(result)));
+    }
+  }
+
+  /**
+   * Puts a result's standard error into a file. If the logs have none, a file that is there stays
+   * for a result of an earlier list, whose logs are gone. Otherwise it becomes empty.
+   */
+  void moveTo(ItemResult result, Path target) throws IOException {
+    if (result.number() >= readBelow) {
+      // An attempt's log is stored before its result is committed.
+      readBelow = results.next();
+      reader.poll(feed);
+    }
+    Path kept = file(index(result), result.attempt(), result.worker());
+    if (Files.exists(kept)) {
+      Files.move(kept, target, StandardCopyOption.REPLACE_EXISTING);
+    } else if (index(result) >= 0 || !Files.exists(target)) {
+      Files.write(target, new byte[0]);
+    }
+  }
+
+  /** Returns a result's index in the ledger, which is negative for an item of an earlier list. */
+  private long index(ItemResult result) {
+    return result.index() - results.earlier().count();
+  }
+
+  private Path file(long index, int attempt, String worker) {
+    return scratch.resolve(
+        String.format(Locale.ROOT, "%d-%d-%x", index, attempt, worker.hashCode()));
+  }
+
+  private @Nullable LogListener listener(LoggedAttempt attempt) {
+    if (done.get((int) attempt.index())) {
+      return null;
+    }
+    Path file = file(attempt.index(), attempt.number(), attempt.worker());
+    try {
+      // An earlier attempt with the same number was interrupted, or its item was retried.
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      throw FileErrors.writing(file, e);
+    }
+    return new Spill(file);
+  }
+
+  @Override
+  public void close() {
+    try (Stream<Path> files = Files.list(scratch)) {
+      for (Path file : files.toList()) {
+        Files.deleteIfExists(file);
+      }
+      Files.delete(scratch);
+    } catch (IOException e) {
+      // Usually no attempt has written to standard error, so the folder does not exist.
+    }
+  }
+
+  private final class Spill implements LogListener {
+    private final Path file;
+
+    Spill(Path file) {
+      this.file = file;
+    }
+
+    @Override
+    public void output(LogStream stream, Bytes bytes) {
+      if (stream != LogStream.STDERR) {
+        return;
+      }
+      try {
+        Path unused =
+            DiskSpace.insist(
+                file,
+                () -> {
+                  Files.createDirectories(scratch);
+                  return Files.write(file, bytes.array(), CREATE, APPEND);
+                });
+      } catch (IOException e) {
+        throw FileErrors.writing(file, e);
+      }
+    }
+
+    @Override
+    public void skipped(LogStream stream, long count) {
+      output(stream, Bytes.utf8("\n[%s omitted]\n".formatted(Texts.count(count, "byte"))));
+    }
+
+    @Override
+    public void ended(Ending ending) {}
+  }
+}

@@ -1,0 +1,166 @@
+package io.gleaner.coordinator.results.output;
+
+import io.gleaner.coordinator.results.output.OutputPlace.Shown;
+import io.gleaner.coordinator.results.store.ItemOffsets;
+import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ItemResult;
+import java.util.Arrays;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prints the outputs in a log, including those of failed items, in the order of completion or of
+ * the input. In input order, an output waits until all items with a lower index have ended.
+ * Superseded failures are not printed.
+ */
+final class PrintedResults implements AutoCloseable {
+  /** Stands in for the offset of a result that an earlier run has already printed out of order. */
+  private static final long SHOWN = -2;
+
+  private final ResultLog log;
+  private final OutputPrinter printer;
+  private final boolean keepOrder;
+  private final ItemOffsets held = new ItemOffsets();
+  private final HeldResults cache;
+  private final ReentrantLock printing = new ReentrantLock();
+  private Function<ItemResult, Decoration> decoration = outcome -> Decoration.NONE;
+  private @Nullable LiveLines live;
+  private Shown shown;
+  private long at;
+  private boolean closed;
+
+  /**
+   * Prints the results from the byte offset {@code from} on. Closing this closes the printer, but
+   * not the log.
+   */
+  PrintedResults(ResultLog log, OutputPrinter printer, boolean keepOrder, long from) {
+    this.log = log;
+    this.cache = new HeldResults(log);
+    this.printer = printer;
+    this.keepOrder = keepOrder;
+    Shown before = printer.shown();
+    long next = Math.max(before.next(), log.firstUnprinted());
+    this.shown = new Shown(Math.max(before.all(), from), next, before.seen());
+    // In input order, the log is read again from the start to find the results that are waiting.
+    this.at = keepOrder ? from : shown.all();
+  }
+
+  /** Sets what is printed along with each output. */
+  void decorate(Function<ItemResult, Decoration> other) {
+    decoration = other;
+  }
+
+  /** Makes the lines of running attempts appear before their results. */
+  void printLive(LiveLines lines) {
+    live = lines;
+  }
+
+  /**
+   * Prints new results. If the Job is {@code over}, it also prints those that wait for items which
+   * never ended.
+   */
+  void update(boolean over) {
+    printing.lock();
+    try {
+      if (!closed) {
+        if (live != null) {
+          live.update(index -> !keepOrder || index + log.earlier().count() == shown.next());
+        }
+        at = log.read(at, keepOrder ? this::inOrder : this::asItEnded);
+        if (over) {
+          releaseBelow(Long.MAX_VALUE);
+        }
+        printer.flush();
+      }
+    } finally {
+      printing.unlock();
+    }
+  }
+
+  private void asItEnded(ResultLog.Entry entry) {
+    boolean covered = shown.covers(entry.offset(), entry.outcome().index());
+    shown = new Shown(entry.end(), shown.next(), shown.seen());
+    if (covered || !log.isNewest(entry)) {
+      printer.pass(shown);
+    } else {
+      print(entry.outcome());
+    }
+  }
+
+  private void inOrder(ResultLog.Entry entry) {
+    long index = entry.outcome().index();
+    long first = log.earlier().count();
+    if (index >= first && shown.next() < first) {
+      // No more results of earlier lists will follow.
+      releaseBelow(first);
+      shown = new Shown(shown.all(), first, shown.seen());
+    }
+    boolean covered = shown.covers(entry.offset(), index);
+    shown = new Shown(shown.all(), shown.next(), Math.max(shown.seen(), entry.end()));
+    if (log.isNewest(entry)) {
+      if (index > shown.next()) {
+        long unused = held.put(index, covered ? SHOWN : entry.offset());
+        cache.offer(entry);
+      } else {
+        shown = new Shown(shown.all(), Math.max(shown.next(), index + 1), shown.seen());
+        if (!covered) {
+          print(entry.outcome());
+        }
+        while (held.get(shown.next()) != ItemOffsets.NONE) {
+          release(shown.next());
+        }
+      }
+    }
+    printer.pass(shown);
+  }
+
+  private void releaseBelow(long end) {
+    held.forEach(
+        index -> {
+          if (index < end) {
+            release(index);
+          }
+        });
+  }
+
+  private void release(long index) {
+    long offset = held.put(index, ItemOffsets.NONE);
+    shown = new Shown(shown.all(), index + 1, shown.seen());
+    if (offset != SHOWN) {
+      print(cache.take(index, offset));
+    }
+  }
+
+  private void print(ItemResult outcome) {
+    long skip = live == null ? 0 : live.finish(outcome.index() - log.earlier().count(), outcome);
+    if (outcome.large().isThere() && skip < outcome.outputSize()) {
+      printer.printLarge(outcome, skip, decoration.apply(outcome), shown);
+    } else {
+      printer.print(outcome.item(), decoration.apply(outcome).apply(rest(outcome, skip)), shown);
+    }
+  }
+
+  private static Bytes rest(ItemResult outcome, long skip) {
+    byte[] output = outcome.output().array();
+    return skip == 0
+        ? outcome.output()
+        : Bytes.wrap(
+            Arrays.copyOfRange(output, (int) Math.min(skip, output.length), output.length));
+  }
+
+  @Override
+  public void close() {
+    // The printing thread may be blocked by a stalled reader, so it is not waited for. The next run
+    // then finds out what was written, as it does after a kill.
+    if (printing.tryLock()) {
+      try {
+        closed = true;
+        printer.close();
+      } finally {
+        printing.unlock();
+      }
+    }
+  }
+}

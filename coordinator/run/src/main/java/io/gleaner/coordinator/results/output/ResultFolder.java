@@ -1,0 +1,207 @@
+package io.gleaner.coordinator.results.output;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.results.store.ResultOutput;
+import io.gleaner.coordinator.results.store.ResultSink;
+import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.DraftFile;
+import io.gleaner.disk.FileErrors;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.ItemResult;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Writes a folder for each item, named by its number, for {@code --results DIR/}. The file {@code
+ * exitcode} is written last, so a folder that has it is complete.
+ *
+ * <p>A marker in the folder names the Job that owns it, and says how many results it has. The files
+ * are not synced, because the result log in the state folder can restore them.
+ */
+final class ResultFolder implements ResultSink {
+  private static final String MARKER = ".gleaner";
+  private static final List<String> FILES = List.of("exitcode", "item", "stdout", "stderr");
+
+  private final Path folder;
+  private final String owner;
+  private final LoggedErrors errors;
+  private final LongConsumer missing;
+
+  /** The number of the first result that the folder does not have. */
+  private long next;
+
+  private long marked = -1;
+
+  private ResultFolder(
+      Path folder, String owner, LoggedErrors errors, LongConsumer missing, long next) {
+    this.folder = folder;
+    this.owner = owner;
+    this.errors = errors;
+    this.missing = missing;
+    this.next = next;
+  }
+
+  /**
+   * Throws a configuration error unless the Job may write to the folder. It may replace the items
+   * of an earlier Job with its own name or without a name, but nothing else.
+   */
+  private static void check(Path folder, JobName job) {
+    GleanerException.refuseIf(
+        Files.exists(folder) && !Files.isDirectory(folder),
+        "--results %s/ names a folder, but that is a file.".formatted(folder));
+    String other = readMarker(folder).get(0);
+    if (other.equals(job.value()) || (JobName.isValid(other) && new JobName(other).isGenerated())) {
+      return;
+    }
+    GleanerException.refuseIf(
+        !itemFolders(folder).isEmpty(),
+        "%s already has %s. Name another folder for --results, or remove this one."
+            .formatted(
+                folder,
+                JobName.isValid(other)
+                    ? "the results of job " + other
+                    : "numbered entries that Gleaner did not write"));
+  }
+
+  /**
+   * Opens the folder, and creates it if necessary.
+   *
+   * @param note a file of the Job that tells it from other Jobs with the same name
+   * @param again whether to write all results again, even those that the folder has
+   * @param missing receives the index of each result that was written earlier and is gone
+   */
+  static ResultFolder open(
+      Path folder,
+      JobName job,
+      Path note,
+      LoggedErrors errors,
+      boolean again,
+      LongConsumer missing) {
+    check(folder, job);
+    try {
+      if (!Files.exists(note)) {
+        Files.writeString(note, UUID.randomUUID().toString());
+      }
+      String owner = job + "\n" + Files.readString(note);
+      List<String> marker = readMarker(folder);
+      boolean own = owner.equals(marker.get(0) + "\n" + marker.get(1));
+      Files.createDirectories(folder);
+      if (!own) {
+        for (Path item : itemFolders(folder)) {
+          remove(item);
+        }
+      }
+      boolean continues = own && !again && marker.get(2).matches("[0-9]{1,18}");
+      ResultFolder opened =
+          new ResultFolder(
+              folder, owner, errors, missing, continues ? Long.parseLong(marker.get(2)) : 0);
+      opened.sync();
+      return opened;
+    } catch (IOException e) {
+      throw FileErrors.writing(folder, e);
+    }
+  }
+
+  @Override
+  public void accept(ItemResult result) {
+    if (result.number() < next) {
+      errors.skip(result);
+      if (!Files.exists(folder.resolve((result.index() + 1) + "/exitcode"))) {
+        missing.accept(result.index());
+      }
+      return;
+    }
+    Path item = folder.resolve(Long.toString(result.index() + 1));
+    try {
+      Path unused = DiskSpace.insist(item, () -> write(item, result));
+    } catch (IOException e) {
+      throw FileErrors.writing(item, e);
+    }
+    next = result.number() + 1;
+  }
+
+  private Path write(Path item, ItemResult result) throws IOException {
+    Path exitCode = item.resolve("exitcode");
+    Files.createDirectories(item);
+    Files.deleteIfExists(exitCode);
+    Files.write(item.resolve("item"), result.item().array());
+    // A large output is copied rather than linked, so that editing it cannot change the result.
+    try (InputStream output = ResultOutput.open(result)) {
+      Files.copy(output, item.resolve("stdout"), StandardCopyOption.REPLACE_EXISTING);
+    }
+    errors.moveTo(result, item.resolve("stderr"));
+    // A command that exits with 0 still fails if it times out or its output is refused.
+    int code = result.done() || result.exitCode() != 0 ? result.exitCode() : 1;
+    return replace(exitCode, code + "\n");
+  }
+
+  @Override
+  public void sync() {
+    Path marker = folder.resolve(MARKER);
+    try {
+      if (marked != next) {
+        Path unused = DiskSpace.insist(marker, () -> replace(marker, owner + "\n" + next + "\n"));
+        marked = next;
+      }
+    } catch (IOException e) {
+      throw FileErrors.writing(marker, e);
+    }
+  }
+
+  @Override
+  public void close() {
+    errors.close();
+  }
+
+  private static Path replace(Path file, String content) throws IOException {
+    try (DraftFile draft = new DraftFile(file.resolveSibling(".gleaner-draft"), file)) {
+      return draft.commit(content);
+    }
+  }
+
+  /** Removes what Gleaner wrote to an item's folder, and the folder if it has nothing else. */
+  private static void remove(Path item) throws IOException {
+    if (!Files.isDirectory(item, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    for (String name : FILES) {
+      Files.deleteIfExists(item.resolve(name));
+    }
+    try {
+      Files.delete(item);
+    } catch (DirectoryNotEmptyException e) {
+      // The user's own files stay.
+    }
+  }
+
+  /** Returns the owner's name, its id and its number of results. Missing values are empty. */
+  private static List<String> readMarker(Path folder) {
+    Path marker = folder.resolve(MARKER);
+    try {
+      String text = Files.isRegularFile(marker) ? Files.readString(marker) : "";
+      return List.of((text + "\n\n").split("\n", -1));
+    } catch (IOException e) {
+      throw FileErrors.reading(marker, e);
+    }
+  }
+
+  private static List<Path> itemFolders(Path folder) {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.filter(it -> String.valueOf(it.getFileName()).matches("[1-9][0-9]*")).toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw FileErrors.reading(folder, e);
+    }
+  }
+}

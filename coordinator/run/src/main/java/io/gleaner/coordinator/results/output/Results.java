@@ -1,0 +1,281 @@
+package io.gleaner.coordinator.results.output;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.results.joblog.ContinuedJobLog;
+import io.gleaner.coordinator.results.joblog.JobLog;
+import io.gleaner.coordinator.results.joblog.SkippedItems;
+import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.results.store.ResultSink;
+import io.gleaner.disk.AttemptFolder;
+import io.gleaner.item.Bytes;
+import io.gleaner.itemlog.LogFeed;
+import io.gleaner.itemlog.LogFolder;
+import io.gleaner.ledger.ItemResult;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Job's collected results on this machine, and the destinations that show them. One thread
+ * collects and another may print, so a slow reader does not hold up collecting.
+ */
+public final class Results implements AutoCloseable {
+  private final ResultLog log;
+  private final AtomicBoolean following = new AtomicBoolean();
+  private final AttemptFolder attempts;
+
+  /** The index, and the number, in the log that correspond to 0 in the current ledger. */
+  private final long first;
+
+  private final List<Copy> copies = new ArrayList<>();
+  private @Nullable PrintedResults printed;
+  private @Nullable ResultTable table;
+  private boolean current;
+  private Consumer<ItemResult> listener = outcome -> {};
+  private long recalled;
+  private volatile LogFeed feed = LogFeed.NONE;
+
+  /** Wraps a log, beside which large outputs wait until they are committed. */
+  public Results(ResultLog log) {
+    this(log, new AttemptFolder(log.file().toAbsolutePath().resolveSibling("attempts")));
+  }
+
+  /**
+   * Wraps a log, which has no destinations yet. Closing this closes the log.
+   *
+   * @param attempts where large outputs wait until they are committed
+   */
+  public Results(ResultLog log, AttemptFolder attempts) {
+    this.log = log;
+    this.attempts = attempts;
+    this.first = log.earlier().count();
+    this.recalled = log.earlier().bytes();
+  }
+
+  /** Keeps another file of JSON Lines up to date with the log. */
+  public void copyTo(Path file) {
+    ResultLog copy = log.copy(file);
+    // The results of earlier lists are skipped if the copy has them already.
+    copies.add(new Copy(copy, copy.next() < first ? 0 : log.earlier().bytes()));
+  }
+
+  /**
+   * Keeps a job log in GNU parallel's format up to date. Throws a configuration error if the file
+   * holds anything else.
+   */
+  public void listIn(Path file, Function<ItemResult, Bytes> command, boolean parallelExitValues) {
+    JobLog list = new JobLog(file, command, parallelExitValues);
+    Copy copy = new Copy(list, 0);
+    copies.add(copy);
+    if (log.beganWithoutLog()) {
+      list.keepAll();
+      copy.update();
+    } else {
+      list.goOn(copy::update);
+    }
+  }
+
+  /** Appends to a job log that earlier Jobs began; this Job has the items that they left. */
+  public void continueList(
+      Path file,
+      Function<ItemResult, Bytes> command,
+      boolean parallelExitValues,
+      SkippedItems skipped) {
+    ContinuedJobLog list = new ContinuedJobLog(file, command, parallelExitValues, skipped);
+    copies.add(new Copy(list, 0));
+    list.readExistingLines();
+  }
+
+  /**
+   * Keeps a folder per item up to date. Throws a configuration error if {@code folder} holds the
+   * results of another Job.
+   *
+   * @param note a file in the Job's state folder, in which the folder's ownership is kept
+   * @param again whether to write the results that the folder already has again
+   * @return how many results of the current list were written earlier and are gone from the folder
+   */
+  public int copyToFolder(Path folder, JobName job, Path note, boolean again) {
+    LoggedErrors errors =
+        new LoggedErrors(
+            folder.resolve(".gleaner-stderr"), log, new LogFolder(attempts), this::feedAfter);
+    BitSet gone = new BitSet();
+    LongConsumer missing = index -> gone.set(Math.toIntExact(index), log.earlier().stands(index));
+    Copy copy = new Copy(ResultFolder.open(folder, job, note, errors, again, missing), 0);
+    copies.add(copy);
+    if (!again) {
+      copy.update();
+    }
+    return gone.cardinality();
+  }
+
+  /** Prints the lines of running attempts as they come. Call it after {@link #printTo}. */
+  public void printLive(LiveLines.Display display) {
+    if (printed != null) {
+      printed.printLive(
+          new LiveLines(new LogFolder(attempts), this::feedAfter, display, InstantSource.system()));
+    }
+  }
+
+  /** Sets where the logs of workers on other machines are found. */
+  public void readLogsFrom(LogFeed logs) {
+    feed = logs;
+  }
+
+  private List<LogFeed.Batch> feedAfter(long position) {
+    return feed.after(position);
+  }
+
+  /** Writes a table of all results on closing, provided that {@link #refresh} has been called. */
+  public void tabulateIn(ResultTable file) {
+    file.announceReplacement(log);
+    table = file;
+  }
+
+  /**
+   * Prints the outputs with this printer, which is closed at the end. With {@code whole}, outputs
+   * that runs of earlier lists have printed are printed again.
+   */
+  public void printTo(OutputPrinter printer, boolean keepOrder, boolean whole) {
+    printed = new PrintedResults(log, printer, keepOrder, whole ? 0 : log.earlier().shown());
+  }
+
+  /** Sets what is printed along with each output. Call it after {@link #printTo}. */
+  public void decorate(Function<ItemResult, Decoration> decoration) {
+    if (printed != null) {
+      printed.decorate(decoration);
+    }
+  }
+
+  /** Adds a listener for each newly collected result. It is called on the collecting thread. */
+  public void tell(Consumer<ItemResult> who) {
+    listener = listener.andThen(who);
+  }
+
+  /**
+   * Passes this Job's stored results to the consumer in order, continuing after those of the
+   * previous call.
+   */
+  public void recall(Consumer<ItemResult> who) {
+    recalled = log.read(recalled, entry -> who.accept(entry.outcome().moved(-first)));
+  }
+
+  /** Returns the log. Its indexes also count the items of earlier lists. */
+  public ResultLog log() {
+    return log;
+  }
+
+  /** Returns the folder in which large outputs wait until they are committed. */
+  public AttemptFolder attempts() {
+    return attempts;
+  }
+
+  /** Returns the readable length of the log, in bytes. */
+  public long bytes() {
+    return log.end();
+  }
+
+  /** Returns the number of the next result to fetch from the ledger. */
+  public long next() {
+    return Math.max(0, log.next() - first);
+  }
+
+  /** Adds a result that was fetched from the ledger. */
+  public void add(ItemResult outcome) {
+    log.accept(outcome.moved(first));
+    listener.accept(outcome);
+  }
+
+  /**
+   * Makes all results durable, also in the user's files. After that the ledger may discard them.
+   */
+  public void sync() {
+    log.sync();
+    refresh();
+  }
+
+  /** Tries to become the log's writer, and returns false while another process is. */
+  public boolean claim() {
+    return log.claim();
+  }
+
+  /** Reads what another process has added, and updates the user's files. */
+  public void refresh() {
+    log.refresh();
+    current = true;
+    copies.forEach(Copy::update);
+  }
+
+  /** Returns true the first time that it is called by a process that follows another's log. */
+  public boolean beginFollowing() {
+    return !following.getAndSet(true);
+  }
+
+  /**
+   * Returns whether any item's newest result is a failure, so that {@link #putBack} may be needed.
+   */
+  public boolean hasFailures() {
+    return log.hasFailures();
+  }
+
+  /** Marks which failed items are being retried, so that their failures no longer count. */
+  public void putBack(LongPredicate items) {
+    log.putBack(index -> index >= first && items.test(index - first));
+  }
+
+  /** Returns whether outputs are printed. */
+  public boolean prints() {
+    return printed != null;
+  }
+
+  /**
+   * Prints new results. If the Job is {@code over}, it also prints those that wait for items which
+   * never ended.
+   */
+  public void print(boolean over) {
+    if (printed != null) {
+      printed.update(over);
+    }
+  }
+
+  @Override
+  public void close() {
+    try (log;
+        PrintedResults printing = printed) {
+      copies.forEach(copy -> copy.file.close());
+      if (table != null && current) {
+        table.write(log);
+      }
+    }
+  }
+
+  private final class Copy {
+    private final ResultSink file;
+    private long at;
+
+    Copy(ResultSink file, long at) {
+      this.file = file;
+      this.at = at;
+    }
+
+    void update() {
+      long unused =
+          log.read(
+              at,
+              entry -> {
+                file.accept(entry.outcome());
+                // The offset advances with each entry, so that a retry after a failed write repeats
+                // nothing.
+                at = entry.end();
+              });
+      file.sync();
+    }
+  }
+}

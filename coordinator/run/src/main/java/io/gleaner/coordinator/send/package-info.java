@@ -1,5 +1,0 @@
-/** Sends the files of {@code --send} and {@code --send-input} to the workers that ask for them. */
-@NullMarked
-package io.gleaner.coordinator.send;
-
-import org.jspecify.annotations.NullMarked;

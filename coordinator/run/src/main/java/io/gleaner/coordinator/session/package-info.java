@@ -1,5 +1,0 @@
-/** One process's access to a Job: its ledger, its queue and its files. */
-@NullMarked
-package io.gleaner.coordinator.session;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Converts the files that older releases left in a Job's state folder. */
-@NullMarked
-package io.gleaner.coordinator.upgrade;
-
-import org.jspecify.annotations.NullMarked;

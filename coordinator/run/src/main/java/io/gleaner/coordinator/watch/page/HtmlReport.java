@@ -1,0 +1,143 @@
+package io.gleaner.coordinator.watch.page;
+
+import static java.util.regex.Matcher.quoteReplacement;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.config.PackagedFile;
+import io.gleaner.coordinator.items.input.ItemDigest;
+import io.gleaner.coordinator.watch.page.PageSource.OfJob;
+import io.gleaner.coordinator.watch.statistics.FailedItems;
+import io.gleaner.coordinator.watch.statistics.JobOverview;
+import io.gleaner.coordinator.watch.statistics.Timeline.Block;
+import io.gleaner.coordinator.watch.statistics.Timeline.Lane;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.OneLine;
+import io.gleaner.ledger.JobSummary;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Renders a Job's snapshot for browsers: as JSON for the live page, or as one self-contained HTML
+ * file.
+ */
+public final class HtmlReport {
+  private HtmlReport() {}
+
+  /** Returns an HTML document that loads nothing from any server. */
+  public static String of(JobOverview picture) {
+    String style = file("uplot/uPlot.min.css") + file("page.css");
+    String library = "/*\n" + file("uplot/LICENSE") + "*/\n" + file("uplot/uPlot.iife.min.js");
+    String script = file("plots.js") + file("picture.js");
+    String data =
+        json(new OfJob(picture, List.of(), true), "")
+            .toString()
+            // Item text is untrusted, and must not be able to close the script element.
+            .replace("<", "\\u003c");
+    String policy =
+        "default-src 'none'; img-src data:; style-src %s; script-src %s %s"
+            .formatted(digest(style), digest(library), digest(script));
+    String head = "<meta http-equiv=\"Content-Security-Policy\" content=\"" + policy + "\">\n";
+    String styles = "<style>" + style + "</style>\n";
+    String json = "<script type=\"application/json\" id=\"data\">" + data + "</script>\n";
+    String scripts = json + "<script>" + library + "</script>\n<script>" + script + "</script>\n";
+    return file("page.html")
+        .replaceFirst("(<link rel=.style.*\n)+", quoteReplacement(head + styles))
+        .replaceFirst("(<script src=.*\n)+", quoteReplacement(scripts));
+  }
+
+  private static String file(String name) {
+    return PackagedFile.text(HtmlReport.class, name);
+  }
+
+  private static String digest(String text) {
+    byte[] hash = ItemDigest.sha256(Bytes.utf8(text));
+    return "'sha256-" + Base64.getEncoder().encodeToString(hash) + "'";
+  }
+
+  /**
+   * Returns the JSON that {@code picture.js} reads. Failed items are left out if the browser
+   * already has their version {@code known}.
+   */
+  static ObjectNode json(OfJob sight, String known) {
+    JobOverview picture = sight.picture();
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    figures(picture, json);
+    json.put("status", sight.status());
+    json.putPOJO("durations", picture.durations()).putPOJO("usage", picture.usage());
+    failures(picture.failed(), known, json.putObject("failures"));
+    lanes(picture.lanes(), json);
+    json.putPOJO("course", picture.course()).putPOJO("workers", picture.workers());
+    return json.putPOJO("actions", sight.actions()).put("last", sight.last());
+  }
+
+  private static void figures(JobOverview picture, ObjectNode json) {
+    JobSummary job = picture.job();
+    json.put("job", job.job());
+    json.put("reason", job.view().reason()).put("over", job.ended());
+    json.put("now", job.now()).put("total", orNull(picture.total())).put("filled", job.filled());
+    json.put("done", job.done()).put("failed", job.failed()).put("running", job.running());
+    json.put("waiting", job.waiting()).put("retries", job.retries());
+    json.put("paused", job.pausedMillis());
+    json.put("elapsed", orNull(picture.elapsed())).put("left", orNull(picture.left()));
+    json.put("perSecond", picture.perSecond().orElse(0));
+  }
+
+  private static @Nullable Long orNull(OptionalLong value) {
+    return value.isPresent() ? Long.valueOf(value.getAsLong()) : null;
+  }
+
+  private static void failures(FailedItems failed, String known, ObjectNode json) {
+    String version = Integer.toHexString(failed.items().hashCode());
+    json.put("others", failed.others()).put("version", version);
+    json.putPOJO("groups", failed.groups());
+    if (!known.equals(version)) {
+      json.putPOJO("items", failed.items());
+    }
+  }
+
+  /**
+   * Adds the timeline. There can be thousands of blocks, so each is a compact array with times
+   * relative to {@code lanesFrom}.
+   */
+  private static void lanes(List<Lane> lanes, ObjectNode json) {
+    Stream<Block> blocks = lanes.stream().flatMap(lane -> lane.blocks().stream());
+    long from = blocks.mapToLong(Block::from).min().orElse(0);
+    json.put("lanesFrom", from);
+    ArrayNode all = json.putArray("lanes");
+    for (Lane lane : lanes) {
+      all.addArray()
+          .add(lane.worker())
+          .addPOJO(lane.blocks().stream().map(block -> fields(block, from)).toList())
+          .addPOJO(lane.blocks().stream().map(HtmlReport::name).toList());
+    }
+  }
+
+  /** Returns the item of a block, unless it merges several that all succeeded. */
+  private static String name(Block block) {
+    return block.done() > 1 && block.wrong() == 0 ? "" : OneLine.of(block.name().text(), 60);
+  }
+
+  private static long[] fields(Block block, long from) {
+    long[] all = {
+      block.from() - from,
+      block.to() - block.from(),
+      block.index(),
+      block.done(),
+      block.busy(),
+      block.retried(),
+      block.failed(),
+      block.lost(),
+      block.outrun(),
+      block.running() ? 1 : 0
+    };
+    // A single successful attempt needs only the first three fields.
+    boolean usual = block.done() == 1 && !block.running() && block.wrong() == 0;
+    return usual ? Arrays.copyOf(all, 3) : all;
+  }
+}

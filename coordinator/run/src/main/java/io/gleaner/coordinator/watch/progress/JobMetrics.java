@@ -1,0 +1,94 @@
+package io.gleaner.coordinator.watch.progress;
+
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.metrics.MetricFamily;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Renders the metrics of Jobs for Prometheus. It remembers earlier scrapes, to work out waiting
+ * times.
+ */
+public final class JobMetrics {
+  private final Map<String, WaitingTime> waiting = new HashMap<>();
+
+  public synchronized String text(Collection<JobSummary> jobs) {
+    waiting.keySet().retainAll(jobs.stream().map(JobSummary::uid).collect(Collectors.toSet()));
+    Map<String, JobSummary> byName = new HashMap<>();
+    jobs.forEach(job -> byName.put(job.job(), job));
+    return MetricFamily.text(families(), "job_name", byName);
+  }
+
+  /** Builds the metric families on demand, because most runs are never scraped. */
+  private List<MetricFamily<JobSummary>> families() {
+    return List.of(
+        new MetricFamily<>(
+            "gleaner_job_items_open",
+            "Items that are waiting or running.",
+            job -> job.waiting() + job.running()),
+        new MetricFamily<>(
+            "gleaner_job_oldest_item_age_seconds",
+            "How long the next item to start has been waiting.",
+            job -> waiting.computeIfAbsent(job.uid(), first -> new WaitingTime()).seconds(job)),
+        new MetricFamily<>(
+            "gleaner_job_items_running", "Items that workers run now.", JobSummary::running),
+        new MetricFamily<>(
+            "gleaner_job_items",
+            "The number of items; absent until the Job is sealed.",
+            job -> job.total() < 0 ? Double.NaN : job.total()),
+        new MetricFamily<>(
+            "gleaner_job_items_done_total", "Items that are done.", JobSummary::done),
+        new MetricFamily<>(
+            "gleaner_job_items_failed",
+            "Items that failed for good; fewer after a retry.",
+            JobSummary::failed),
+        new MetricFamily<>(
+            "gleaner_job_attempts_failed_total",
+            "Attempts that failed, or were lost, and are followed by another.",
+            JobSummary::retries),
+        new MetricFamily<>(
+            "gleaner_job_workers",
+            "Workers that have sent a heartbeat within the last lease.",
+            job -> job.workers().stream().filter(job::isLive).count()),
+        new MetricFamily<>(
+            "gleaner_job_suspended",
+            "1 while the Job is suspended, else 0.",
+            job -> job.view().suspended() ? 1 : 0),
+        new MetricFamily<>(
+            "gleaner_job_results_waiting_bytes",
+            "Bytes of output waiting to be collected; workers pause above --max-waiting-results.",
+            JobSummary::waitingResultBytes));
+  }
+
+  /**
+   * Estimates how long a Job's next item has waited. The ledger does not record when an item
+   * arrived, but items start in order, so it is enough to know when the Job had how many items.
+   */
+  private static final class WaitingTime {
+    private static final int MAX_COUNT = 1_000;
+
+    /** Maps a number of items to the estimated time at which the last of them arrived. */
+    private final TreeMap<Long, Long> filled = new TreeMap<>();
+
+    private long lookedAt;
+
+    double seconds(JobSummary job) {
+      long since = lookedAt == 0 ? job.openedAt() : lookedAt;
+      lookedAt = job.now();
+      if (filled.isEmpty() || filled.lastKey() < job.filled()) {
+        // When the map is full, new items take over the time of its last entry.
+        long at = filled.size() < MAX_COUNT ? since : filled.pollLastEntry().getValue();
+        filled.put(job.filled(), at);
+      }
+      long started = job.done() + job.failed() + job.running();
+      // The last entry is kept, because failed items may be retried.
+      filled.headMap(Math.min(started + 1, filled.lastKey())).clear();
+      Map.Entry<Long, Long> next = filled.higherEntry(started);
+      return next == null ? 0 : (job.now() - next.getValue()) / 1_000.0;
+    }
+  }
+}

@@ -1,0 +1,636 @@
+package io.gleaner.coordinator.backend.slurm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.backend.NoWorkersLeftException;
+import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.WorkerEnd;
+import io.gleaner.coordinator.backend.WorkerListener;
+import io.gleaner.coordinator.backend.slurm.FakeScheduler.Job;
+import io.gleaner.coordinator.backend.slurm.Scheduler.Submission;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.FailedAttempt;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
+import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.Specs;
+import io.gleaner.ledger.WorkerInfo;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Allocations of up to four slots, of which three may be pending, with a back-off limit of 1. */
+@SuppressWarnings("NullAway.Init") // Each test calls open() first.
+class SlurmPoolTest implements WorkerListener {
+  private static final JobName JOB = new JobName("thumbs");
+  private static final String DRAINED = "Required partition not available (inactive or drain)";
+  private static final Duration TICK = Duration.ofMillis(200);
+
+  @TempDir private Path state;
+  private final List<String> said = new ArrayList<>();
+  private final List<String> excused = new ArrayList<>();
+  private final Map<String, WorkerEnd> unsettled = new LinkedHashMap<>();
+  private final List<WorkerEnd> ends = new ArrayList<>();
+  private final Map<String, JobSummary.RegisteredWorker> registered = new LinkedHashMap<>();
+  private FakeScheduler slurm;
+  private RunSetup setup;
+  private SlurmPool pool;
+  private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+  private long items = 1_000;
+  private long done;
+  private boolean sealed = true;
+
+  private void open(int parallelism) {
+    JobFiles files = new JobFiles(new StateFolder(JOB, state), "u1").prepare();
+    OpenJob job =
+        new OpenJob(JOB, "u1", Endpoints.of("amqp://broker", "redis://ledger"), files, false);
+    Duration stopTime = Duration.ofSeconds(7);
+    RunSetup.Worker worker =
+        new RunSetup.Worker(TestJobs.stoppingWithin(stopTime), List.of("java"), List.of());
+    setup = RunSetup.open(job, worker, TestJobs.SETTINGS, Map.of());
+    slurm = new FakeScheduler(setup.folder());
+    Demand demand = new Demand(parallelism, Demand.ANY_SIZE, 1);
+    pool =
+        new SlurmPool(
+            slurm, setup, demand, new SlurmPool.Limits(3, 1, stopTime), this, Runnable::run);
+  }
+
+  @Test
+  void aFewAllocationsArePendingUntilTheParallelismIsReached() {
+    open(18);
+
+    pass(10);
+    assertThat(slurm.jobs).hasSize(3);
+    startAll();
+    startAll();
+
+    assertThat(slurm.jobs).extracting(job -> job.slots).containsExactly(4, 4, 4, 4, 2);
+    assertThat(excused)
+        .containsExactlyElementsOf(slurm.jobs.stream().map(job -> job.worker).toList());
+  }
+
+  @Test
+  void noMoreSlotsAreAskedForThanThereAreItems() {
+    items = 5;
+    open(200);
+
+    pass(10);
+
+    assertThat(slurm.jobs).extracting(job -> job.slots).containsExactly(4, 1);
+  }
+
+  @Test
+  void aShortListIsReadToItsEndBeforeAnythingIsAskedFor() {
+    items = 1;
+    sealed = false;
+    open(200);
+
+    pass(2);
+    sealed = true;
+    pass(1);
+
+    assertThat(slurm.jobs).extracting(job -> job.slots).containsExactly(1);
+  }
+
+  @Test
+  void anInputThatStaysOpenGetsAnAllocationWithRoomForMore() {
+    items = 1;
+    sealed = false;
+    open(200);
+
+    pass(6);
+
+    assertThat(slurm.jobs).extracting(job -> job.slots).containsExactly(4);
+  }
+
+  @Test
+  void pendingAllocationsAreCancelledWhenTheOthersCanRunWhatIsLeft() {
+    open(12);
+    pass(2);
+    start(slurm.jobs.get(0));
+
+    done = items - 4;
+    pass(10);
+
+    assertThat(slurm.live()).containsExactly(slurm.jobs.get(0));
+    assertThat(pool.status().atWork()).isOne();
+    assertThat(ends).isEmpty();
+  }
+
+  @Test
+  void anIdleWorkerIsReplacedOnlyWhenThereAreItemsAgain() {
+    open(8);
+    startAll();
+    done = items - 1;
+
+    leave(slurm.jobs.get(1), 75);
+    pass(60);
+    assertThat(slurm.jobs).hasSize(2);
+    items += 100;
+    pass(1);
+
+    assertThat(slurm.live()).hasSize(2);
+  }
+
+  @Test
+  void aWorkerThatExitsWith0DoesNotEndTheRun() {
+    open(4);
+    startAll();
+
+    leave(slurm.jobs.get(0), 0);
+    pass(2);
+
+    assertThat(pool.status().finished()).isFalse();
+    assertThat(slurm.live()).hasSize(1);
+  }
+
+  @Test
+  void slurmIsAskedSeldomHoweverManyAllocationsThereAre() {
+    open(12);
+
+    pass(600);
+
+    assertThat(slurm.listings).isBetween(20, 25);
+  }
+
+  @Test
+  void theReasonForWaitingIsShownOnce() {
+    open(12);
+    pass(1);
+    slurm.jobs.forEach(job -> job.reason = "Priority");
+
+    pass(120);
+
+    assertThat(said).containsExactly("Slurm job 1 is pending: Priority.");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"PartitionTimeLimit", "QOSMaxWallDurationPerJobLimit", "AssocMaxCpuPerJobLimit"})
+  void aReasonThatNeverClearsEndsTheRunAndLeavesNothingPending(String reason) {
+    open(12);
+    slurm.reasons = job -> reason;
+
+    assertRefused(60, reason);
+    assertThat(slurm.live()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Resources",
+        "QOSMaxJobsPerUserLimit",
+        "AssocGrpCpuLimit",
+        "QOSGrpNodeLimit",
+        "JobHeldUser",
+        "ReqNodeNotAvail"
+      })
+  void otherReasonsAreWaitedOut(String reason) {
+    open(1);
+    slurm.reasons = job -> reason;
+
+    pass(600);
+
+    assertThat(slurm.live()).hasSize(1);
+  }
+
+  @Test
+  void aRejectedSubmissionEndsTheRunInSlurmsWords() {
+    open(4);
+    slurm.refusal = () -> new Submission.Rejected("sbatch: error: invalid partition specified: x");
+
+    assertRefused(1, "invalid partition specified: x");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {DRAINED, "Requested node configuration is not available"})
+  void aRejectionInMidRunStopsNothingAndIsTriedAgain(String message) {
+    open(8);
+    startAll();
+    slurm.refusal = () -> new Submission.Rejected(message);
+    leave(slurm.jobs.get(0), 75);
+
+    pass(3_600);
+    assertThat(slurm.stopped).isEmpty();
+    assertThat(slurm.submissions).isLessThan(70);
+    assertThat(said).filteredOn(line -> line.contains(message)).hasSize(1);
+    slurm.refusal = () -> null;
+    pass(61);
+
+    assertThat(slurm.live()).extracting(job -> job.slots).containsExactly(4, 4);
+  }
+
+  @Test
+  void theRunPausesOnceNothingRunsAndNothingCanBeSubmitted() {
+    open(4);
+    startAll();
+    slurm.refusal = () -> new Submission.Rejected(DRAINED);
+    leave(slurm.jobs.get(0), 75);
+
+    pass(20);
+
+    assertPaused(60, DRAINED);
+  }
+
+  @Test
+  void anAllocationThatCanNeverStartEndsTheRunOnlyAfterTheOthers() {
+    open(8);
+    startAll();
+    slurm.reasons = job -> "PartitionTimeLimit";
+    leave(slurm.jobs.get(0), 75);
+
+    pass(600);
+    assertThat(slurm.stopped).isEmpty();
+    leave(slurm.jobs.get(1), 75);
+
+    assertPaused(60, "PartitionTimeLimit");
+    assertThat(slurm.live()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"QOSMaxCpuPerJobLimit", "Requested node configuration is not available"})
+  void aSizeThatIsRejectedIsHalved(String message) {
+    open(6);
+    slurm.refusal = () -> slurm.requestedSlots > 3 ? new Submission.Rejected(message) : null;
+
+    startAll();
+    leave(slurm.jobs.get(0), 75);
+    pass(2);
+
+    assertThat(slurm.jobs).extracting(job -> job.slots).containsExactly(2, 2, 2, 2);
+    assertThat(said).filteredOn(line -> line.contains(message)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "QOSMaxCpuPerJobLimit",
+        "QOSMaxCpuPerUserLimit",
+        "QOSMaxGRESPerUser",
+        "AssocGrpMemLimit",
+        "MaxCpuPerAccount"
+      })
+  void aSizeThatALimitHoldsBackIsHalvedUntilItFits(String reason) {
+    open(4);
+    slurm.reasons = job -> job.slots > 1 ? reason : "Priority";
+
+    pass(60);
+
+    assertThat(slurm.live()).extracting(job -> job.slots).containsExactly(1, 1, 1);
+    assertThat(pool.status().failure()).isEmpty();
+  }
+
+  @Test
+  void anAllocationThatWaitsOnlyForTheRunsOthersKeepsItsSizeAndPlace() {
+    open(8);
+    pass(1);
+    start(slurm.jobs.get(0));
+    slurm.reasons = job -> "QOSMaxCpuPerUserLimit";
+
+    pass(3_600);
+
+    assertThat(slurm.jobs).hasSize(2).allMatch(Job::isLive);
+  }
+
+  @Test
+  void allocationsGrowAgainOnceOtherJobsNoLongerUseUpASharedLimit() {
+    open(4);
+    slurm.reasons = job -> "AssocGrpCpuLimit";
+    pass(60);
+    slurm.reasons = job -> "None";
+    startAll();
+    startAll();
+
+    slurm.live().forEach(job -> leave(job, 75));
+    pass(2);
+
+    assertThat(slurm.live()).extracting(job -> job.slots).containsExactly(4);
+  }
+
+  @Test
+  void anItemThatAloneExceedsTheUsersLimitEndsTheRun() {
+    open(1);
+    slurm.reasons = job -> "QOSMaxCpuPerUserLimit";
+    slurm.others.add(new SlurmJob("901", "RUNNING", "None", "main", "/home/me/other.sh"));
+    pass(600);
+
+    slurm.others.clear();
+    pass(120);
+
+    assertRefused(180, "QOSMaxCpuPerUserLimit");
+  }
+
+  @Test
+  void aJobThatAnotherClusterOfTheFederationRunsHasNotEnded() {
+    open(4);
+    startAll();
+
+    slurm.jobs.get(0).state = "REVOKED";
+    pass(600);
+    assertThat(ends).isEmpty();
+    leave(slurm.jobs.get(0), 75);
+    pass(1);
+
+    assertThat(ends).containsExactly(new WorkerEnd.Exited(75));
+  }
+
+  @Test
+  void atTheLimitOnSubmittedJobsTheNextFollowsWhenOneEnds() {
+    open(12);
+    slurm.refusal = () -> slurm.live().size() < 2 ? null : new Submission.OverLimit("limit", true);
+    startAll();
+    pass(600);
+    assertThat(slurm.submissions).isLessThan(20);
+
+    leave(slurm.jobs.get(0), 75);
+    pass(3);
+
+    assertThat(slurm.live()).hasSize(2);
+    assertThat(said).filteredOn(line -> line.contains("limit on submitted jobs")).hasSize(1);
+  }
+
+  @Test
+  void aLimitThatAllowsNoJobAtAllEndsTheRun() {
+    open(4);
+    slurm.refusal = () -> new Submission.OverLimit("AssocMaxSubmitJobLimit", true);
+
+    assertRefused(30, "AssocMaxSubmitJobLimit");
+  }
+
+  @Test
+  void aControllerThatDoesNotAnswerEndsNothing() {
+    open(8);
+    startAll();
+    slurm.answering = false;
+    slurm.refusal = () -> new Submission.Failed("Socket timed out");
+    leave(slurm.jobs.get(0), 75);
+
+    pass(300);
+    slurm.answering = true;
+    slurm.refusal = () -> null;
+    pass(61);
+
+    assertThat(slurm.live()).hasSize(2).contains(slurm.jobs.get(1));
+    assertThat(ends).containsExactly(new WorkerEnd.Exited(75));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"NODE_FAIL", "PREEMPTED", "TIMEOUT", "CANCELLED"})
+  void allocationsThatSlurmEndsCostNoneOfTheBackoffLimit(String end) {
+    open(4);
+
+    for (int i = 0; i < 3; i++) {
+      startAll();
+      slurm.live().get(0).state = end;
+      pass(31);
+    }
+
+    assertThat(ends).hasSize(3).containsOnly(new WorkerEnd.ContactLost());
+    assertThat(pool.status().failure()).isEmpty();
+    assertThat(slurm.live()).hasSize(1);
+  }
+
+  @Test
+  void workersThatCrashUseItUp() {
+    open(4);
+
+    for (int i = 0; i < 2; i++) {
+      startAll();
+      leave(slurm.live().get(0), 134);
+      pass(15);
+    }
+
+    assertThat(pool.status().failure()).contains("BackoffLimitExceeded");
+    assertThat(slurm.live()).isEmpty();
+  }
+
+  @Test
+  void aKilledWorkerHasExitedOnlyOnceSlurmHasRemovedItsCommands() {
+    open(4);
+    startAll();
+    Job job = slurm.jobs.get(0);
+
+    job.report("exit 137");
+    job.state = "COMPLETING";
+    pass(20);
+    assertThat(ends).isEmpty();
+    job.state = "FAILED";
+    pass(30);
+
+    assertThat(ends).containsExactly(new WorkerEnd.Exited(137));
+  }
+
+  @Test
+  void nodesThatCannotReachTheServersEndTheRun() {
+    open(8);
+    pass(1);
+
+    slurm.jobs.get(0).start();
+    slurm.jobs.get(0).exit(1);
+
+    assertRefused(10, "Check that the nodes can reach the servers");
+    assertThat(slurm.live()).isEmpty();
+  }
+
+  @Test
+  void oneSuchNodeAmongGoodOnesIsAvoided() {
+    open(8);
+    pass(1);
+    start(slurm.jobs.get(0));
+
+    slurm.jobs.get(1).start();
+    slurm.jobs.get(1).report("unreachable");
+    slurm.jobs.get(1).exit(1);
+    pass(12);
+
+    assertThat(slurm.avoided).containsExactly("node2");
+    assertThat(slurm.live()).hasSize(2);
+  }
+
+  @Test
+  void aFolderThatTheNodesDoNotShareIsNamed() {
+    open(4);
+    pass(1);
+
+    slurm.jobs.get(0).state = "FAILED";
+
+    assertRefused(10, "--slurm-dir");
+  }
+
+  @Test
+  void aResumedRunStopsWhatTheKilledOneLeftAndNothingElse() {
+    open(4);
+    String script = setup.folder().scriptCall("old").get(0);
+    open(4);
+    slurm.others.add(new SlurmJob("901", "RUNNING", "None", "main", script));
+    slurm.others.add(new SlurmJob("902", "PENDING", "None", "main", "/home/me/other.sh"));
+
+    pass(60);
+
+    assertThat(slurm.stopped).containsExactly("901");
+    assertThat(Path.of(script)).doesNotExist();
+  }
+
+  @Test
+  void theEndOfTheJobDoesNotWaitForADeadNode() {
+    open(8);
+    pass(1);
+    start(slurm.jobs.get(0));
+
+    done = items;
+    pass(10);
+
+    assertThat(pool.status().atWork()).isZero();
+    assertThat(pool.status().finished()).isTrue();
+    assertThat(slurm.live()).isEmpty();
+  }
+
+  @Test
+  void scalingDownShrinksRunningWorkersAndCancelsPendingOnes() {
+    open(12);
+    pass(1);
+    start(slurm.jobs.get(0));
+    start(slurm.jobs.get(1));
+
+    assertThat(pool.scale(3)).isEqualTo("3 items at once");
+    pass(10);
+
+    assertThat(pool.slots())
+        .isEqualTo(Map.of(slurm.jobs.get(0).worker, 3, slurm.jobs.get(1).worker, 0));
+    assertThat(slurm.stopped).containsExactly("3");
+
+    assertThat(pool.scale(10)).isEqualTo("10 items at once");
+    pass(2);
+
+    assertThat(pool.slots().values()).containsExactly(4, 4);
+    assertThat(slurm.live()).extracting(job -> job.slots).containsExactly(4, 4, 2);
+  }
+
+  @Test
+  void insideAnAllocationTheRunPausesWhenTheTimeIsUp() {
+    open(4);
+    slurm.elastic = false;
+    startAll();
+
+    slurm.jobs.get(0).append(".message", "No further item fits before " + FailedAttempt.TIME_LIMIT);
+    leave(slurm.jobs.get(0), 75);
+
+    assertThatThrownBy(() -> pass(2)).isInstanceOf(NoWorkersLeftException.class);
+  }
+
+  @Test
+  void aWorkersOutputIsPassedOnAndKept() {
+    open(4);
+    startAll();
+    Job job = slurm.jobs.get(0);
+
+    job.append(".log", "one\ntwo");
+    leave(job, 75);
+    pass(1);
+
+    assertThat(said).containsSubsequence("one", "two");
+    assertThat(state.resolve("logs/" + job.worker + ".log")).hasContent("one\ntwo\n");
+  }
+
+  private void assertRefused(int withinSeconds, String text) {
+    assertThatThrownBy(() -> pass(withinSeconds))
+        .isInstanceOfSatisfying(
+            GleanerException.class, e -> assertThat(ExitCode.of(e)).isEqualTo(ExitCode.USAGE))
+        .hasMessageContaining(text);
+  }
+
+  private void assertPaused(int withinSeconds, String text) {
+    assertThatThrownBy(() -> pass(withinSeconds))
+        .isInstanceOf(NoWorkersLeftException.class)
+        .hasMessageContaining(text);
+  }
+
+  private void startAll() {
+    pass(2);
+    slurm.live().stream().filter(job -> job.state.equals("PENDING")).forEach(this::start);
+  }
+
+  private void start(Job job) {
+    job.start();
+    WorkerInfo info =
+        new WorkerInfo(job.worker, "node", 1, "working", 0, job.slots, job.slots, new TreeMap<>());
+    registered.put(job.worker, new JobSummary.RegisteredWorker(info, 0, 0));
+    pass(1);
+  }
+
+  private void leave(Job job, int exitCode) {
+    registered.remove(job.worker);
+    job.exit(exitCode);
+  }
+
+  private void pass(int seconds) {
+    for (Instant until = now.plusSeconds(seconds); now.isBefore(until); now = now.plus(TICK)) {
+      unsettled.forEach((worker, end) -> pool.settle(worker, end, now));
+      ends.addAll(unsettled.values());
+      unsettled.clear();
+      pool.tick(summary(), /* ready= */ true, now);
+    }
+  }
+
+  private JobSummary summary() {
+    boolean complete = done == items;
+    JobView view = new JobView(complete ? Phase.COMPLETE : Phase.ACTIVE, "", complete, false, 1);
+    return new JobSummary(
+        JOB.value(),
+        "u1",
+        1,
+        Specs.of("{}"),
+        view,
+        false,
+        0,
+        items,
+        sealed ? items : -1,
+        done,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        "run",
+        0,
+        List.copyOf(registered.values()),
+        0);
+  }
+
+  @Override
+  public void mayVanish(String workerId, String reason) {
+    excused.add(workerId);
+  }
+
+  @Override
+  public void exited(String workerId, int exitCode) {
+    unsettled.put(workerId, new WorkerEnd.Exited(exitCode));
+  }
+
+  @Override
+  public void contactLost(String workerId, String reason) {
+    unsettled.put(workerId, new WorkerEnd.ContactLost());
+  }
+
+  @Override
+  public void line(String workerId, String line) {
+    said.add(line);
+  }
+}

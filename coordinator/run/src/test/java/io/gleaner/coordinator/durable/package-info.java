@@ -1,4 +1,0 @@
-@NullMarked
-package io.gleaner.coordinator.durable;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,132 @@
+package io.gleaner.coordinator.results.collect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.job.session.MemoryServers;
+import io.gleaner.coordinator.results.output.OutputPlace;
+import io.gleaner.coordinator.results.output.OutputPrinter;
+import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.OutputFile;
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.ClaimOutcome.Granted;
+import io.gleaner.ledger.Commit;
+import io.gleaner.ledger.Grant;
+import io.gleaner.ledger.LedgerReply.Exchanged;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.Samples;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@NullMarked
+@Timeout(60)
+class CollectorTest {
+  @TempDir private Path folder;
+  private final MemoryServers stage = new MemoryServers();
+
+  @Test
+  void aRunThatIsStoppedWhileTheLedgerIsInTroubleStillPrintsWhatItGetsInTheEnd() {
+    run(List.of(Bytes.utf8("one")));
+    StopSignal stop = new StopSignal();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    LedgerCalls calls = new LedgerCalls(stage.server.connect(), false, stop, stage.notices::add);
+    try (JobSession session = JobSession.attach(calls, MemoryServers.JOB, "run");
+        Results results = stage.files.openResults(folder.resolve("results"))) {
+      results.printTo(
+          new OutputPrinter(out, false, Screen.NONE, OutputPlace.UNKNOWN), false, false);
+      Collector collector =
+          new Collector(session, results, error -> stage.notices.add(error.toString()));
+      stage.server.breakBarriers(true);
+      stop.request();
+      collector.start();
+      collector.stop();
+      stage.server.breakBarriers(false);
+      assertThat(collector.finish(stop)).isTrue();
+    }
+    assertThat(out.toByteArray()).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5, 29})
+  void ofABacklogOfManyPagesAllIsShownOnceWhereverTheCollectorBeforeHasDied(int diesAt)
+      throws IOException {
+    List<Bytes> outputs =
+        IntStream.range(10, 40)
+            .mapToObj(n -> Bytes.utf8((n + " ").repeat(300_000) + "\n"))
+            .toList();
+    run(outputs);
+    Path log = folder.resolve("results");
+    Path copy = folder.resolve("copy");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (JobSession session = stage.attach("run")) {
+      try (Results results = stage.files.openResults(log)) {
+        results.copyTo(copy);
+        results.tell(result -> checkThat(result.index() != diesAt));
+        assertThatThrownBy(() -> Collector.showAll(session, results)).hasMessage("died");
+        assertThat(session.summary().resultsFrom())
+            .as("what the ledger has forgotten is on the disk")
+            .isLessThanOrEqualTo(results.bytes() / outputs.get(0).size());
+      }
+      try (Results results = stage.files.openResults(log)) {
+        results.copyTo(copy);
+        results.printTo(
+            new OutputPrinter(out, false, Screen.NONE, OutputPlace.UNKNOWN), false, false);
+        assertThat(Collector.showAll(session, results)).isTrue();
+      }
+      assertThat(session.summary().waitingResults()).isZero();
+    }
+    assertThat(out.toString(StandardCharsets.UTF_8).lines().map(line -> line.substring(0, 2)))
+        .containsExactlyElementsOf(IntStream.range(10, 40).mapToObj(String::valueOf).toList());
+    assertThat(Files.mismatch(log, copy)).isEqualTo(-1);
+  }
+
+  private static void checkThat(boolean alive) {
+    if (!alive) {
+      throw new IllegalStateException("died");
+    }
+  }
+
+  private void run(List<Bytes> outputs) {
+    try (JobSession session = stage.open("filler");
+        LedgerCalls worker = stage.connect()) {
+      stage.filler(session, MemoryServers.input(outputs.size())).fill(true);
+      worker.send(new LedgerRequest.Register(Samples.worker("w")));
+      for (int index = 0; index < outputs.size(); index++) {
+        Exchanged claimed =
+            (Exchanged)
+                worker.send(
+                    new LedgerRequest.Exchange("w", List.of(), List.of(Samples.claim(index))));
+        Grant grant = new Grant(index, ((Granted) claimed.claims().get(0)).token());
+        AttemptOutcome outcome =
+            new AttemptOutcome(
+                AttemptOutcome.Kind.DONE,
+                0,
+                outputs.get(index),
+                "",
+                "",
+                1,
+                1,
+                List.of(),
+                OutputFile.NONE);
+        Commit commit = new Commit(grant, 1, Bytes.utf8("item " + index), outcome, 0);
+        worker.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
+      }
+    }
+  }
+}

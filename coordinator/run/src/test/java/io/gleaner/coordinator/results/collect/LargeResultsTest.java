@@ -1,0 +1,223 @@
+package io.gleaner.coordinator.results.collect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.job.session.MemoryServers;
+import io.gleaner.coordinator.results.output.OutputPlace;
+import io.gleaner.coordinator.results.output.OutputPrinter;
+import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
+import io.gleaner.coordinator.results.output.ResultTable;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.store.ResultOutput;
+import io.gleaner.item.AttemptId;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.LargeOutput;
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.ClaimOutcome.Granted;
+import io.gleaner.ledger.Commit;
+import io.gleaner.ledger.Grant;
+import io.gleaner.ledger.LedgerReply.Exchanged;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.Samples;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the collector does with outputs that attempts have left in files. */
+@NullMarked
+@Timeout(60)
+class LargeResultsTest {
+  @TempDir private Path folder;
+  private final MemoryServers servers = new MemoryServers();
+  private final JobSession session = servers.open("run");
+  private final LedgerCalls worker = servers.connect();
+  private JobFiles files;
+
+  @BeforeEach
+  void fillTwoItems() {
+    files =
+        new JobFiles(new StateFolder(MemoryServers.JOB, folder.resolve("state")), "u").prepare();
+    servers.filler(session, MemoryServers.input(2)).fill(true);
+    worker.send(new LedgerRequest.Register(Samples.worker("w")));
+  }
+
+  @AfterEach
+  void disconnect() {
+    worker.close();
+    session.close();
+  }
+
+  @Test
+  void onlyTheCommittedAttemptShowsAndTheOthersFilesGo() throws IOException {
+    Grant lost = claim(0);
+    write(lost, "of the lost attempt\n");
+    worker.send(new LedgerRequest.Release("w", List.of(lost), true));
+    commit(claim(0), "first\nsecond");
+    commit(claim(1), "third\n");
+
+    assertThat(printed(true)).isEqualTo("item 0\tfirst\nitem 0\tseconditem 1\tthird\n");
+    assertThat(files.attempts().path()).doesNotExist();
+    assertThat(printed(false)).as("printed again").isEqualTo("first\nsecondthird\n");
+  }
+
+  @Test
+  void whileTheJobRunsOnlyFilesThatCannotBeCommittedAreRemoved() throws IOException {
+    Grant lost = claim(0);
+    LargeOutput superseded = write(lost, "superseded");
+    worker.send(new LedgerRequest.Release("w", List.of(lost), true));
+    servers.server.advance(5);
+    LargeOutput running = write(claim(0), "running");
+    Grant dropped = claim(1);
+    LargeOutput withoutLease = write(dropped, "its worker may regain the lease");
+    worker.send(new LedgerRequest.Release("w", List.of(dropped), true));
+
+    try (Results results = files.openResults(files.results())) {
+      assertThat(new Collector(session, results, error -> {}).finish(new StopSignal())).isTrue();
+    }
+
+    assertThat(files.attempts().file(superseded.name())).doesNotExist();
+    assertThat(files.attempts().file(running.name())).exists();
+    assertThat(files.attempts().file(withoutLease.name())).exists();
+  }
+
+  @Test
+  void aCollectorThatDiesBeforeTheLogIsSyncedLosesNothing() throws IOException {
+    commit(claim(0), "a\n");
+    commit(claim(1), "b\n");
+    try (Results results = files.openResults(files.results())) {
+      results.tell(
+          result -> {
+            throw new IllegalStateException("died");
+          });
+      assertThatThrownBy(() -> Collector.showAll(session, results)).hasMessage("died");
+    }
+
+    assertThat(printed(false)).isEqualTo("a\nb\n");
+  }
+
+  @Test
+  void anOutputThatIsNotHereIsAnErrorAndStaysInTheLedger() throws IOException {
+    Grant grant = claim(0);
+    Files.delete(files.attempts().file(commit(grant, "a\n").name()));
+
+    assertThatThrownBy(() -> printed(false)).hasMessageContaining("is missing from");
+    assertThat(session.summary().waitingResults()).isEqualTo(1);
+  }
+
+  @Test
+  void jsonLinesAndTablesGetPathsThatOutliveTheJob() throws IOException {
+    commit(claim(0), "large\n");
+    Grant small = claim(1);
+    commit(
+        small,
+        Samples.commit(small).outcome().withOutput(Bytes.utf8("{\"a\":1}"), LargeOutput.NONE));
+
+    try (Results results = files.openResults(files.results())) {
+      results.copyTo(folder.resolve("out.jsonl"));
+      results.tabulateIn(
+          new ResultTable(folder.resolve("out.csv"), false, files::shown, servers.notices::add));
+      assertThat(Collector.showAll(session, results)).isTrue();
+    }
+    files.folder().remove();
+
+    String line = Files.readAllLines(folder.resolve("out.jsonl")).get(0);
+    JsonNode output = new JsonMapper().readTree(line).path("output");
+    assertThat(output.path("bytes").asLong()).isEqualTo(6);
+    assertThat(Path.of(output.path("path").asText()))
+        .hasParent(folder.resolve("out.jsonl.files"))
+        .hasContent("large\n");
+    List<String> rows = Files.readAllLines(folder.resolve("out.csv"));
+    assertThat(rows.get(0)).endsWith(",item,a,output");
+    assertThat(Path.of(rows.get(1).substring(rows.get(1).lastIndexOf(',') + 1)))
+        .hasParent(folder.resolve("out.csv.files"))
+        .hasContent("large\n");
+    assertThat(servers.notices).anyMatch(notice -> notice.contains("too large for a cell: 1"));
+  }
+
+  @Test
+  void theNextJobOfAnUpdatedListInheritsTheFiles() throws IOException {
+    commit(claim(0), "kept\n");
+    try (Results results = files.openResults(files.results())) {
+      Collector.showNow(session, results);
+      files.leave(results.log().toNext(0, BitSet.valueOf(new long[] {1})));
+    }
+
+    JobFiles next = new JobFiles(files.folder(), "next").prepare();
+
+    try (Results results = next.openResults(next.results());
+        InputStream output = ResultOutput.open(results.log().at(0))) {
+      assertThat(output).hasContent("kept\n");
+    }
+  }
+
+  @Test
+  void aWatcherIsToldOnceWhenAnOutputWaitsAndNobodyCollects() {
+    List<String> told = new ArrayList<>();
+    CollectorHint hint = new CollectorHint(session, told::add);
+    servers.server.advance(600_000);
+    hint.accept(session.summary());
+    assertThat(told).isEmpty();
+
+    var unused = servers.server.streams().append("output/0.1.stdout", 0, Bytes.utf8("a"), "", 1);
+    for (int i = 0; i < 2; i++) {
+      servers.server.advance(5_000);
+      hint.accept(session.summary());
+    }
+
+    assertThat(told).singleElement().asString().contains("gleaner results primes --follow");
+  }
+
+  private String printed(boolean tag) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (Results results = files.openResults(files.results())) {
+      results.printTo(new OutputPrinter(out, tag, Screen.NONE, OutputPlace.UNKNOWN), true, true);
+      assertThat(Collector.showAll(session, results)).isTrue();
+    }
+    return out.toString(StandardCharsets.UTF_8);
+  }
+
+  private Grant claim(long index) {
+    Exchanged reply =
+        (Exchanged)
+            worker.send(new LedgerRequest.Exchange("w", List.of(), List.of(Samples.claim(index))));
+    return new Grant(index, ((Granted) reply.claims().get(0)).token());
+  }
+
+  private LargeOutput write(Grant grant, String output) throws IOException {
+    String name = new AttemptId(grant.index(), grant.token()).name(LargeOutput.KIND, "stdout");
+    Path unused = files.attempts().create(LargeOutput.KIND);
+    Files.writeString(files.attempts().file(name), output);
+    return new LargeOutput(name, output.length());
+  }
+
+  private LargeOutput commit(Grant grant, String output) throws IOException {
+    LargeOutput large = write(grant, output);
+    commit(grant, Samples.commit(grant).outcome().withOutput(Bytes.EMPTY, large));
+    return large;
+  }
+
+  private void commit(Grant grant, AttemptOutcome outcome) {
+    Commit commit = new Commit(grant, 1, Bytes.utf8("item " + grant.index()), outcome, 0);
+    worker.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
+  }
+}

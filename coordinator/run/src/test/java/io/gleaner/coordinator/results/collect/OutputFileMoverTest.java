@@ -1,0 +1,271 @@
+package io.gleaner.coordinator.results.collect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.job.session.MemoryServers;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.store.EarlierResults;
+import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.disk.PrivateFile;
+import io.gleaner.disk.RawPath;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.OutputFile;
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.Claim;
+import io.gleaner.ledger.ClaimOutcome.Granted;
+import io.gleaner.ledger.Commit;
+import io.gleaner.ledger.Grant;
+import io.gleaner.ledger.ItemResult;
+import io.gleaner.ledger.LedgerReply.Exchanged;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.WorkerInfo;
+import io.gleaner.transfer.FileArchive;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Files of items on their way from a worker to their names, and collectors that are killed. */
+@NullMarked
+class OutputFileMoverTest {
+  private final MemoryServers stage = new MemoryServers();
+  private final JobSession session = stage.open("collector");
+  private final LedgerCalls worker = stage.connect();
+  private final List<ItemResult> collected = new ArrayList<>();
+
+  @TempDir private Path folder;
+  @TempDir private Path state;
+
+  @BeforeEach
+  void fill() {
+    stage.filler(session, MemoryServers.input(3)).fill(true);
+    worker.send(
+        new LedgerRequest.Register(
+            new WorkerInfo("w", "host", 1, "running", 0, 1, 1, Collections.emptySortedMap())));
+  }
+
+  @AfterEach
+  void close() {
+    worker.close();
+    session.close();
+  }
+
+  @Test
+  void onlyTheAttemptThatCountsGetsTheName() throws IOException {
+    Path target = Files.writeString(folder.resolve("a.txt"), "of an earlier run");
+    PrivateFile superseded = written(target, 0, 1, "half a fi");
+    done(0, 2, OutputFile.at(RawPath.name(written(target, 0, 2, "whole").path())));
+
+    collect();
+
+    assertThat(target).hasContent("whole");
+    assertThat(superseded.path()).doesNotExist();
+    assertThat(names()).containsExactly("a.txt");
+    assertThat(collected).extracting(ItemResult::file).containsExactly(OutputFile.at(name(target)));
+  }
+
+  @Test
+  void whatAKilledCollectorHasLeftIsDoneByTheNext() throws IOException {
+    PrivateFile moved = written(folder.resolve("moved"), 0, 1, "moved");
+    done(0, 1, OutputFile.at(name(moved.path())));
+    // Killed before the result was kept.
+    Files.move(moved.path(), moved.target());
+    collect();
+    assertThat(moved.target()).hasContent("moved");
+
+    PrivateFile kept = written(folder.resolve("kept"), 1, 1, "kept");
+    done(1, 1, OutputFile.at(name(kept.path())));
+    List<ItemResult> waiting = session.read(ledger -> ledger.results(1, 1)).stream().toList();
+    Files.move(kept.path(), kept.target());
+    // Killed when it was kept, but not discarded.
+    try (Results results = results()) {
+      waiting.forEach(results::add);
+      results.sync();
+    }
+    collect();
+
+    assertThat(names()).containsExactly("kept", "moved");
+    assertThat(collected).extracting(ItemResult::index).containsExactly(0L);
+    assertThat(session.summary().waitingResults()).isZero();
+  }
+
+  @Test
+  void aFileThatIsNotHereIsNotForgotten() {
+    Path elsewhere = PrivateFile.of(folder.resolve("a.txt"), "primes", 0, 7).path();
+    done(0, 1, OutputFile.at(name(elsewhere)));
+    assertThatThrownBy(this::collect)
+        .hasMessageContaining(elsewhere + " that worker w wrote for item 1")
+        .hasMessageContaining("--send-output");
+    assertThat(session.summary().waitingResults()).isEqualTo(1);
+  }
+
+  @Test
+  void aFileThatWasSentLandsBelowTheCurrentFolder() throws IOException {
+    Path here = Path.of("target", "sent-" + folder.getFileName());
+    done(0, 1, new OutputFile(Bytes.utf8(here + "/a.txt"), Bytes.utf8("sent")));
+    collect();
+    assertThat(here.resolve("a.txt")).hasContent("sent");
+    try (Stream<Path> inside = Files.list(here)) {
+      assertThat(inside).hasSize(1);
+    }
+    done(1, 1, new OutputFile(Bytes.utf8("target/../../a.txt"), Bytes.utf8("sent")));
+    assertThatThrownBy(this::collect).hasMessageContaining("which is not below this folder");
+  }
+
+  @Test
+  void itemsOfOneNameAreToldOnceAndCountedInTheEnd() throws IOException {
+    Path target = folder.resolve("a.txt");
+    for (int i = 0; i < 3; i++) {
+      done(i, 1, OutputFile.at(name(written(target, i, 1, "of " + i).path())));
+    }
+    try (Results results = results()) {
+      assertThat(new Collector(session, results, error -> {}).finish(new StopSignal())).isTrue();
+    }
+    assertThat(target).hasContent("of 2");
+    assertThat(stage.notices)
+        .satisfiesExactly(
+            first -> assertThat(first).contains("item 2", "has replaced " + target),
+            last -> assertThat(last).contains("overwritten", "2 files"));
+  }
+
+  @Test
+  void filesBesideTheOutputArePlacedAndFoldersBesideItAreMerged() throws IOException {
+    for (int i = 0; i < 2; i++) {
+      PrivateFile file = written(folder.resolve(i + ".bam"), i, 1, "reads");
+      Files.writeString(file.path().resolveSibling(i + ".bam.bai"), "index");
+      Files.createFile(Files.createDirectory(file.path().resolveSibling("plots")).resolve("p" + i));
+      done(i, 1, OutputFile.at(name(file.path())));
+    }
+    collect();
+    assertThat(names()).containsExactly("0.bam", "0.bam.bai", "1.bam", "1.bam.bai", "plots");
+    assertThat(folder.resolve("plots").toFile().list()).containsExactlyInAnyOrder("p0", "p1");
+    assertThat(stage.notices).isEmpty();
+  }
+
+  @Test
+  void itemsThatWriteOneNameBesideTheirOutputsAreNoticedWhateverItsModificationTime()
+      throws IOException {
+    for (int i = 0; i < 2; i++) {
+      PrivateFile file = written(folder.resolve(i + ".out"), i, 1, "");
+      Path log = Files.writeString(file.path().resolveSibling("log"), "of " + i);
+      Files.setLastModifiedTime(log, FileTime.fromMillis(0));
+      done(i, 1, OutputFile.at(name(file.path())));
+    }
+    collect();
+    assertThat(stage.notices).singleElement().asString().contains("replaced " + folder + "/log");
+  }
+
+  @Test
+  void aFolderInTheWayIsKeptUnderAnotherName() throws IOException {
+    Path target = Files.createDirectory(folder.resolve("a.asm"));
+    Files.writeString(target.resolve("notes"), "precious");
+    PrivateFile made = PrivateFile.of(target, "primes", 0, 1);
+    Files.writeString(Files.createDirectories(made.path()).resolve("contigs"), "new");
+    done(0, 1, OutputFile.at(name(made.path())));
+    done(1, 1, OutputFile.at(name(written(target, 1, 1, "a file").path())));
+
+    collect();
+
+    assertThat(target).hasContent("a file");
+    assertThat(folder.resolve("a.asm.replaced/notes")).hasContent("precious");
+    assertThat(folder.resolve("a.asm.replaced-2").toFile().list()).containsExactly("contigs");
+    assertThat(stage.notices).anyMatch(notice -> notice.contains("kept as a.asm.replaced "));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rw-------, rw-r--r--, rw-------",
+    "rwxrwxr-x, rw-r--r--, rwxrwxr-x",
+    "rw-r-----, rwxr-xr-x, rwxr-x---"
+  })
+  void aReplacedFileKeepsItsPermissions(String old, String own, String expected)
+      throws IOException {
+    Path target = Files.createFile(folder.resolve("a"));
+    Files.setPosixFilePermissions(target, PosixFilePermissions.fromString(old));
+    Path file = written(target, 0, 1, "new").path();
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(own));
+    done(0, 1, OutputFile.at(name(file)));
+    collect();
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(target)))
+        .isEqualTo(expected);
+  }
+
+  @Test
+  void anArchiveThatWasSentIsUnpackedIntoPlace() throws IOException {
+    Files.writeString(Files.createDirectory(folder.resolve("a.asm")).resolve("contigs"), "acgt");
+    Files.writeString(folder.resolve("a.asm.log"), "log");
+    ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    FileArchive.pack(folder, archive);
+    Path here = Path.of("target", "sent-" + folder.getFileName());
+    Bytes name = OutputFile.archiveName(Bytes.utf8(here + "/a.asm"));
+    done(0, 1, new OutputFile(name, Bytes.wrap(archive.toByteArray())));
+
+    collect();
+
+    assertThat(here.toFile().list()).containsExactlyInAnyOrder("a.asm", "a.asm.log");
+    assertThat(here.resolve("a.asm/contigs")).hasContent("acgt");
+    assertThat(collected.get(0).file()).isEqualTo(OutputFile.at(name(here.resolve("a.asm"))));
+  }
+
+  private static PrivateFile written(Path target, long index, long token, String content)
+      throws IOException {
+    PrivateFile file = PrivateFile.of(target, "primes", index, token);
+    file.makeFolders();
+    Files.writeString(file.path(), content);
+    return file;
+  }
+
+  private static Bytes name(Path file) {
+    return RawPath.name(file);
+  }
+
+  private void done(long index, int attempt, OutputFile file) {
+    Exchanged reply =
+        (Exchanged)
+            worker.send(
+                new LedgerRequest.Exchange(
+                    "w", List.of(), List.of(new Claim(index, 0, null, false))));
+    Grant grant = new Grant(index, ((Granted) reply.claims().get(0)).token());
+    AttemptOutcome outcome =
+        new AttemptOutcome(
+                AttemptOutcome.Kind.DONE, 0, Bytes.EMPTY, "", "", 0, 5, List.of(), OutputFile.NONE)
+            .with(file);
+    Commit commit = new Commit(grant, attempt, Bytes.utf8("item"), outcome, 0);
+    worker.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
+  }
+
+  private Results results() {
+    return new Results(
+        ResultLog.open(state.resolve("log"), "primes", EarlierResults.none(session.uid())));
+  }
+
+  private void collect() {
+    try (Results results = results()) {
+      results.tell(collected::add);
+      Collector.showNow(session, results);
+    }
+  }
+
+  private List<String> names() throws IOException {
+    try (Stream<Path> inside = Files.list(folder)) {
+      return inside.map(file -> file.getFileName().toString()).sorted().toList();
+    }
+  }
+}

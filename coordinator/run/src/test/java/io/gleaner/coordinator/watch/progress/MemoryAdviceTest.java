@@ -1,0 +1,79 @@
+package io.gleaner.coordinator.watch.progress;
+
+import static io.gleaner.resources.MemorySize.MIB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.coordinator.watch.statistics.UsageHistory;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.LargeOutput;
+import io.gleaner.item.OutputFile;
+import io.gleaner.ledger.ItemResult;
+import io.gleaner.ledger.ResourceUsage;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class MemoryAdviceTest {
+  private final UsageHistory history = new UsageHistory();
+
+  @Test
+  void theLargestOfManyItemsDecidesWithATenthToSpare() {
+    for (int index = 0; index < 200; index++) {
+      ended(index, (index == 120 ? 300 : index) * MIB, "");
+    }
+
+    assertThat(advice(1000))
+        .hasValue(
+            "item 121 \"x\" used the most memory, 300M, so --item-memory 330M would have been enough.");
+    assertThat(history.usage().largest()).hasSize(50);
+    assertThat(history.usage().cpuMillis()).isEqualTo(200 * 7);
+  }
+
+  @Test
+  void aSizeThatSufficedIsNotRaised() {
+    ended(0, 99 * MIB, "");
+
+    assertThat(advice(100).orElseThrow()).contains("--item-memory 100M would");
+  }
+
+  @Test
+  void nothingIsCalledEnoughUntilTheItemThatRanOutHasSucceeded() {
+    ended(0, 401 * MIB, "out of memory: it used more than 400M");
+    assertThat(advice(100).orElseThrow())
+        .startsWith("1 item ran out of memory in the last attempt");
+
+    ended(0, 500 * MIB, "");
+    assertThat(advice(800).orElseThrow()).contains("--item-memory 550M would");
+  }
+
+  @Test
+  void thereIsNoAdviceWithoutAMeasurement() {
+    ended(0, -1, "");
+
+    assertThat(advice(100)).isEmpty();
+  }
+
+  private Optional<String> advice(long mebibytes) {
+    return MemoryAdvice.of(history.usage(), mebibytes * MIB);
+  }
+
+  private void ended(long index, long peak, String error) {
+    history.accept(
+        new ItemResult(
+            index,
+            index,
+            Bytes.utf8("x"),
+            1,
+            "w",
+            error.isEmpty(),
+            0,
+            0,
+            10,
+            Bytes.EMPTY,
+            error,
+            OutputFile.NONE,
+            List.of(),
+            LargeOutput.NONE,
+            new ResourceUsage(peak, 7)));
+  }
+}

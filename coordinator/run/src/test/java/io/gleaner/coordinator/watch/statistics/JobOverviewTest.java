@@ -1,0 +1,183 @@
+package io.gleaner.coordinator.watch.statistics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
+import io.gleaner.coordinator.watch.statistics.WorkerAtWork.Running;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.OutputFile;
+import io.gleaner.ledger.ItemResult;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobView;
+import io.gleaner.ledger.LedgerReading.LeasedItem;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.Specs;
+import io.gleaner.ledger.WorkerInfo;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+@NullMarked
+class JobOverviewTest {
+  private static final long OPENED = 1_700_000_000_000L;
+  private static final long NOW = OPENED + 60_000;
+
+  private final JobHistory history = new JobHistory();
+  private LedgerSpec spec = Specs.of("sort");
+
+  @Test
+  void anItemIsAStragglerWhenItRunsLongerThanOthersAndThreeTimesTheMedian() {
+    ended(20, 1_000);
+    List<WorkerAtWork> workers = picture(List.of(held(7, 12_000), held(8, 900))).workers();
+    assertThat(workers).hasSize(1);
+    assertThat(workers.get(0).items()).extracting(Running::index).containsExactly(7L, 8L);
+    assertThat(workers.get(0).items()).extracting(Running::slow).containsExactly(true, false);
+    assertThat(workers.get(0).items().get(0).times()).isEqualTo(12);
+  }
+
+  @Test
+  void ofFewItemsNobodyKnowsWhatIsUsual() {
+    ended(2, 1_000);
+    assertThat(picture(List.of(held(7, 12_000))).workers().get(0).items().get(0).slow()).isFalse();
+  }
+
+  @Test
+  void ofWhatWasTakenAheadOnlyThatIsShownWhichCanRun() {
+    List<LeasedItem> many = IntStream.range(0, 9).mapToObj(i -> held(i, 9 - i)).toList();
+    assertThat(picture(many).workers().get(0).items())
+        .extracting(Running::index)
+        .containsExactly(0L, 1L);
+  }
+
+  @Test
+  void theForecastOfLongItemsGoesByHowLongTheyTake() {
+    ended(4, 600_000);
+    JobOverview picture = picture(List.of(held(7, 1), held(8, 1)));
+    assertThat(picture.perSecond()).hasValue(2 / 600.0);
+    assertThat(picture.left()).hasValue(96 * 300_000L);
+  }
+
+  @Test
+  void noForecastIsQuickerThanTheRateOfTheJob() {
+    spec = Specs.paced(spec, 60_000_000);
+    ended(4, 100);
+    assertThat(picture(List.of(held(7, 1))).perSecond()).hasValue(1 / 60.0);
+  }
+
+  @Test
+  void whatIsLeftOfStragglersHasNoForecast() {
+    ended(98, 1_000);
+    assertThat(picture(List.of(held(98, 50_000), held(99, 50_000))).left()).isEmpty();
+  }
+
+  @Test
+  void failuresAreGroupedByExitCodeWithTheLastLineOfTheLastOne() {
+    FailedItems failed =
+        new FailedItems(
+            List.of(
+                failed(1, 2, "usage: x\n"),
+                failed(2, 1, "first\nno such file\n\n"),
+                failed(3, 1, "")),
+            5);
+    assertThat(failed.groups())
+        .extracting(group -> group.exitCode() + " " + group.count())
+        .containsExactly("1 2", "2 1");
+    assertThat(failed.items())
+        .extracting(FailedItem::lastLine)
+        .containsExactly("usage: x", "no such file", "exited with 1");
+  }
+
+  @Test
+  void theRateIsOfTheLastHalfMinuteAndNotOfEarlierRuns() {
+    RateMeter rate = new RateMeter();
+    assertThat(rate.update(0, 5_000)).isEmpty();
+    for (long second = 1; second <= 60; second++) {
+      long count = second <= 30 ? 5_000 + second * 10 : 5_300 + (second - 30) * 100;
+      rate.update(second * 1_000, count);
+    }
+    assertThat(rate.update(61_000, 8_400).orElseThrow()).isBetween(99.0, 101.0);
+    assertThat(rate.update(62_000, 0).orElseThrow()).isBetween(99.0, 101.0);
+    assertThat(rate.update(92_000, 0)).hasValue(0);
+  }
+
+  @Test
+  void theRateHoldsStillWhileLongItemsEndInWaves() {
+    RateMeter rate = new RateMeter();
+    for (long second = 0; second <= 1_200; second++) {
+      // Sixteen items end every 20 seconds, half of them a second after the others.
+      long count = 8 * (second / 20) + 8 * (Math.max(0, second - 1) / 20);
+      double perSecond = rate.update(second * 1_000, count).orElse(0);
+      if (second > 200) {
+        assertThat(perSecond).as("after %s s", second).isBetween(0.74, 0.86);
+      }
+    }
+  }
+
+  private void ended(int count, long millis) {
+    for (int i = 0; i < count; i++) {
+      history.accept(
+          new ItemResult(
+              i,
+              i,
+              Bytes.EMPTY,
+              1,
+              "w",
+              true,
+              0,
+              OPENED + 10L * i,
+              millis,
+              Bytes.EMPTY,
+              "",
+              OutputFile.NONE,
+              List.of()));
+    }
+  }
+
+  private JobOverview picture(List<LeasedItem> leasedItems) {
+    long done = history.spread().count();
+    JobSummary job =
+        new JobSummary(
+            "thumbs",
+            "uid",
+            1,
+            spec,
+            new JobView(Phase.ACTIVE, "", false, false, 1),
+            false,
+            OPENED,
+            100,
+            100,
+            done,
+            0,
+            leasedItems.size(),
+            0,
+            0,
+            0,
+            0,
+            0,
+            "",
+            NOW,
+            List.of(
+                new RegisteredWorker(
+                    new WorkerInfo(
+                        "w", "h", 1, "running", done, 2, 2, Collections.emptySortedMap()),
+                    0,
+                    NOW)),
+            0);
+    return JobOverview.of(
+        job, OptionalLong.empty(), leasedItems, FailedItems.NONE, OptionalDouble.of(0), history);
+  }
+
+  private static LeasedItem held(long index, long forMillis) {
+    return new LeasedItem(index, "w", 1, NOW - forMillis, false);
+  }
+
+  private static FailedItem failed(long index, int exitCode, String errorTail) {
+    return new FailedItem(index, "item", 3, exitCode, "exited with " + exitCode, errorTail, 0);
+  }
+}

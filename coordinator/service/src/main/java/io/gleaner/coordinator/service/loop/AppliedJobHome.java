@@ -1,0 +1,92 @@
+package io.gleaner.coordinator.service.loop;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.job.run.JobHome;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The home of a WorkQueueJob: the coordinator's servers and folder, which outlive its runs. The Job
+ * in the ledger has the uid of its object.
+ */
+final class AppliedJobHome implements JobHome, JobHome.Servers {
+  private final WorkQueueContext context;
+  private final WorkQueueJob applied;
+  private final StopToken stop;
+  private final Consumer<String> notices;
+
+  AppliedJobHome(
+      WorkQueueContext context, WorkQueueJob applied, StopToken stop, Consumer<String> notices) {
+    this.context = context;
+    this.applied = applied;
+    this.stop = stop;
+    this.notices = notices;
+  }
+
+  /**
+   * Deletes the Job of an object from the ledger, which also stops workers that this coordinator
+   * does not know, and then its queue. It leaves both alone if the name now belongs to another Job.
+   */
+  static void delete(
+      WorkQueueContext context, JobName job, String uid, StopToken stop, Consumer<String> notices) {
+    try (LedgerCalls calls = context.servers().ledger(job, stop, notices)) {
+      Optional<String> found = calls.read(LedgerReading::summary).map(JobSummary::uid);
+      if (!found.orElse(uid).equals(uid)) {
+        return;
+      }
+      if (found.isPresent()) {
+        try (JobSession last = JobSession.attach(calls, job, context.holder())) {
+          last.delete();
+        }
+      }
+    }
+    try (QueueAccess queue = context.servers().queue(job, notices)) {
+      queue.admin().delete();
+    }
+  }
+
+  @Override
+  public JobName job() {
+    return applied.name();
+  }
+
+  @Override
+  public boolean isApplied() {
+    return true;
+  }
+
+  @Override
+  public Servers connect(WorkerBackend backend, StopToken unused) {
+    return this;
+  }
+
+  @Override
+  public QueueAccess queue() {
+    return context.servers().queue(job(), notices);
+  }
+
+  @Override
+  public JobSession open(QueueAccess queue) {
+    LedgerCalls ledger = context.servers().ledger(job(), stop, notices);
+    return ledger.handOver(
+        calls -> {
+          queue.createFor(job(), calls);
+          return JobSession.openAs(
+              calls, job(), applied.uid(), applied.spec().ledger(), context.holder());
+        });
+  }
+
+  @Override
+  public OpenJob locate(JobSession session) {
+    return new OpenJob(
+        job(), applied.uid(), context.endpoints(), context.files(applied), /* afterCrash= */ false);
+  }
+}

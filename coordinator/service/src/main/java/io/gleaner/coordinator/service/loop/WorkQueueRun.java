@@ -1,0 +1,266 @@
+package io.gleaner.coordinator.service.loop;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.items.fill.Republisher;
+import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.job.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.job.run.ExcusedDeaths;
+import io.gleaner.coordinator.job.run.JobHome;
+import io.gleaner.coordinator.job.run.JobRun;
+import io.gleaner.coordinator.job.run.RunOwner;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.service.objects.ObjectKey;
+import io.gleaner.coordinator.service.objects.StoredObject;
+import io.gleaner.coordinator.service.objects.StoredObject.Deletion;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one WorkQueueJob on its own thread, as {@code gleaner run} would, until it ends or is
+ * suspended. It removes the Job when that is deleted, and starts over after an error.
+ */
+final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
+  private static final Duration EVERY = Duration.ofMillis(200);
+
+  /** How many times the workers are polled after an error before the next try. */
+  private static final int LOOKS_AFTER_PROBLEM = 25;
+
+  private final Leader leader;
+  private final ObjectKey key;
+  private final JobName name;
+  private final String uid;
+  private final WorkQueueContext context;
+  private final Consumer<String> notices;
+  private final InstantSource clock;
+  private final RecordedWorkers workers;
+  private final RecordedWorkerPool pool;
+  private final StopSignal stop = new StopSignal();
+  private volatile boolean over;
+  private volatile @Nullable JobRun current;
+  private @Nullable JobSession session;
+
+  WorkQueueRun(Leader leader, StoredObject object, WorkQueueContext context, InstantSource clock) {
+    this.leader = leader;
+    this.key = object.key();
+    this.name = new JobName(object.name());
+    this.uid = object.uid();
+    this.context = context;
+    this.notices = sentence -> leader.say("workqueuejob " + name + ": " + sentence);
+    this.clock = clock;
+    this.workers = new RecordedWorkers(leader, new WorkerSupervisor(leader), uid, null);
+    this.pool = new RecordedWorkerPool(leader, object, context, workers, this, clock);
+  }
+
+  void stop() {
+    stop.request();
+  }
+
+  /**
+   * Returns the Job's last known state, or an empty list if it is not running. It is thread-safe.
+   */
+  List<JobSummary> seen() {
+    JobRun running = current;
+    return over || running == null ? List.of() : running.seen();
+  }
+
+  boolean isOver() {
+    return over;
+  }
+
+  /**
+   * Updates the status of a Job that is not to run now. {@code why} is the reason shown, or null.
+   */
+  void rest(@Nullable String why) {
+    pool.hold(why);
+  }
+
+  @Override
+  public void run() {
+    String problem = null;
+    try {
+      while (true) {
+        try {
+          if (problem != null) {
+            holdWorkers(problem);
+          }
+          runOnce();
+          return;
+        } catch (StoppedException e) {
+          return;
+        } catch (RuntimeException e) {
+          boolean known = e instanceof GleanerException;
+          String sentence = known ? String.valueOf(e.getMessage()) : "internal error: " + e;
+          if (!sentence.equals(problem)) {
+            notices.accept(sentence);
+          }
+          problem = sentence;
+        }
+      }
+    } finally {
+      over = true;
+    }
+  }
+
+  private void holdWorkers(String problem) {
+    for (int i = 0; i < LOOKS_AFTER_PROBLEM; i++) {
+      stop.goOnOrThrow(EVERY);
+      pool.hold(problem);
+      if (pool.status().finished()) {
+        return;
+      }
+    }
+  }
+
+  private void runOnce() {
+    Optional<StoredObject> found = leader.find(key, uid);
+    if (found.isEmpty()) {
+      return;
+    }
+    StoredObject object = found.get();
+    if (object.deletion() != null) {
+      delete(object.deletion().policy());
+      return;
+    }
+    WorkQueueJob job = WorkQueueJob.of(object);
+    JobHome home = new AppliedJobHome(context, job, stop, notices);
+    // The pool outlives the run: it also reports on a Job that has nothing to do.
+    try (JobRun run = JobRun.open(home, (open, listener) -> pool, stop)) {
+      session = run.session();
+      JobSummary end = runToEnd(run, new Owner(job, object));
+      if (end.view().isOver()) {
+        tellEnd(job, run);
+      }
+      while (end.view().isOver() && !pool.settle(end)) {
+        stop.goOnOrThrow(EVERY);
+      }
+    }
+  }
+
+  private JobSummary runToEnd(JobRun run, Owner owner) {
+    JobSummary unused = run.start(owner);
+    current = run;
+    try {
+      return run.runToEnd(owner).job();
+    } finally {
+      run.endFiller(Duration.ZERO);
+    }
+  }
+
+  /**
+   * Sends the end notification before the status shows the end, so that the next coordinator
+   * repeats it after a crash. It gives up after a while if delivery fails.
+   */
+  private void tellEnd(WorkQueueJob job, JobRun run) {
+    EndListener listener = job.endListener();
+    if (listener == null) {
+      return;
+    }
+    StopToken wanted =
+        pause -> {
+          for (long looks = pause.dividedBy(EVERY); looks > 0 && isWanted(); looks--) {
+            stop.goOnOrThrow(EVERY);
+          }
+          return stop.pause(Duration.ZERO) && isWanted();
+        };
+    if (!run.tellEnd(listener, wanted, notices)) {
+      stop.goOnOrThrow(Duration.ZERO);
+      if (isWanted()) {
+        notices.accept("the onEnd notification could not be delivered.");
+      }
+    }
+  }
+
+  private boolean isWanted() {
+    return leader.find(key, uid).filter(object -> object.deletion() == null).isPresent();
+  }
+
+  /** Deletes the Job with its workers, queue and items. It is safe to repeat after a crash. */
+  private void delete(Deletion.Policy policy) {
+    if (policy == Deletion.Policy.ORPHAN) {
+      workers.orphan();
+    } else {
+      while (!workers.end(clock.instant())) {
+        stop.goOnOrThrow(EVERY);
+      }
+      AppliedJobHome.delete(context, name, uid, stop, notices);
+      context.items().drop(uid);
+    }
+    leader.objects().remove(key, uid);
+  }
+
+  @Override
+  public LedgerReply ask(LongFunction<LedgerRequest> request) {
+    return session().asLeader(request);
+  }
+
+  @Override
+  public ExcusedDeaths.Outcomes outcomes() {
+    return ExcusedDeaths.Outcomes.of(session());
+  }
+
+  @Override
+  public String putBack(List<Long> indexes) {
+    // A queue connection is not thread-safe, so this call opens its own.
+    try (QueueAccess queue = context.servers().queue(name, notices)) {
+      return new Republisher(session(), queue, new RetryLoop(stop, sentence -> {})).retry(indexes);
+    }
+  }
+
+  private JobSession session() {
+    return Objects.requireNonNull(session, "the ledger is asked only while it is open");
+  }
+
+  /** Supplies the items that were kept when the object was applied, and the log of results. */
+  private final class Owner implements RunOwner {
+    private final WorkQueueJob job;
+    private final StoredObject object;
+
+    Owner(WorkQueueJob job, StoredObject object) {
+      this.job = job;
+      this.object = object;
+    }
+
+    @Override
+    public ItemSource openInput(JobFiles files) {
+      return context.items().open(name, uid, job.spec());
+    }
+
+    /** A pending retry is answered first, because it decides whether the Job has ended. */
+    @Override
+    public Results openResults(JobFiles files) {
+      pool.answer(job, object.status());
+      JobFiles prepared = files.prepare();
+      var unusedFile =
+          prepared.keepCommand(job.container().command().stream().map(Bytes::utf8).toList());
+      return prepared.openResults(prepared.results());
+    }
+
+    @Override
+    public boolean comparesInput() {
+      return false;
+    }
+
+    @Override
+    public void notice(String sentence) {
+      notices.accept(sentence);
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/** Fetches the files of {@code --send} and {@code --send-input} from the coordinator. */
-@NullMarked
-package io.gleaner.worker.handler.files;
-
-import org.jspecify.annotations.NullMarked;

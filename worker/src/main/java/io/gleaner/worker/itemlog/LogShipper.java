@@ -1,0 +1,121 @@
+package io.gleaner.worker.itemlog;
+
+import io.gleaner.itemlog.LogRecord;
+import io.gleaner.itemlog.LogSink;
+import io.gleaner.itemlog.LogStream;
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.process.DaemonThreads;
+import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.AttemptLogs;
+import io.gleaner.worker.handler.RunningAttempt;
+import io.gleaner.worker.handler.Stopwatch;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Records the logs of a worker's attempts, and moves them to a sink on its own thread. A slow sink
+ * costs log output, but never blocks an attempt.
+ */
+public final class LogShipper implements AttemptLogs, AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofMillis(100);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(250);
+
+  /** How long a worker that ends waits for its last records to be stored. */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+  private final LogSink sink;
+  private final LogRecorder recorder;
+  private final Thread thread = DaemonThreads.named("logs").newThread(this::run);
+
+  /** Opens when the next round, which has not taken its records yet, has stored them. */
+  private volatile CountDownLatch nextRound = new CountDownLatch(1);
+
+  /** How many of the recorder's endings have been given to the sink. */
+  private volatile long storedEndings;
+
+  private volatile boolean closed;
+
+  /** The round for which the last flush gave up waiting. No flush waits until it is over. */
+  private CountDownLatch overdue = new CountDownLatch(0);
+
+  private LogShipper(String worker, LogSink sink) {
+    this.sink = sink;
+    this.recorder = new LogRecorder(worker, () -> LockSupport.unpark(thread));
+  }
+
+  /** Starts shipping the logs of the worker with this id. The shipper closes the sink. */
+  public static LogShipper start(String worker, LogSink sink) {
+    LogShipper shipper = new LogShipper(worker, sink);
+    shipper.thread.start();
+    return shipper;
+  }
+
+  @Override
+  public void began(Assignment assignment, Stopwatch watch) {
+    recorder.began(assignment, watch);
+  }
+
+  @Override
+  public void write(Assignment assignment, LogStream stream, byte[] bytes, int count) {
+    recorder.write(assignment, stream, bytes, count);
+  }
+
+  @Override
+  public void ended(Assignment assignment, AttemptOutcome outcome, RunningAttempt attempt) {
+    boolean stopped = outcome.kind() != AttemptOutcome.Kind.DONE && attempt.stopRequested();
+    recorder.ended(assignment, outcome, stopped);
+  }
+
+  @Override
+  public void flush() {
+    if (recorder.endings() == storedEndings || overdue.getCount() > 0) {
+      return;
+    }
+    CountDownLatch round = nextRound;
+    LockSupport.unpark(thread);
+    try {
+      if (!round.await(FLUSH_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+        overdue = round;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void run() {
+    try (sink) {
+      while (!closed) {
+        LockSupport.parkNanos(INTERVAL.toNanos());
+        ship();
+      }
+      ship();
+    }
+  }
+
+  private void ship() {
+    CountDownLatch round = nextRound;
+    nextRound = new CountDownLatch(1);
+    long endings = recorder.endings();
+    List<LogRecord> records = recorder.take(System.nanoTime());
+    if (!records.isEmpty()) {
+      sink.append(records);
+    }
+    storedEndings = endings;
+    round.countDown();
+  }
+
+  /** Stores the remaining records, but waits only briefly for that. */
+  @Override
+  public void close() {
+    closed = true;
+    LockSupport.unpark(thread);
+    try {
+      thread.join(CLOSE_TIMEOUT.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

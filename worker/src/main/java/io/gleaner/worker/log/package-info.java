@@ -1,5 +1,0 @@
-/** Collects what a worker's attempts print, and stores it without making them wait. */
-@NullMarked
-package io.gleaner.worker.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,214 @@
+package io.gleaner.worker.transfer;
+
+import io.gleaner.config.FolderRemoval;
+import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.RawPath;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Columns;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.ledger.ByteStreams;
+import io.gleaner.transfer.CopyWriter;
+import io.gleaner.transfer.FileRequest;
+import io.gleaner.transfer.FileTree;
+import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.Stopwatch;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches an item's {@code --send-input} files before its attempt, and removes the copies
+ * afterwards. Thread-safe.
+ */
+public final class InputFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(InputFiles.class);
+
+  private final FileFetcher fetcher;
+  private final Supplier<ByteStreams> streams;
+
+  /** For each copy in the working folder, the number of running attempts that use it. */
+  private final Map<Path, Integer> users = new HashMap<>();
+
+  /** Creates the fetcher of input files. {@code streams} is not called before the first attempt. */
+  public InputFiles(FileFetcher fetcher, Supplier<ByteStreams> streams) {
+    this.fetcher = fetcher;
+    this.streams = streams;
+  }
+
+  /**
+   * Runs an attempt while its files are present.
+   *
+   * @param stopped says whether the attempt has been asked to stop
+   * @param handler runs the attempt; its item names the copies of any files that could not keep
+   *     their paths
+   */
+  public AttemptOutcome run(
+      Assignment assignment,
+      Stopwatch watch,
+      BooleanSupplier stopped,
+      Function<Assignment, AttemptOutcome> handler) {
+    Copies copies =
+        new Copies(assignment, new Download(streams.get(), silence -> stopped.getAsBoolean()));
+    try {
+      Bytes item;
+      try {
+        item = copies.fetch();
+      } catch (GleanerException e) {
+        return watch.failed(Kind.FAILED_FOR_GOOD, 1, String.valueOf(e.getMessage()), "");
+      } catch (InterruptedIOException e) {
+        return watch.failed("stopped before it was started");
+      } catch (IOException e) {
+        String problem =
+            e instanceof Download.RefusedException
+                ? "cannot be read"
+                : "cannot be copied to the worker";
+        return watch.failed(
+            "its --send-input, '%s', %s: %s"
+                .formatted(copies.current, problem, DiskSpace.reason(e)));
+      }
+      // No items are handed over early, because their files would be missing.
+      return handler.apply(assignment.alone(item));
+    } finally {
+      copies.remove();
+    }
+  }
+
+  /**
+   * Records that an attempt uses a file. Returns false for a file that is not a copy of an input,
+   * which is never removed.
+   */
+  private synchronized boolean hold(Path file) {
+    if (!users.containsKey(file) && Files.exists(file)) {
+      return false;
+    }
+    users.merge(file, 1, Integer::sum);
+    return true;
+  }
+
+  private synchronized void release(Path file) throws IOException {
+    if (users.computeIfPresent(file, (path, count) -> count == 1 ? null : count - 1) == null) {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  /** The copies of one attempt. */
+  private final class Copies {
+    private final Assignment assignment;
+    private final Download download;
+    private final List<Path> held = new ArrayList<>();
+    private @Nullable Path privateFolder;
+    private @Nullable SentPath current;
+
+    Copies(Assignment assignment, Download download) {
+      this.assignment = assignment;
+      this.download = download;
+    }
+
+    /** Fetches the files, and returns the item as the handler should see it. */
+    Bytes fetch() throws IOException {
+      WorkItem item = assignment.workItem();
+      List<Bytes> names = fetcher.settings().inputsOf(item);
+      GleanerException.refuseIf(
+          !names.isEmpty() && item.body().size() > FileRequest.MAX_ITEM_BYTES,
+          "the item is too long for --send-input");
+      Map<SentPath, Boolean> copiedOutside = new LinkedHashMap<>();
+      for (int position = 0; position < names.size(); position++) {
+        SentPath path = new SentPath(names.get(position));
+        current = path;
+        GleanerException.refuseIf(
+            !path.isValid(), "its --send-input, '%s', is not a valid file name".formatted(path));
+        if (!path.isInside()) {
+          FileRequest request =
+              new FileRequest(item, position, FileTree.signature(path.in(fetcher.folder())), false);
+          copiedOutside.put(
+              path,
+              download.fetch(request, new CopyWriter(path.copyIn(privateFolder()), file -> {})));
+        } else if (fetcher.settings().sharedFolder()) {
+          fetcher.awaitShared(download, item, position, path);
+        } else if (!fetcher.isCommon(path)) {
+          download.fetch(
+              new FileRequest(item, position, "", false),
+              new CopyWriter(path.in(fetcher.folder()), this::keep));
+        }
+      }
+      return copiedOutside.containsValue(true) ? redirect(copiedOutside) : item.body();
+    }
+
+    private void keep(Path file) {
+      if (hold(file)) {
+        held.add(file);
+      }
+    }
+
+    private Path privateFolder() throws IOException {
+      if (privateFolder == null) {
+        privateFolder = fetcher.copies(assignment.index() + "." + assignment.token());
+      }
+      return privateFolder;
+    }
+
+    /** Returns the item with the copies' paths in place of the originals. */
+    private Bytes redirect(Map<SentPath, Boolean> copied) throws IOException {
+      Path folder = privateFolder();
+      for (Map.Entry<SentPath, Boolean> path : copied.entrySet()) {
+        Path copy = path.getKey().copyIn(folder);
+        if (!path.getValue() && !Files.exists(copy)) {
+          // A command may look for this file next to one that was copied.
+          Files.createDirectories(copy.getParent());
+          Files.createSymbolicLink(copy, path.getKey().in(fetcher.folder()));
+        }
+      }
+      boolean hasColumns = fetcher.settings().columns();
+      Columns columns =
+          hasColumns
+              ? Columns.of(assignment.item())
+              : new Columns(List.of(), List.of(assignment.item()));
+      List<Bytes> values =
+          columns.values().stream()
+              .map(
+                  value ->
+                      copied.containsKey(new SentPath(value))
+                          ? RawPath.name(new SentPath(value).copyIn(folder))
+                          : value)
+              .toList();
+      GleanerException.refuseIf(
+          values.equals(columns.values()),
+          "its --send-input, '%s', is outside the run's folder, so its copy gets another path, which the command learns only if the item or a column is the whole path; list whole paths, or run in a folder that contains the files"
+              .formatted(copied.keySet().iterator().next()));
+      return columns.values().equals(List.of(assignment.item()))
+          ? values.get(0)
+          : new Columns(columns.names(), values).item();
+    }
+
+    void remove() {
+      try {
+        for (Path file : held) {
+          release(file);
+        }
+        if (privateFolder != null) {
+          FolderRemoval.delete(privateFolder);
+        }
+      } catch (IOException e) {
+        LOG.debug(
+            "The input files of {} stay until the worker's folder is removed",
+            assignment.workItem(),
+            e);
+      }
+    }
+  }
+}
