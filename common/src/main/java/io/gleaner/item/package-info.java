@@ -1,7 +1,4 @@
-/**
- * Work items, which consist of an index and some bytes, and the placeholders such as {@code {}}
- * that insert an item into a command.
- */
+/** Work items, which consist of an index and some bytes, and the outputs that belong to them. */
 @NullMarked
 package io.gleaner.item;
 

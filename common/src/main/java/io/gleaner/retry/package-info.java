@@ -1,4 +1,4 @@
-/** Policies for retrying failed items and for reconnecting to servers. */
+/** Decides whether and when a failed item is attempted again. */
 @NullMarked
 package io.gleaner.retry;
 

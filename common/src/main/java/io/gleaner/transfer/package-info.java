@@ -1,4 +1,7 @@
-/** What a worker and its coordinator exchange to copy files to the worker. */
+/**
+ * Moves files between a worker and its coordinator, in both directions, through the streams of a
+ * Job.
+ */
 @NullMarked
 package io.gleaner.transfer;
 

@@ -35,6 +35,7 @@ public final class ArchitectureRules {
           "io.gleaner.ledger",
           // The port and its values; what talks to a broker is in io.gleaner.queue.amqp.
           "io.gleaner.queue",
+          "io.gleaner.placeholder",
           "io.gleaner.retry",
           "io.gleaner.shell",
           "io.gleaner.failure");

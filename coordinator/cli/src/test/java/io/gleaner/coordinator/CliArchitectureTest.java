@@ -52,8 +52,9 @@ class CliArchitectureTest {
 
   @Test
   void aRunKnowsNoParticularBackend() {
-    for (String run : List.of("cli.run", "runner", "client")) {
-      for (String backend : List.of("launch.cluster", "launch.process")) {
+    for (String run : List.of("cli.run", "job.run", "job.control")) {
+      for (String backend :
+          List.of("backend.kubernetes", "backend.local", "backend.slurm", "backend.ssh")) {
         ArchitectureRules.independent(
                 "io.gleaner.coordinator." + run, "io.gleaner.coordinator." + backend)
             .check(CLASSES);

@@ -40,9 +40,7 @@ class JobLifeArchitectureTest {
   /** The command line, the Java API and the manifest service, but not the homes of their Jobs. */
   private static final DescribedPredicate<JavaClass> CALLERS =
       resideInAnyPackage(
-              "io.gleaner.coordinator.cli..",
-              "io.gleaner.api",
-              "io.gleaner.coordinator.service.objects..")
+              "io.gleaner.coordinator.cli..", "io.gleaner.api", "io.gleaner.coordinator.service..")
           .and(not(assignableTo(JobHome.class)));
 
   @Test

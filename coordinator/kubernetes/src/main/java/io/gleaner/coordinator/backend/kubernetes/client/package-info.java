@@ -1,4 +1,4 @@
-/** Runs workers as the pods of a Kubernetes Job, whose controller keeps them running. */
+/** Implements the Kubernetes backend's interfaces with a Kubernetes client. */
 @NullMarked
 package io.gleaner.coordinator.backend.kubernetes.client;
 
