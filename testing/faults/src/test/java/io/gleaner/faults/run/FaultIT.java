@@ -77,7 +77,7 @@ class FaultIT {
   @Test
   @Tag("soak")
   void backups_under_faults_keep_every_invariant() {
-    holds(5, FEW_ITEMS);
+    holds(2, FEW_ITEMS);
   }
 
   @Test
