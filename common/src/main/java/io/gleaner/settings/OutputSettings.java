@@ -7,12 +7,16 @@ import io.gleaner.item.Bytes;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import io.gleaner.placeholder.PathTemplate;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,12 +87,30 @@ public record OutputSettings(
 
   /** Returns true if both files exist and the target is not older than the source, as in make. */
   public static boolean isUpToDate(Path target, Bytes source) {
+    if (source.latin1().indexOf('\0') >= 0) {
+      return false;
+    }
     try {
-      return source.latin1().indexOf('\0') < 0
-          && Files.getLastModifiedTime(RawPath.of(source))
-                  .compareTo(Files.getLastModifiedTime(target))
-              <= 0;
-    } catch (IOException e) {
+      FileTime changed = Files.getLastModifiedTime(RawPath.of(source));
+      return changed.compareTo(Files.getLastModifiedTime(target)) <= 0
+          && !(Files.isDirectory(target) && hasEntryFromBefore(target, changed));
+    } catch (IOException | UncheckedIOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * A folder's own time changes whenever a file is added, so its entries are checked too. They are
+   * judged by their last status change, because an unpacked file may have any modification time.
+   */
+  private static boolean hasEntryFromBefore(Path folder, FileTime time) throws IOException {
+    try (Stream<Path> entries = Files.walk(folder)) {
+      for (Path entry : entries.skip(1).toList()) {
+        Object written = Files.getAttribute(entry, "unix:ctime", LinkOption.NOFOLLOW_LINKS);
+        if (((FileTime) written).compareTo(time) < 0) {
+          return true;
+        }
+      }
       return false;
     }
   }

@@ -105,6 +105,19 @@ class OutputFilesTest {
   }
 
   @Test
+  void aFolderIsAsOldAsItsOldestFile() throws Exception {
+    Path source = Files.createFile(folder.resolve("a.png"));
+    Path target = Files.createDirectory(folder.resolve("a.jpg"));
+    Files.setLastModifiedTime(Files.createFile(target.resolve("unpacked")), FileTime.fromMillis(0));
+    assertThat(run("a.png", "{}", "false").kind()).isEqualTo(Kind.DONE);
+
+    long later = Files.getLastModifiedTime(target).toMillis() + 60_000;
+    Files.setLastModifiedTime(source, FileTime.fromMillis(later));
+    Files.setLastModifiedTime(target, FileTime.fromMillis(later + 60_000));
+    assertThat(run("a.png", "{}", "false").kind()).isEqualTo(Kind.FAILED);
+  }
+
+  @Test
   void theOutputMayBeAFolder() throws Exception {
     Files.createDirectory(folder.resolve("a.jpg"));
     AttemptOutcome done = run("a.png", null, "sh", "-c", "mkdir -p \"$GLEANER_OUTPUT/x\"");

@@ -37,10 +37,10 @@ final class CommandAdvice {
   private static final Set<String> DISTINCTIVE_OPTIONS =
       Set.of(
           ("--active-deadline --backoff-limit --gpu-devices --handler-classpath --item-cpus"
-                  + " --item-gpus --item-memory --item-timeout --joblog --keep-order --max-attempts"
+                  + " --item-gpus --item-memory --item-timeout --job --joblog --keep-order --max-attempts"
                   + " --max-failed-items --max-item --max-result --max-retry-delay"
                   + " --max-waiting-results --new-command --on-end --on-end-url --on-exit"
-                  + " --pod-template --raw-cells --raw-items --send-input --speculate --ssh-file"
+                  + " --pod-template --raw-cells --raw-items --results --send-input --speculate --ssh-file"
                   + " --ssh-wait --tagstring --tolerate-failed-items --when-newer")
               .split(" "));
 

@@ -113,7 +113,11 @@ public final class NextList implements ItemCursor {
       if (gone > 0) {
         parts.add(are(gone) + " gone from the list");
       }
-      return String.join(", ", parts) + ".";
+      String order =
+          repeated > 0 && done > 0
+              ? " Redone items get new numbers, and come last in tables and in gleaner results -k."
+              : "";
+      return String.join(", ", parts) + "." + order;
     }
 
     private static String are(long number) {
