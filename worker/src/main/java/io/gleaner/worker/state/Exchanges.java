@@ -246,7 +246,7 @@ final class Exchanges {
     // longer known.
     boolean fresh = grant.token() > draft.state.lastStartedToken;
     boolean brief = running.batch || Chunk.is(item.index());
-    boolean inTime = draft.now < startBy && (brief || !Leases.tooSlowToRenew(draft, sentAt));
+    boolean inTime = draft.now < startBy && (brief || Leases.admit(draft, sentAt));
     if (draft.working() && draft.slots() > 0 && fresh && inTime) {
       draft.state.lastStartedToken = grant.token();
       draft.items.put(running);

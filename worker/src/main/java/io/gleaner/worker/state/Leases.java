@@ -68,12 +68,17 @@ final class Leases {
   }
 
   /**
-   * Returns true if a claim that was sent at {@code sentAt} shows that the ledger is still too slow
-   * to renew a lease. A worker that has lost a lease before then starts no single item, because it
-   * would probably be stopped as well.
+   * Decides whether to start a single item whose claim was sent at {@code sentAt}. A worker that
+   * has lost a lease before starts it only if the ledger answered quickly, because it would
+   * probably be stopped as well. Each refusal allows a slower answer, so a slow link cannot stall
+   * the Job.
    */
-  static boolean tooSlowToRenew(WorkerDraft draft, long sentAt) {
-    return draft.state.lostLease && draft.now - sentAt > draft.leaseMillis() / 8;
+  static boolean admit(WorkerDraft draft, long sentAt) {
+    WorkerState state = draft.state;
+    long limit = draft.leaseMillis() / 8 + draft.leaseMillis() * state.slowGrants / 64;
+    boolean admitted = !state.lostLease || draft.now - sentAt <= limit;
+    state.slowGrants = admitted ? 0 : state.slowGrants + 1;
+    return admitted;
   }
 
   /**

@@ -118,6 +118,9 @@ public final class WorkerState implements Cloneable {
   /** True once a handler was stopped because its lease could not be renewed in time. */
   boolean lostLease;
 
+  /** How many grants in a row the worker has returned because they came too slowly. */
+  int slowGrants;
+
   /** The number of slots since the run was scaled, or -1 if it is still that of the settings. */
   int slots = -1;
 

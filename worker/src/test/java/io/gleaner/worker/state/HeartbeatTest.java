@@ -38,7 +38,7 @@ class HeartbeatTest extends MachineCase {
   }
 
   @Test
-  void aLeaseThatRunsOutIsRefundedAndTheNextItemNeedsATimelyGrant() {
+  void aLeaseThatRunsOutIsRefundedAndASlowGrantIsAtFirstReturned() {
     register();
     step(delivered(0, 1));
     answer(exchange(), granted(7));
@@ -57,7 +57,7 @@ class HeartbeatTest extends MachineCase {
     assertThat(release.started()).isFalse();
 
     answer(release, new LedgerReply.Released(ACTIVE));
-    step(new WorkerEvent.Answered(exchange(), granted(9), now - 100));
+    step(new WorkerEvent.Answered(exchange(), granted(9), now - 2_000));
     assertThat(starts()).containsExactly(new Grant(0, 9));
   }
 }
