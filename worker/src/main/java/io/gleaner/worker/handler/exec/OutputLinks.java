@@ -48,16 +48,15 @@ final class OutputLinks {
     Path attempt = output.attemptFolder().toRealPath();
     Path destination = parent(output.target()).toRealPath();
     Path from = parent(link).toRealPath();
+    Path finalFolder = destination.resolve(attempt.relativize(from));
     Path to = from.resolve(text).normalize();
     for (Path temporary : List.of(attempt, output.attemptFolder().normalize())) {
       if (to.startsWith(temporary)) {
         to = destination.resolve(temporary.relativize(to));
-        return text.isAbsolute() ? to : relative(destination.resolve(attempt.relativize(from)), to);
+        return text.isAbsolute() ? to : relative(finalFolder, to);
       }
     }
-    return text.isAbsolute() || to.startsWith(parent(attempt))
-        ? text
-        : relative(destination.resolve(attempt.relativize(from)), to);
+    return text.isAbsolute() || to.startsWith(parent(attempt)) ? text : relative(finalFolder, to);
   }
 
   private static Path relative(Path folder, Path to) {

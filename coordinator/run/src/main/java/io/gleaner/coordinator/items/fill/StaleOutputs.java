@@ -9,13 +9,13 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import io.gleaner.settings.OutputSettings;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,15 +48,15 @@ public record StaleOutputs(OutputSettings output, boolean numbered) {
   /** Returns whether the output of any done item is missing, or older than its input. */
   public boolean anyIn(ResultLog log) {
     long first = log.earlier().count();
-    List<Long> stale = new ArrayList<>();
+    AtomicBoolean found = new AtomicBoolean();
     log.doneWithFiles(
         result -> {
-          if (stale.isEmpty()
+          if (!found.get()
               && isStale(new WorkItem(Math.max(0, result.index() - first), result.item()))) {
-            stale.add(result.index());
+            found.set(true);
           }
         });
-    return !stale.isEmpty();
+    return found.get();
   }
 
   private boolean isStale(WorkItem item) {

@@ -56,7 +56,7 @@ public final class MissingResults {
    * Returns how many items, at least, are done although neither the ledger nor the log has their
    * results.
    */
-  public static long notLogged(ResultLog log, JobSummary job) {
+  private static long notLogged(ResultLog log, JobSummary job) {
     return log.beganWithoutLog()
         ? 0
         : Math.max(0, job.done() - job.waitingResults() - log.doneCount());
