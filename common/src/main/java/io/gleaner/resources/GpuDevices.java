@@ -32,7 +32,7 @@ public record GpuDevices(List<String> names, String source, boolean nvidia) {
   /** The variables that tell a command which GPUs it may use. */
   public static final List<String> VARIABLES = List.of(CUDA, ROCR, HIP);
 
-  /** Those of the {@link #VARIABLES} that only AMD's software reads. */
+  /** The GPU variables that only AMD's software reads. {@link #VARIABLES} includes them. */
   public static final List<String> AMD_VARIABLES = List.of(ROCR, HIP);
 
   static final GpuDevices NONE = new GpuDevices(List.of(), "", false);

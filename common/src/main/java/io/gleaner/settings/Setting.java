@@ -34,11 +34,11 @@ public final class Setting<T> {
 
   /** Where users read about a setting. */
   public enum Visibility {
-    /** In {@code --help} and in the reference. */
+    /** The setting is listed in {@code --help} and in the reference. */
     HELP,
-    /** Only in the reference. */
+    /** The setting is listed only in the reference. */
     REFERENCE,
-    /** Nowhere, because only Gleaner itself gives the setting. */
+    /** The setting is not listed, because only Gleaner itself passes it. */
     INTERNAL
   }
 

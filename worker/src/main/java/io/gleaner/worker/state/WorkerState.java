@@ -37,7 +37,10 @@ public final class WorkerState implements Cloneable {
    */
   long epoch;
 
-  /** True from the news of a restart or of another epoch until a heartbeat has been answered. */
+  /**
+   * Whether the worker has learned of a restart or a new epoch, and no heartbeat has been answered
+   * since.
+   */
   boolean regaining;
 
   InFlightItems items = new InFlightItems();

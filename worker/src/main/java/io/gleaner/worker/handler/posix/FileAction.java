@@ -27,7 +27,8 @@ sealed interface FileAction {
     for (int descriptor : kept) {
       if (descriptor != low) {
         actions.add(new Duplicate(descriptor, low));
-        // The highest returns first, because a lower one may belong where it is waiting.
+        // The highest descriptor is moved back first, because its temporary number may be the
+        // original number of a lower one.
         wayBack.addAll(0, List.of(new Duplicate(low, descriptor), new Close(low)));
       }
       low++;

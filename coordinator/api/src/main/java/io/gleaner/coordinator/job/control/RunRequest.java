@@ -5,7 +5,7 @@ import io.gleaner.queue.amqp.QueueType;
 import java.util.function.Function;
 
 /**
- * How a run opens the Job of a name.
+ * The options with which a run creates a named Job or resumes an existing one.
  *
  * @param role names this process's connections on the servers
  * @param newCommand whether an existing Job may continue with another command

@@ -77,7 +77,7 @@ final class ForegroundFill extends Foreground {
         : options.results.openForFill(shown);
   }
 
-  /** The workers print to whoever started them. */
+  /** Ignores the notice, because each worker prints its own notices where it was started. */
   @Override
   public void workerNotice(String sentence) {}
 }

@@ -16,7 +16,7 @@ public final class ProcessBudget {
   /** Room for the threads of a worker's JVM and for its guard. */
   private static final int PER_WORKER = 40;
 
-  /** The threads by which a worker with a JVM of its own exceeds one inside this JVM. */
+  /** The additional threads that a worker needs if it runs in its own JVM. */
   private static final int OWN_JVM = 20;
 
   private ProcessBudget() {}

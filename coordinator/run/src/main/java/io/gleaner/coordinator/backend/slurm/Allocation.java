@@ -22,19 +22,25 @@ final class Allocation {
   /** What Slurm last said about the allocation, or null before that. */
   @Nullable SlurmJob listed;
 
-  /** Since when Slurm has given its current reason for the allocation's state. */
+  /** The time when Slurm first gave its current reason for the allocation's state. */
   Instant reasonSince;
 
   /** Whether Slurm's reason shows that waiting will not let the allocation start. */
   boolean canNeverStart;
 
-  /** Since when a limit holds the allocation back that a smaller one may pass, or null. */
+  /**
+   * The time when a limit began to hold the allocation back, if a smaller allocation might fit
+   * within that limit. Otherwise null.
+   */
   @Nullable Instant tooLargeSince;
 
   /** The slots that the worker should use since the run was scaled, or null for all of them. */
   @Nullable Integer scaledSlots;
 
-  /** Since when only Slurm can say what becomes of the allocation, or null while it runs well. */
+  /**
+   * The time when the allocation was submitted or its worker exited without a clear result. Only
+   * Slurm knows its state then. It is null while the worker runs.
+   */
   @Nullable Instant uncertainSince;
 
   /** When the worker is to be asked to stop, or null if it is still needed. */

@@ -22,7 +22,10 @@ final class QueueWatch {
   private Instant askedAt = Instant.MIN;
   private boolean failing;
 
-  /** Since when no job of the user has been running, or null if one may be. */
+  /**
+   * The time when the user was first seen to have no running Slurm job, or null if one may be
+   * running.
+   */
   private @Nullable Instant userIdleSince;
 
   QueueWatch(Consumer<String> notices) {

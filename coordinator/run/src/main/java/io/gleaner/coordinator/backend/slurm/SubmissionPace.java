@@ -36,7 +36,10 @@ final class SubmissionPace {
   private Instant backoffUntil = Instant.MIN;
   private int refusals;
 
-  /** Counts the latest refusals that the end of no job could have changed. */
+  /**
+   * The number of consecutive refusals that waiting for another job to end would not have
+   * prevented.
+   */
   private int hopelessRefusals;
 
   private int failures;

@@ -77,7 +77,10 @@ public final class CommandSources {
     return sources;
   }
 
-  /** Leaves out other files that the command names, because it may be writing to them. */
+  /**
+   * Adds the file that a word names if it is a script or a program. Other files are left out,
+   * because the command may be writing to them.
+   */
   private static void addIfScript(String word, Map<String, String> sources) {
     try {
       Path file = Path.of(word);

@@ -52,7 +52,10 @@ public final class ClusterServers implements PrivateServers {
   /** Shorter problems are not reported, because every pod waits a moment for its volume. */
   private static final Duration QUIET_PERIOD = Duration.ofSeconds(10);
 
-  /** A run that is killed cannot say this, and the same command would start another Job. */
+  /**
+   * Tells how to find an unnamed Job again. It is printed in advance, because a killed run cannot
+   * print it and the same command would start another Job.
+   */
   private static final String UNNAMED_JOB_NOTICE =
       "if this run is killed, its server and pods stay in namespace %2$s. Then add --job %1$s to the same command to reattach, or run gleaner delete --force %1$s to remove them.";
 
