@@ -4,7 +4,6 @@ import io.gleaner.config.Authority.Host;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.reconnect.ExponentialBackoff;
-import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.codec.ByteArrayCodec;
 import java.time.Duration;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * turn, asks sentinels, and follows cluster redirects. All keys of a Job are in one slot, so one
  * node of a cluster is enough. The result is not cached, because a failover can change it.
  */
-record NodeFinder(RedisClient client, RedisOptions options) {
+record NodeFinder(PubSubClient client, RedisOptions options) {
   /**
    * The maximum number of attempts when connecting hits a race condition in the Redis client, which
    * can happen repeatedly on a busy machine. The pauses add up to at most 1.55 s.
@@ -42,11 +41,42 @@ record NodeFinder(RedisClient client, RedisOptions options) {
   private static final int MAX_REDIRECTS = 5;
 
   /**
+   * Returns the finder for the next connection, after reading the {@link UriFile} if there is one.
+   */
+  NodeFinder current() {
+    UriFile file = options.followed();
+    if (file == null) {
+      return this;
+    }
+    try {
+      RedisOptions latest =
+          RedisOptions.of(file.read(), options.clientName(), options.timeout())
+              .preferring(options.nodes().get(0).name());
+      client.configure(latest);
+      return new NodeFinder(client, latest);
+    } catch (GleanerException e) {
+      // A run may be replacing its files, or the shared filesystem may be away.
+      return this;
+    }
+  }
+
+  /**
    * Applies {@code use} to candidate nodes until it succeeds. On a wrong node, {@code use} must
    * fail with the error from Redis, so that a redirect can be followed.
    */
   <T> CompletableFuture<T> follow(Function<Host, CompletableFuture<T>> use) {
-    return follow(options.nodes(), use);
+    CompletableFuture<T> used = follow(options.nodes(), use);
+    return options.followed() == null
+        ? used
+        : used.exceptionallyCompose(error -> CompletableFuture.failedFuture(asOutage(error)));
+  }
+
+  /** A resumed run refuses the old password and key shortly before it publishes the new ones. */
+  private GleanerException asOutage(Throwable error) {
+    GleanerException known = new RedisErrors(options.toString()).translate(error);
+    return known.kind() == ErrorKind.CONFIGURATION
+        ? GleanerException.unreachable(String.valueOf(known.getMessage()), known.getCause())
+        : known;
   }
 
   private <T> CompletableFuture<T> follow(

@@ -1,13 +1,20 @@
 package io.gleaner.ledger.redis;
 
+import io.gleaner.config.TlsFiles;
+import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ConnectionBuilder;
 import io.lettuce.core.ConnectionEvents;
+import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.RedisChannelWriter;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.SocketOptions;
+import io.lettuce.core.SslOptions;
+import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.codec.RedisCodec;
 import io.lettuce.core.event.Event;
 import io.lettuce.core.event.EventBus;
+import io.lettuce.core.protocol.ProtocolVersion;
 import io.lettuce.core.pubsub.PubSubEndpoint;
 import io.lettuce.core.pubsub.RedisPubSubReactiveCommandsImpl;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnectionImpl;
@@ -22,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -47,12 +55,40 @@ final class PubSubClient extends RedisClient {
         public void publish(Event event) {}
       };
 
-  private final @Nullable Path socket;
+  private volatile @Nullable Path socket;
 
-  /** Creates a client that connects through this Unix socket, or by TCP if it is null. */
-  PubSubClient(ClientResources resources, @Nullable Path socket) {
+  PubSubClient(ClientResources resources, RedisOptions options) {
     super(resources, new RedisURI());
-    this.socket = socket;
+    configure(options);
+  }
+
+  /** Sets the Unix socket, the TLS files and the timeout for the connections opened from now on. */
+  void configure(RedisOptions options) {
+    socket = options.socket();
+    setOptions(clientOptions(options));
+  }
+
+  private static ClientOptions clientOptions(RedisOptions options) {
+    TlsFiles files = options.files();
+    ClientOptions.Builder builder = ClientOptions.builder();
+    if (!files.isEmpty()) {
+      // Loading the TLS files here reports an unusable file at once, instead of when connecting.
+      SSLContext unused = files.context("The ledger");
+      builder.sslOptions(SslOptions.builder().jdkSslProvider().sslContext(files::applyTo).build());
+    }
+    return builder
+        // Lettuce's reconnect would resend commands that were in flight, and a repeated barrier or
+        // a late lease renewal would be wrong.
+        .autoReconnect(false)
+        .disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS)
+        // Instead of timing out single commands, SessionKeeper drops the whole connection, so that
+        // an overdue reply can never arrive.
+        .timeoutOptions(TimeoutOptions.builder().timeoutCommands(false).build())
+        .protocolVersion(ProtocolVersion.RESP3)
+        .maintNotificationsConfig(MaintNotificationsConfig.disabled())
+        .socketOptions(
+            SocketOptions.builder().connectTimeout(options.timeout()).keepAlive(true).build())
+        .build();
   }
 
   /** Lettuce's own support for Unix sockets needs a native library, while Netty's needs none. */
@@ -63,10 +99,11 @@ final class PubSubClient extends RedisClient {
       ConnectionEvents events,
       RedisURI uri) {
     super.connectionBuilder(address, builder, events, uri);
-    if (socket != null) {
+    Path path = socket;
+    if (path != null) {
       EventLoopGroup threads = builder.bootstrap().config().group();
       builder
-          .socketAddressSupplier(Mono.just(UnixDomainSocketAddress.of(socket)))
+          .socketAddressSupplier(Mono.just(UnixDomainSocketAddress.of(path)))
           .bootstrap(new Bootstrap().group(threads).channel(NioDomainSocketChannel.class));
     }
   }

@@ -1,14 +1,7 @@
 package io.gleaner.ledger.redis;
 
-import io.gleaner.config.TlsFiles;
 import io.gleaner.failure.Finding;
-import io.lettuce.core.ClientOptions;
-import io.lettuce.core.MaintNotificationsConfig;
-import io.lettuce.core.SocketOptions;
-import io.lettuce.core.SslOptions;
-import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.metrics.CommandLatencyRecorder;
-import io.lettuce.core.protocol.ProtocolVersion;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.DefaultClientResources;
 import io.lettuce.core.resource.DefaultEventLoopGroupProvider;
@@ -23,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
 
 /**
  * Opens ledgers in one Redis server. They share two daemon threads, one for network I/O and one for
@@ -45,8 +37,7 @@ public final class RedisLedgers implements AutoCloseable {
             .commandLatencyRecorder(CommandLatencyRecorder.disabled())
             .eventBus(PubSubClient.NO_EVENTS)
             .build();
-    nodes = new NodeFinder(new PubSubClient(resources, options.socket()), options);
-    nodes.client().setOptions(clientOptions(options));
+    nodes = new NodeFinder(new PubSubClient(resources, options), options);
   }
 
   /**
@@ -134,28 +125,5 @@ public final class RedisLedgers implements AutoCloseable {
     nodes.client().shutdownAsync(0, 0, TimeUnit.SECONDS).join();
     var unusedResources = resources.shutdown(0, 0, TimeUnit.SECONDS);
     var unusedTimers = timers.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-  }
-
-  private static ClientOptions clientOptions(RedisOptions options) {
-    TlsFiles files = options.files();
-    ClientOptions.Builder builder = ClientOptions.builder();
-    if (!files.isEmpty()) {
-      // Loading the TLS files here reports an unusable file at once, instead of when connecting.
-      SSLContext unused = files.context("The ledger");
-      builder.sslOptions(SslOptions.builder().jdkSslProvider().sslContext(files::applyTo).build());
-    }
-    return builder
-        // Lettuce's reconnect would resend commands that were in flight, and a repeated barrier or
-        // a late lease renewal would be wrong.
-        .autoReconnect(false)
-        .disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS)
-        // Instead of timing out single commands, SessionKeeper drops the whole connection, so that
-        // an overdue reply can never arrive.
-        .timeoutOptions(TimeoutOptions.builder().timeoutCommands(false).build())
-        .protocolVersion(ProtocolVersion.RESP3)
-        .maintNotificationsConfig(MaintNotificationsConfig.disabled())
-        .socketOptions(
-            SocketOptions.builder().connectTimeout(options.timeout()).keepAlive(true).build())
-        .build();
   }
 }

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param primary the name under which the sentinels know the primary
  * @param socket a Unix socket to connect to in place of the hosts, or null. Workers on SSH hosts
  *     reach the embedded Redis that way.
+ * @param followed the file in which a run publishes the current URI, or null; see {@link UriFile}
  * @param clientName the name of the connections in CLIENT LIST
  * @param timeout how long Redis may be silent before the connection counts as broken, unless {@link
  *     ReplyTimeout} allows longer
@@ -42,6 +44,7 @@ public record RedisOptions(
     DurabilityPolicy durability,
     TlsFiles files,
     @Nullable Path socket,
+    @Nullable UriFile followed,
     String clientName,
     Duration timeout) {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
@@ -71,6 +74,7 @@ public record RedisOptions(
     String primary = Objects.requireNonNullElse(uri.getFragment(), DEFAULT_PRIMARY);
     DurabilityPolicy durability = DurabilityPolicy.DEFAULT;
     Path socket = null;
+    UriFile followed = null;
     List<String> others = new ArrayList<>();
     for (String parameter : Objects.requireNonNullElse(uri.getRawQuery(), "").split("&", -1)) {
       if (sentinels && parameter.startsWith(PRIMARY)) {
@@ -80,6 +84,10 @@ public record RedisOptions(
             DurabilityPolicy.parse(Authority.decoded(parameter.substring(DURABILITY.length())));
       } else if (parameter.startsWith(SOCKET)) {
         socket = Path.of(Authority.decoded(parameter.substring(SOCKET.length())));
+      } else if (parameter.startsWith(UriFile.PARAMETER)) {
+        followed =
+            new UriFile(
+                Path.of(Authority.decoded(parameter.substring(UriFile.PARAMETER.length()))));
       } else {
         others.add(parameter);
       }
@@ -98,6 +106,27 @@ public record RedisOptions(
         durability,
         TlsFiles.parse("The ledger", String.join("&", others), tls),
         socket,
+        followed,
+        clientName,
+        timeout);
+  }
+
+  /** Returns these options with a host moved to the front, if it is among the nodes. */
+  RedisOptions preferring(String host) {
+    List<Authority.Host> ordered =
+        nodes.stream().sorted(Comparator.comparing(node -> !node.name().equals(host))).toList();
+    return new RedisOptions(
+        tls,
+        sentinels,
+        ordered,
+        user,
+        password,
+        database,
+        primary,
+        durability,
+        files,
+        socket,
+        followed,
         clientName,
         timeout);
   }

@@ -43,7 +43,6 @@ final class SessionKeeper implements AutoCloseable {
    */
   final AtomicReference<@Nullable StartedBarrier> latestBarrier = new AtomicReference<>();
 
-  private final NodeFinder nodes;
   private final RedisErrors errors;
   private final ReplyTimeout timeout;
   private final AtomicInteger handshakeTimeouts = new AtomicInteger();
@@ -57,6 +56,7 @@ final class SessionKeeper implements AutoCloseable {
   private final AtomicReference<@Nullable RedisSession> lastBarrierSession =
       new AtomicReference<>();
 
+  private volatile NodeFinder nodes;
   private @Nullable RedisSession session;
   private GleanerException unavailableReason;
   private boolean closed;
@@ -70,7 +70,7 @@ final class SessionKeeper implements AutoCloseable {
   private volatile @Nullable String silentRunId;
 
   SessionKeeper(NodeFinder nodes, JobKeys keys, ScheduledExecutorService timer) {
-    this.nodes = nodes;
+    this.nodes = nodes.current();
     this.keys = keys;
     this.options = nodes.options();
     this.errors = new RedisErrors(options.toString());
@@ -313,9 +313,13 @@ final class SessionKeeper implements AutoCloseable {
   /**
    * Reconnects unless this keeper is closed, in which case the Redis client can no longer be used.
    */
-  private synchronized void connect() {
-    if (!closed) {
-      var unused = start().exceptionally(this::failed);
+  private void connect() {
+    // This may read a file on a slow filesystem, so callers must not have to wait for it.
+    nodes = nodes.current();
+    synchronized (this) {
+      if (!closed) {
+        var unused = start().exceptionally(this::failed);
+      }
     }
   }
 
