@@ -41,6 +41,24 @@ public interface WorkerPool extends AutoCloseable {
     return Map.of();
   }
 
+  /**
+   * Returns true if a worker is on its way that has not registered with the Job yet, and that may
+   * run on another host than the others. Items that have failed then wait for it, for a while.
+   */
+  default boolean expectsHosts(JobSummary job) {
+    return false;
+  }
+
+  /**
+   * Starts no more workers on a host whose items fail there and succeed elsewhere, and lets those
+   * that run there finish their items and exit. The run has already told the user. A pool need not
+   * do anything, because the ledger grants that host nothing while another one works.
+   *
+   * @param host the name in its workers' heartbeats, which may be unknown to this pool
+   * @param reason a clause for the user
+   */
+  default void leaveOut(String host, String reason) {}
+
   /** Returns the pool's state as of the last call. */
   Status status();
 
