@@ -31,6 +31,14 @@ public interface WorkerBackend extends AutoCloseable {
    */
   WorkerPool start(OpenJob job, WorkerListener listener);
 
+  /**
+   * Returns whether the pool will take over these workers of an earlier run. The run stops all
+   * others before it calls {@link #start}.
+   */
+  default boolean adopts(OpenJob job, Leftover workers) {
+    return false;
+  }
+
   /** Returns the folder on this machine in which commands run, or nothing if they run elsewhere. */
   default Optional<Path> workingFolder() {
     return Optional.empty();

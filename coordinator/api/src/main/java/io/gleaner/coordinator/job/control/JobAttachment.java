@@ -3,6 +3,7 @@ package io.gleaner.coordinator.job.control;
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.job.leftovers.Leftovers;
 import io.gleaner.coordinator.job.run.PollingLoop;
 import io.gleaner.coordinator.job.run.ScaleClient;
 import io.gleaner.coordinator.job.session.JobSession;
@@ -70,6 +71,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
   /** Fails the Job as cancelled, unless it has ended. */
   public void cancel() {
     session.cancel();
+    stopLeftovers("the Job was cancelled");
     if (servers.own()) {
       LastSeen.write(servers.folder(), session);
     }
@@ -125,12 +127,31 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    * @param force whether to delete a Job that has registered workers
    */
   public void delete(boolean force) {
-    int workers = session.summary().workers().size();
+    Leftovers left = leftovers();
+    long workers =
+        session.summary().workers().stream().filter(it -> !left.include(it.info().id())).count();
     GleanerException.refuseIf(
-        workers > 0 && !force,
+        workers > 0 && !force && !servers.own(),
         "Job %s has registered workers (%s): stop them first, or give --force."
             .formatted(servers.job(), workers));
+    stopLeftovers("the Job was deleted");
     session.delete();
+  }
+
+  /**
+   * Stops the workers that a killed run has left on other machines. Does nothing while the Job has
+   * a run.
+   *
+   * @param cause a clause that says why, such as "the Job was cancelled"
+   */
+  public void stopLeftovers(String cause) {
+    Leftovers unused = leftovers().stop(session, cause);
+  }
+
+  private Leftovers leftovers() {
+    return servers.hasRun(session.summary())
+        ? new Leftovers(List.of())
+        : Leftovers.in(servers.folder(), servers.caller().env());
   }
 
   /** Closes the session, but not the servers. */

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.job.control;
 
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.items.fill.StaleOutputs;
+import io.gleaner.coordinator.job.leftovers.Leftovers;
 import io.gleaner.coordinator.job.notify.EndNotice;
 import io.gleaner.coordinator.job.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.job.session.JobFiles;
@@ -135,8 +136,13 @@ public final class ReplacedJob implements AutoCloseable {
 
   /** Ends the Job and waits until no item runs. */
   private void end(boolean foreignWorkers) {
+    Leftovers left = Leftovers.in(files.folder(), servers.caller().env());
+    Leftovers unused = left.stop(session, "the list was updated");
     if (servers.own()) {
-      // The embedded servers were just started, so no earlier worker is alive.
+      // The embedded servers were just started, so no earlier worker can get another item.
+      while (left.anyLive(session.summary())) {
+        stop.goOnOrThrow(POLL_INTERVAL);
+      }
       return;
     }
     JobSummary seen = session.summary();

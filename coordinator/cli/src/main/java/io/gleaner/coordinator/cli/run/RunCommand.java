@@ -26,6 +26,7 @@ import io.gleaner.coordinator.job.control.JobServers;
 import io.gleaner.coordinator.job.control.NamedJobHome;
 import io.gleaner.coordinator.job.control.RunRequest;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.leftovers.Leftovers;
 import io.gleaner.coordinator.job.run.JobHome;
 import io.gleaner.coordinator.job.run.JobRun;
 import io.gleaner.coordinator.transfer.FileSender;
@@ -203,10 +204,10 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       opened = run;
       open.discardOnClose(false);
       try {
-        if (job == null && !parallel.resumes()) {
+        if (job == null) {
           new JobList(context.env(), endpoints())
               .unfinishedTwin(folder, arguments())
-              .ifPresent(twin -> context.say(UNFINISHED_RUN_NOTICE.formatted(twin)));
+              .ifPresent(this::supersede);
         }
         RunRecorder recorder = new RunRecorder(this, self, options, relaunch, open.files());
         run.observer = recorder::progress;
@@ -223,6 +224,20 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
             !interruption.came() && !relaunch.hasDetached(name, context.env()) && run.isRefused(e));
         throw e;
       }
+    }
+  }
+
+  /** Keeps the workers of a killed run of the same command from running the same items. */
+  private void supersede(JobName twin) {
+    if (!parallel.resumes()) {
+      context.say(UNFINISHED_RUN_NOTICE.formatted(twin));
+    }
+    try {
+      if (!Leftovers.in(folder(twin), context.env()).isEmpty()) {
+        locator().attach(twin, "run", it -> it.stopLeftovers("the same command runs as a new Job"));
+      }
+    } catch (GleanerException e) {
+      context.say("the workers of job %s may still be running: %s".formatted(twin, e.getMessage()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.job.run;
 
 import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.CloseStack;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
@@ -8,6 +9,7 @@ import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.items.input.ItemSource;
 import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.leftovers.Leftovers;
 import io.gleaner.coordinator.job.notify.EndNotice;
 import io.gleaner.coordinator.job.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.job.session.JobFiles;
@@ -68,6 +70,7 @@ public final class JobRun implements AutoCloseable {
   private final AtomicBoolean discard;
 
   private @Nullable JobDescription adopted;
+  private Map<String, String> env = Map.of();
   private @Nullable ItemSource input;
   private volatile @Nullable Results results;
 
@@ -144,6 +147,7 @@ public final class JobRun implements AutoCloseable {
             files(), session().summary(), CommandSources.of(description, env), newCommand);
     LastSeen.remove(files().folder());
     adopted = description;
+    this.env = env;
     return notice;
   }
 
@@ -154,6 +158,9 @@ public final class JobRun implements AutoCloseable {
   public JobSummary start(RunOwner owner) {
     lead();
     Results opened = openResults(owner);
+    if (adopted != null) {
+      stopEarlierWorkers();
+    }
     JobSummary job = session().summary();
     found = job;
     if (adopted != null) {
@@ -312,6 +319,46 @@ public final class JobRun implements AutoCloseable {
       session().lead();
     } else {
       session().lead(files());
+    }
+  }
+
+  /** Stops the workers of earlier runs that the backend does not take over. */
+  private void stopEarlierWorkers() {
+    resources.add(this::stopRemainingWorkers);
+    Leftovers earlier = Leftovers.in(files().folder(), env);
+    if (earlier.isEmpty()) {
+      return;
+    }
+    boolean ended = session().summary().ended();
+    String cause =
+        ended ? "the Job has ended" : "the command, its settings or its hosts have changed";
+    Leftovers unreached =
+        earlier
+            .without(left -> !ended && backend.adopts(pipeline.job(), left))
+            .stop(session(), cause);
+    StopSignal closed = new StopSignal();
+    resources.add(closed::request);
+    // The run's main loop reports a failure of the ledger.
+    Thread unused =
+        Background.run(
+            "leftovers", () -> unreached.keepStopping(session(), cause, closed), error -> {});
+  }
+
+  /**
+   * Stops the workers with which the pool had no contact when the run ended. A run that was refused
+   * before it had a pool leaves them for the next one.
+   */
+  private void stopRemainingWorkers() {
+    Leftovers remaining = Leftovers.in(files().folder(), env);
+    if (!seen().isEmpty()) {
+      remaining = remaining.forgetExpired(seen().get(0));
+    } else if (!pipeline.isStopped()) {
+      return;
+    }
+    try {
+      Leftovers unused = remaining.stop(session(), "the run has ended");
+    } catch (GleanerException e) {
+      // The ledger is gone or does not answer, so the leases of the stopped workers must expire.
     }
   }
 

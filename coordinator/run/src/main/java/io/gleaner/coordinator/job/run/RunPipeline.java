@@ -66,6 +66,14 @@ final class RunPipeline {
     return session;
   }
 
+  OpenJob job() {
+    return job;
+  }
+
+  boolean isStopped() {
+    return stop.requested();
+  }
+
   JobFiles files() {
     return job.files();
   }

@@ -1,0 +1,36 @@
+package io.gleaner.coordinator.backend;
+
+import io.gleaner.coordinator.items.input.ItemDigest;
+import io.gleaner.coordinator.job.description.CommandSources;
+import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.item.Bytes;
+import io.gleaner.process.RawArguments;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Identifies the work that workers do. A run adopts only workers that have its own digest. */
+public final class WorkDigest {
+  private WorkDigest() {}
+
+  /**
+   * Returns a digest of the command, its folder, scripts, variables and sent files, and the
+   * workers' settings. The number of slots and the longest lease are left out, because no result
+   * depends on them.
+   *
+   * @param backendTerms what else must be the same, such as the version of the program
+   */
+  public static String of(JobDescription job, Map<String, String> env, List<String> backendTerms) {
+    List<String> terms = new ArrayList<>(job.handler().withConcurrency(1).workerOptions());
+    terms.removeIf(option -> option.startsWith("--max-lease="));
+    terms.add(Path.of("").toAbsolutePath().toString());
+    terms.add(CommandSources.of(job, env).toString());
+    terms.addAll(backendTerms);
+    List<Bytes> words =
+        Stream.concat(job.command().stream(), terms.stream().map(Bytes::utf8)).toList();
+    return HexFormat.of().formatHex(ItemDigest.sha256(Bytes.wrap(RawArguments.join(words))));
+  }
+}
