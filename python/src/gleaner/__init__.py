@@ -4,6 +4,7 @@
 parallel, and computes only what is missing when it is called again after an interruption.
 """
 
+from ._checkpoint import checkpoint
 from ._errors import GleanerError, ItemError, JobChangedError
 from ._executor import Executor
 from ._map import delete, map, results
@@ -17,6 +18,7 @@ __all__ = [
     "JobChangedError",
     "Options",
     "Results",
+    "checkpoint",
     "delete",
     "map",
     "results",

@@ -57,7 +57,8 @@ class Job:
                 # On shared servers, someone else may have used this name.
                 raise self._foreign()
             changes = self._changes()
-            nothing_to_keep = status and status["done"] == 0 and not status["leader"]
+            has_checkpoints = (self.folder.parent / "checkpoint-folders").exists()
+            nothing_to_keep = status and not (status["done"] or status["leader"] or has_checkpoints)
             if nothing_to_keep or (changes and if_changed == "recompute"):
                 self.delete()
                 self._take_lock()

@@ -39,6 +39,10 @@ class Options(TypedDict, total=False):
     """The memory that each call may use, in bytes or as in ``"4G"``."""
     item_timeout: float | str | None
     """The time limit of each call, in seconds or as in ``"5m"``."""
+    checkpoints: bool | str | os.PathLike[str] | None
+    """Gives each item a folder, ``gleaner.checkpoint()``. A path says where to keep them."""
+    warn_signal: str | None
+    """The signal that a call gets before a time limit stops it, as in ``"USR1@60s"``."""
     max_attempts: int | None
     """Attempts at an item that crashes, times out or raises one of ``retry_on``. Default: 3."""
     retry_on: type[Exception] | tuple[type[Exception], ...] | None
@@ -56,7 +60,10 @@ class Options(TypedDict, total=False):
     """Further options of ``gleaner run``, such as ``["--rate=5/s"]``."""
 
 
-_SAME_NAME = ("parallelism", "setup", "item_cpus", "item_gpus", "item_memory", "max_attempts")
+_SAME_NAME = (
+    *("parallelism", "setup", "item_cpus", "item_gpus", "item_memory", "max_attempts"),
+    "warn_signal",
+)
 _PLACES = ("ssh", "slurm", "kubernetes")
 _OTHER_LIBRARIES = {"n_jobs", "processes", "max_workers", "workers"}
 
@@ -117,7 +124,12 @@ def command_line(options: Options, task: Path) -> list[str]:
     words += [f"--send={path}" for path in _words(given.get("send"))]
     if "item_timeout" in given:
         words.append(f"--item-timeout={_duration(given['item_timeout'])}")
-    if not any(word.startswith("--drain") for word in further):
+    if checkpoints := given.get("checkpoints"):
+        words.append("--checkpoints")
+        if checkpoints is not True:
+            words.append(f"--checkpoint-dir={os.fspath(checkpoints)}")
+    # A call that is warned needs time to save its state.
+    if "warn_signal" not in given and not any(word.startswith("--drain") for word in further):
         words.append("--drain=0s")
     places = _places(options)
     if places:

@@ -126,7 +126,7 @@ public record StateFolder(JobName job, Path path) {
     }
   }
 
-  /** Removes the state folder and everything in it. */
+  /** Removes the state folder, everything in it, and the checkpoint folders that it lists. */
   public void remove() {
     remove(() -> {});
   }
@@ -142,6 +142,7 @@ public record StateFolder(JobName job, Path path) {
       closeFiles.run();
       return;
     }
+    CheckpointFolder.listedIn(this).forEach(CheckpointFolder::remove);
     try {
       new FolderRemoval(Files::deleteIfExists).remove(path, closeFiles);
     } catch (IOException e) {

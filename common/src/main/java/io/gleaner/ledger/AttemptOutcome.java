@@ -23,6 +23,7 @@ import java.util.List;
  *     would have had
  * @param large the output if it is too large for {@code output}, which is then empty
  * @param usage the memory and CPU time that the attempt used
+ * @param checkpoint what the attempt did to its checkpoint folder; the ledger does not store it
  */
 public record AttemptOutcome(
     Kind kind,
@@ -35,7 +36,8 @@ public record AttemptOutcome(
     List<Bytes> found,
     OutputFile file,
     LargeOutput large,
-    ResourceUsage usage) {
+    ResourceUsage usage,
+    Checkpoint checkpoint) {
   /** Creates an outcome that contains its output. */
   public AttemptOutcome(
       Kind kind,
@@ -58,7 +60,16 @@ public record AttemptOutcome(
         found,
         file,
         LargeOutput.NONE,
-        ResourceUsage.UNKNOWN);
+        ResourceUsage.UNKNOWN,
+        Checkpoint.NONE);
+  }
+
+  /** Says what an attempt did to its item's checkpoint folder. */
+  public enum Checkpoint {
+    /** The item has no such folder, or the attempt has succeeded. */
+    NONE,
+    UNCHANGED,
+    CHANGED
   }
 
   /** Says whether an attempt succeeded and, if not, what happens to its item next. */
@@ -76,6 +87,12 @@ public record AttemptOutcome(
      * LedgerSpec#MAX_REFUNDS} refunds, it counts like {@link #FAILED}.
      */
     REFUNDED,
+    /**
+     * The attempt was stopped after it had changed its checkpoint folder, and the item continues at
+     * once. After {@link LedgerSpec#MAX_CONTINUATIONS} such attempts, it counts like {@link
+     * #FAILED}.
+     */
+    CHECKPOINTED,
     /** The attempt failed permanently, and the whole Job fails too. */
     FAILED_THE_JOB,
     /**
@@ -108,7 +125,8 @@ public record AttemptOutcome(
         found,
         file,
         large,
-        usage);
+        usage,
+        checkpoint);
   }
 
   /** Returns a copy of this failed outcome that is not retried, with another error. */
@@ -142,7 +160,8 @@ public record AttemptOutcome(
         List.of(),
         nameOnly,
         large,
-        usage);
+        usage,
+        checkpoint);
   }
 
   /** Returns a copy of this outcome with the given found items. */
@@ -158,7 +177,8 @@ public record AttemptOutcome(
         items,
         file,
         large,
-        usage);
+        usage,
+        checkpoint);
   }
 
   /** Returns a copy of this outcome with the given output file. */
@@ -174,7 +194,8 @@ public record AttemptOutcome(
         found,
         written,
         large,
-        usage);
+        usage,
+        checkpoint);
   }
 
   /** Returns a copy of this outcome with the given output, which is either small or large. */
@@ -190,7 +211,8 @@ public record AttemptOutcome(
         found,
         file,
         stored,
-        usage);
+        usage,
+        checkpoint);
   }
 
   /** Returns a copy of this outcome with the given usage. */
@@ -206,7 +228,25 @@ public record AttemptOutcome(
         found,
         file,
         large,
-        used);
+        used,
+        checkpoint);
+  }
+
+  /** Returns a copy of this outcome that says what became of the checkpoint folder. */
+  public AttemptOutcome leaving(Checkpoint left) {
+    return new AttemptOutcome(
+        kind,
+        exitCode,
+        output,
+        error,
+        errorTail,
+        startedAt,
+        durationMillis,
+        found,
+        file,
+        large,
+        usage,
+        left);
   }
 
   /** Returns the size of the output in bytes, wherever it is. */

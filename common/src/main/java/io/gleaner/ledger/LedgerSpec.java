@@ -52,6 +52,9 @@ public record LedgerSpec(
    */
   public static final int MAX_REFUNDS = 5;
 
+  /** How often an item may be stopped at no cost after it has saved a checkpoint. */
+  public static final int MAX_CONTINUATIONS = 100;
+
   /** The default lease duration, in milliseconds. */
   public static final long DEFAULT_LEASE_MILLIS = 15_000;
 

@@ -1,6 +1,8 @@
 package io.gleaner.settings;
 
 import static io.gleaner.settings.JobSettings.AS_MANY_AS_FIT;
+import static io.gleaner.settings.JobSettings.CHECKPOINTS;
+import static io.gleaner.settings.JobSettings.CHECKPOINT_DIR;
 import static io.gleaner.settings.JobSettings.CLASSPATH;
 import static io.gleaner.settings.JobSettings.COLUMNS;
 import static io.gleaner.settings.JobSettings.CONCURRENCY;
@@ -28,6 +30,7 @@ import static io.gleaner.settings.JobSettings.SEND_INPUT;
 import static io.gleaner.settings.JobSettings.SEND_OUTPUT;
 import static io.gleaner.settings.JobSettings.SHELL;
 import static io.gleaner.settings.JobSettings.STDIN;
+import static io.gleaner.settings.JobSettings.WARN_SIGNAL;
 import static io.gleaner.settings.JobSettings.WHEN_NEWER;
 import static io.gleaner.settings.JobSettings.WORKDIR;
 
@@ -102,6 +105,11 @@ public record HandlerSettings(Settings values) {
   /** Returns the time limit for one attempt at an item, or null for no limit. */
   public @Nullable Duration itemTimeout() {
     return values.getOrNull(ITEM_TIMEOUT);
+  }
+
+  /** Returns the signal that warns a command before it is stopped, or null for none. */
+  public @Nullable WarnSignal warnSignal() {
+    return values.getOrNull(WARN_SIGNAL);
   }
 
   /** Returns the time between SIGTERM and SIGKILL. */
@@ -311,6 +319,16 @@ public record HandlerSettings(Settings values) {
     }
     output.requireSendable();
     return sending.with(SEND_OUTPUT, true);
+  }
+
+  /**
+   * Returns a copy for workers whose working folder does not last. They keep checkpoints in the
+   * given folder, unless the user has named an absolute one.
+   */
+  public HandlerSettings keepingCheckpointsIn(String folder) {
+    return get(CHECKPOINTS) && !get(CHECKPOINT_DIR).startsWith("/")
+        ? with(CHECKPOINT_DIR, folder)
+        : this;
   }
 
   /**

@@ -140,6 +140,42 @@ public final class JobSettings {
               .help(
                   "Stop an item's attempt and count it as failed if it runs longer than this duration, such as 30s or 5m. Default: no limit."));
 
+  public static final Setting<Boolean> CHECKPOINTS =
+      declare(
+          forWorkers("--checkpoints", SettingType.SWITCH)
+              .field("handler.checkpoints")
+              .method("checkpoints")
+              .help(
+                  "Give each item a folder, named in GLEANER_CHECKPOINT, that is kept until the item has succeeded. An attempt that changes the folder and is then stopped by a time limit or preemption does not count, up to 100 times for each item."));
+
+  public static final Setting<String> CHECKPOINT_DIR =
+      declare(
+          forWorkers("--checkpoint-dir", SettingType.TEXT)
+              .label("DIR")
+              .field("handler.checkpointDir")
+              .method("checkpoints")
+              .byDefault("")
+              .visibility(REFERENCE)
+              .require(
+                  folder -> !folder.isEmpty() && folder.indexOf('\0') < 0, "must name a folder.")
+              .help(
+                  "Keep the folders of --checkpoints below DIR. Default: the current folder, or the worker's own disk on an SSH host or in a pod that does not share it."));
+
+  public static final Setting<Boolean> LOCAL_CHECKPOINTS =
+      declare(
+          forWorkers("--local-checkpoints", SettingType.SWITCH)
+              .visibility(INTERNAL)
+              .help("Other hosts may not see this worker's checkpoints."));
+
+  public static final Setting<WarnSignal> WARN_SIGNAL =
+      declare(
+          forWorkers("--warn-signal", SettingType.WARN_SIGNAL)
+              .field("handler.warnSignal")
+              .method("warnSignal")
+              .require(signal -> signal.lead().toMillis() > 0, "needs a duration of more than 0.")
+              .help(
+                  "Send the command a signal this long before --item-timeout or an allocation's time limit stops it, as in USR1@60s, and at once on preemption or Ctrl-C. A command that then exits unfinished must not exit with 0."));
+
   public static final Setting<Duration> LINGER =
       declare(
           forWorkers("--linger", SettingType.DURATION)

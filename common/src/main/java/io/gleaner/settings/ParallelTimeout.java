@@ -1,6 +1,7 @@
 package io.gleaner.settings;
 
 import io.gleaner.config.Quantities;
+import io.gleaner.failure.GleanerException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
@@ -28,6 +29,9 @@ public final class ParallelTimeout {
   public void applyTo(HandlerOptions handler) {
     if (timeout != null && !timeout.isZero()) {
       handler.setIfAbsent(JobSettings.ITEM_TIMEOUT, timeout);
+      GleanerException.refuseIf(
+          SettingsCheck.warnsBeforeStart(handler.values()),
+          "--warn-signal needs a duration that is shorter than --timeout.");
     }
   }
 

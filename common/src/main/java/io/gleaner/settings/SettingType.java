@@ -100,6 +100,9 @@ public abstract class SettingType<T> {
         }
       };
 
+  static final SettingType<WarnSignal> WARN_SIGNAL =
+      new Single<>("SIGNAL@D", "signal", WarnSignal::parse);
+
   static final SettingType<ItemUse> ITEM_USE = new Single<>("USE", "string", ItemUse::valueOf);
 
   /** A flag that may be repeated, and a list in a manifest. */

@@ -1,10 +1,13 @@
 package io.gleaner.settings;
 
+import static io.gleaner.settings.JobSettings.CHECKPOINTS;
+import static io.gleaner.settings.JobSettings.CHECKPOINT_DIR;
 import static io.gleaner.settings.JobSettings.CLASSPATH;
 import static io.gleaner.settings.JobSettings.ENV;
 import static io.gleaner.settings.JobSettings.GPU_DEVICES;
 import static io.gleaner.settings.JobSettings.HANDLER;
 import static io.gleaner.settings.JobSettings.ITEM_GPUS;
+import static io.gleaner.settings.JobSettings.ITEM_TIMEOUT;
 import static io.gleaner.settings.JobSettings.MAX_RETRY_DELAY;
 import static io.gleaner.settings.JobSettings.OUTPUT;
 import static io.gleaner.settings.JobSettings.PYTHON;
@@ -13,7 +16,9 @@ import static io.gleaner.settings.JobSettings.SEND;
 import static io.gleaner.settings.JobSettings.SEND_INPUT;
 import static io.gleaner.settings.JobSettings.SEND_OUTPUT;
 import static io.gleaner.settings.JobSettings.SHELL;
+import static io.gleaner.settings.JobSettings.SPECULATE;
 import static io.gleaner.settings.JobSettings.STDIN;
+import static io.gleaner.settings.JobSettings.WARN_SIGNAL;
 import static io.gleaner.settings.JobSettings.WHEN_NEWER;
 import static io.gleaner.settings.JobSettings.WORKDIR;
 
@@ -28,7 +33,7 @@ import java.util.function.BiConsumer;
  */
 public final class SettingsCheck {
   private static final String OWN_VARIABLES =
-      "GLEANER_(JOB|ITEM_INDEX|ATTEMPT|FENCING_TOKEN|OUTPUT|WORKER|SLOT|MORE)";
+      "GLEANER_(JOB|ITEM_INDEX|ATTEMPT|FENCING_TOKEN|OUTPUT|WORKER|SLOT|MORE|CHECKPOINT)";
   private static final String FOR_EACH_ITEM =
       "is for a command that is started for each item: a stream or Java handler ";
 
@@ -64,6 +69,7 @@ public final class SettingsCheck {
     check.checkEnvironment();
     check.checkSentInputs();
     check.checkRetries();
+    check.checkCheckpoints();
   }
 
   private <T> void checkValue(Setting<T> setting) {
@@ -193,6 +199,30 @@ public final class SettingsCheck {
         && settings.get(MAX_RETRY_DELAY).compareTo(settings.get(RETRY_DELAY)) < 0) {
       refuse(MAX_RETRY_DELAY, "must not be shorter than the first retry delay.");
     }
+  }
+
+  private void checkCheckpoints() {
+    if (settings.get(CHECKPOINTS) && settings.get(SPECULATE)) {
+      refuse(
+          CHECKPOINTS,
+          "cannot be combined with %s: two attempts at one item would write to the same folder."
+              .formatted(naming.of(SPECULATE)));
+    }
+    if (settings.has(CHECKPOINT_DIR) && !settings.get(CHECKPOINTS)) {
+      refuse(CHECKPOINT_DIR, "needs %s too.".formatted(naming.of(CHECKPOINTS)));
+    }
+    if (warnsBeforeStart(settings)) {
+      refuse(
+          WARN_SIGNAL,
+          "needs a duration that is shorter than %s.".formatted(naming.of(ITEM_TIMEOUT)));
+    }
+  }
+
+  /** Returns whether the warning of an item's timeout would be due before the item has run. */
+  static boolean warnsBeforeStart(Settings settings) {
+    return settings.has(WARN_SIGNAL)
+        && settings.has(ITEM_TIMEOUT)
+        && settings.get(WARN_SIGNAL).lead().compareTo(settings.get(ITEM_TIMEOUT)) >= 0;
   }
 
   /** Returns whether one process or object handles many items. */

@@ -270,8 +270,13 @@ public final class RedisLedger implements Ledger, LedgerReading {
     Stream.of("dead", "republish")
         .flatMap(this::indexes)
         .forEach(index -> settled.set(Math.toIntExact(index)));
-    settled.or(bits(command(redis -> redis.get(keys.named("done")))));
+    settled.or(done());
     return settled;
+  }
+
+  /** Returns the indexes of the items that have succeeded. */
+  public BitSet done() {
+    return bits(command(redis -> redis.get(keys.named("done"))));
   }
 
   /**

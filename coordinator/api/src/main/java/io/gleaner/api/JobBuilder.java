@@ -18,6 +18,7 @@ import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Naming;
 import io.gleaner.settings.Setting;
 import io.gleaner.settings.Settings;
+import io.gleaner.settings.WarnSignal;
 import io.gleaner.worker.handler.WorkHandler;
 import java.net.URI;
 import java.nio.file.Path;
@@ -304,6 +305,46 @@ public final class JobBuilder {
    */
   public JobBuilder itemTimeout(Duration timeout) {
     return set(JobSettings.ITEM_TIMEOUT, timeout);
+  }
+
+  /**
+   * Gives each item a folder that is kept until the item has succeeded. A command finds it in
+   * {@code GLEANER_CHECKPOINT}, and a handler in its context. An attempt that changes the folder
+   * and is then stopped by a time limit or preemption does not count, up to 100 times for each
+   * item.
+   *
+   * @return this builder
+   */
+  public JobBuilder checkpoints() {
+    return set(JobSettings.CHECKPOINTS, true);
+  }
+
+  /**
+   * Works like {@link #checkpoints()}, but keeps the items' folders in another place than the
+   * current folder.
+   *
+   * @param folder a folder to which the workers can write
+   * @return this builder
+   */
+  public JobBuilder checkpoints(Path folder) {
+    return checkpoints().set(JobSettings.CHECKPOINT_DIR, folder.toString());
+  }
+
+  /**
+   * Warns each item before its timeout or an allocation's time limit stops it, and at once on
+   * preemption. A command gets the signal, and a handler sees the warning in its context.
+   *
+   * @param signal the name of a signal, such as {@code USR1}
+   * @param lead how long before the limit the warning comes
+   * @return this builder
+   * @throws IllegalArgumentException if that signal cannot be a warning
+   */
+  public JobBuilder warnSignal(String signal, Duration lead) {
+    try {
+      return set(JobSettings.WARN_SIGNAL, WarnSignal.of(signal, lead));
+    } catch (GleanerException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   /**

@@ -97,7 +97,8 @@ public interface HandlerChoice {
         settings.grace(),
         outputs,
         Endpoints.VARIABLES,
-        settings.linger());
+        settings.linger(),
+        settings.warnSignal());
   }
 
   private static ItemStderr.Sink printing(PrintStream err) {

@@ -2,8 +2,10 @@ package io.gleaner.worker.handler;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The input for one attempt at one item. Attempts and slots are numbered from 1.
@@ -12,6 +14,7 @@ import java.util.function.Supplier;
  *     may begin them early. While {@link Handler#isAhead} is true, the worker still calls {@link
  *     Handler#start} for each in turn, or else cancels them with {@link Handler#takeBack}.
  * @param outOfMemory how many earlier attempts at the item ran out of memory
+ * @param checkpoint the item's checkpoint folder, or null if it has none
  */
 public record Assignment(
     String job,
@@ -21,13 +24,27 @@ public record Assignment(
     int slot,
     Bytes item,
     Supplier<List<Assignment>> ahead,
-    int outOfMemory) {
+    int outOfMemory,
+    @Nullable Path checkpoint) {
   /** Rejects a negative index, and an attempt or slot number below 1. */
   public Assignment {
     if (index < 0 || attempt < 1 || slot < 1) {
       throw new IllegalArgumentException(
           "index " + index + ", attempt " + attempt + ", slot " + slot);
     }
+  }
+
+  /** Creates the assignment of an item without a checkpoint folder. */
+  public Assignment(
+      String job,
+      long index,
+      int attempt,
+      long token,
+      int slot,
+      Bytes item,
+      Supplier<List<Assignment>> ahead,
+      int outOfMemory) {
+    this(job, index, attempt, token, slot, item, ahead, outOfMemory, null);
   }
 
   /** Creates the assignment of an item that has never run out of memory. */
@@ -51,6 +68,15 @@ public record Assignment(
    * Returns this attempt with another text as its item, and without further items for pipelining.
    */
   public Assignment alone(Bytes otherItem) {
-    return new Assignment(job, index, attempt, token, slot, otherItem, List::of, outOfMemory);
+    return new Assignment(
+        job, index, attempt, token, slot, otherItem, List::of, outOfMemory, checkpoint);
+  }
+
+  /**
+   * Returns this attempt with a checkpoint folder. It has no further items for pipelining, because
+   * their folders do not exist yet.
+   */
+  Assignment withCheckpoint(Path folder) {
+    return new Assignment(job, index, attempt, token, slot, item, List::of, outOfMemory, folder);
   }
 }

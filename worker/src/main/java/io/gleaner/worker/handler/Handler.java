@@ -43,6 +43,9 @@ public interface Handler extends AutoCloseable {
   /** Makes all later attempts report to these logs. Call it before the first attempt starts. */
   default void logTo(AttemptLogs logs) {}
 
+  /** Gives all later attempts a checkpoint folder. Call it before the first attempt starts. */
+  default void keep(Checkpoints checkpoints) {}
+
   /** Returns the logs to which the attempts report. */
   default AttemptLogs logs() {
     return AttemptLogs.NONE;

@@ -20,4 +20,12 @@ public interface RunningAttempt {
   default boolean stopRequested() {
     return false;
   }
+
+  /** Tells the attempt, with the signal of --warn-signal, that the worker will stop it soon. */
+  default void warn() {}
+
+  /** Returns true if the attempt has reached its timeout, or has been warned of it. */
+  default boolean ranOutOfTime() {
+    return false;
+  }
 }

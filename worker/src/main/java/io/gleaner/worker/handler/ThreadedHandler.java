@@ -52,6 +52,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
 
   private int busyThreads;
   private volatile AttemptLogs logs = AttemptLogs.NONE;
+  private volatile @Nullable Checkpoints checkpoints;
 
   /**
    * Creates the handler without starting any thread.
@@ -78,6 +79,11 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   @Override
   public final void logTo(AttemptLogs to) {
     logs = to;
+  }
+
+  @Override
+  public final void keep(Checkpoints kept) {
+    checkpoints = kept;
   }
 
   @Override
@@ -188,7 +194,11 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
 
   private AttemptOutcome outcome(R run, Assignment assignment, Stopwatch watch) {
     try {
-      AttemptOutcome outcome = run(run, assignment, watch);
+      Checkpoints kept = checkpoints;
+      AttemptOutcome outcome =
+          kept == null
+              ? run(run, assignment, watch)
+              : kept.run(assignment, run, watch, here -> run(run, here, watch));
       List<Bytes> found = outcome.found();
       if (found.isEmpty()
           || (found.size() <= MAX_FOUND_ITEMS

@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler;
 
 import io.gleaner.item.Bytes;
+import java.nio.file.Path;
 
 /**
  * Gives a {@link WorkHandler} information about the current attempt, and lets it add items to the
@@ -37,4 +38,22 @@ public interface WorkContext {
    * same time.
    */
   boolean cancelled();
+
+  /**
+   * Returns the item's checkpoint folder, which has whatever its earlier attempts have saved there.
+   *
+   * @throws IllegalStateException if the Job does not use checkpoints
+   */
+  default Path checkpoint() {
+    throw new IllegalStateException(
+        "This Job has no checkpoint folders: add --checkpoints, or call checkpoints() on its builder.");
+  }
+
+  /**
+   * Returns true from the moment at which a command would get the signal of --warn-signal. The
+   * handler should then save its state.
+   */
+  default boolean warned() {
+    return false;
+  }
 }

@@ -65,7 +65,9 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
 
   @Override
   public void ended(Assignment assignment, AttemptOutcome outcome, RunningAttempt attempt) {
-    boolean stopped = outcome.kind() != AttemptOutcome.Kind.DONE && attempt.stopRequested();
+    boolean stopped =
+        outcome.kind() == AttemptOutcome.Kind.CHECKPOINTED
+            || (outcome.kind() != AttemptOutcome.Kind.DONE && attempt.stopRequested());
     recorder.ended(assignment, outcome, stopped);
   }
 

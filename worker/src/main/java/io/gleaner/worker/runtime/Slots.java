@@ -113,6 +113,11 @@ final class Slots {
     }
   }
 
+  /** Tells the running handlers that they will be stopped soon. */
+  synchronized void warn() {
+    runs.values().forEach(Running::warn);
+  }
+
   /** Cancels all items that are waiting for a slot, and reports them as not started. */
   synchronized void withdraw() {
     waiting.forEach(each -> notStarted(each.grant));
@@ -260,6 +265,12 @@ final class Slots {
           assignments.add(assignment(items.get(i)));
         }
         return assignments;
+      }
+    }
+
+    void warn() {
+      if (run != null) {
+        run.warn();
       }
     }
 

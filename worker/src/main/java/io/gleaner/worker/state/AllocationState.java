@@ -11,6 +11,7 @@ import org.pcollections.TreePVector;
  * @param idleSince since when the worker has had nothing to run, or {@link WorkerState#NEVER}
  * @param durations how long the latest items took, in milliseconds
  * @param expectedMillis the time within which nine of ten of those items have finished
+ * @param warned whether the running items have been warned that they will be stopped
  */
 record AllocationState(
     AllocationLimits limits,
@@ -19,7 +20,8 @@ record AllocationState(
     long idleSince,
     PVector<Long> durations,
     long expectedMillis,
-    Departure departure) {
+    Departure departure,
+    boolean warned) {
   private static final int DURATIONS_KEPT = 32;
 
   /** The time for returning the items and exiting, after their grace period. */
@@ -39,19 +41,36 @@ record AllocationState(
         limit == AllocationLimits.NONE
             ? WorkerState.NEVER
             : now + limit - Math.min(graceMillis + EXIT_MILLIS, limit / 4);
-    return new AllocationState(limits, now, stopAt, now, TreePVector.empty(), 0, Departure.NONE);
+    return new AllocationState(
+        limits, now, stopAt, now, TreePVector.empty(), 0, Departure.NONE, false);
   }
 
   AllocationState idleSince(long time) {
     return time == idleSince
         ? this
         : new AllocationState(
-            limits, startedAt, stopAt, time, durations, expectedMillis, departure);
+            limits, startedAt, stopAt, time, durations, expectedMillis, departure, warned);
   }
 
   AllocationState leaving(Departure why) {
     return new AllocationState(
-        limits, startedAt, stopAt, idleSince, durations, expectedMillis, why);
+        limits, startedAt, stopAt, idleSince, durations, expectedMillis, why, warned);
+  }
+
+  AllocationState afterWarning() {
+    return new AllocationState(
+        limits, startedAt, stopAt, idleSince, durations, expectedMillis, departure, true);
+  }
+
+  /**
+   * Returns the time from which the limit may end an item: that of the warning, or else {@link
+   * #stopAt}. Items get at least half of the allocation, because they may exit when they are
+   * warned.
+   */
+  long endsAt() {
+    return stopAt == WorkerState.NEVER || limits.warnMillis() == AllocationLimits.NONE
+        ? stopAt
+        : stopAt - Math.min(limits.warnMillis(), (stopAt - startedAt) / 2);
   }
 
   /** Returns a copy that knows of one more finished item. */
@@ -61,6 +80,7 @@ record AllocationState(
     // One very slow item among many must not make the worker give up most of its time.
     long[] sorted = latest.stream().mapToLong(Long::longValue).sorted().toArray();
     long expected = sorted[sorted.length - 1 - sorted.length / 10];
-    return new AllocationState(limits, startedAt, stopAt, idleSince, latest, expected, departure);
+    return new AllocationState(
+        limits, startedAt, stopAt, idleSince, latest, expected, departure, warned);
   }
 }

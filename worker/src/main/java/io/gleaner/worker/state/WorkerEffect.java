@@ -60,6 +60,9 @@ public sealed interface WorkerEffect {
   /** Cancels the start of all handlers that are still waiting for a slot. */
   record WithdrawHandlers() implements WorkerEffect {}
 
+  /** Sends the signal of --warn-signal to all running handlers. */
+  record WarnHandlers() implements WorkerEffect {}
+
   /**
    * Stops a handler with SIGTERM, or with SIGKILL if {@code hard} is true. A handler that is still
    * waiting for a slot is never started.

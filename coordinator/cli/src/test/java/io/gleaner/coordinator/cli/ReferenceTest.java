@@ -38,6 +38,7 @@ class ReferenceTest {
           "--command-file",
           "--default-name",
           "--fail-overlong-items",
+          "--local-checkpoints",
           "--first-slot",
           "--handover",
           "--id",

@@ -76,7 +76,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
 
   @Override
   protected ProcessAttempt attempt(Assignment assignment) {
-    return new ProcessAttempt();
+    return new ProcessAttempt(settings.warning());
   }
 
   @Override
@@ -217,7 +217,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       ExitStatus status;
       try {
         attempt.attach(program.process);
-        ItemTimeout alarm = new ItemTimeout(settings.timeout(), settings.grace());
+        ItemTimeout alarm = new ItemTimeout(attempt, settings, program.clock);
         awaitEnd(alarm);
         if (!output.isBroken() && !timedOut && !attempt.stopRequested()) {
           awaitSurvivors(attempt, alarm);
@@ -258,9 +258,11 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       if (!program.process.hasSurvivors()) {
         return;
       }
-      Duration left = Duration.ofMillis(alarm.millisLeft());
-      boolean timeoutFirst = !left.isNegative() && left.compareTo(settings.linger()) < 0;
-      Duration linger = timeoutFirst ? left : settings.linger();
+      // A shell may have died of the warning while the program that it started is saving its state.
+      Duration allowed = settings.linger().plus(attempt.timeToSave());
+      Duration left = alarm.timeLeft();
+      boolean timeoutFirst = !left.isNegative() && left.compareTo(allowed) < 0;
+      Duration linger = timeoutFirst ? left : allowed;
       program.pipes.close(PipedProgram.STDIN);
       boolean finished =
           program.awaitSurvivors(linger, settings.grace(), this::take, errors, output::isBroken);

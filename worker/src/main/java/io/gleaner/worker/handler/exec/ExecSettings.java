@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.settings.WarnSignal;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Environment;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param outputs turns what attempts produce into results
  * @param secrets the names of environment variables to hide from commands
  * @param linger how long a command's background processes may continue after it has exited
+ * @param warning the signal that comes before an attempt is stopped, or null for none
  */
 public record ExecSettings(
     String worker,
@@ -30,7 +32,8 @@ public record ExecSettings(
     Duration grace,
     Outputs outputs,
     Set<String> secrets,
-    Duration linger) {
+    Duration linger,
+    @Nullable WarnSignal warning) {
   private static final int MILLI_DIGITS = 3;
   private static final String JOB = "GLEANER_JOB";
   private static final String INDEX = "GLEANER_ITEM_INDEX";
@@ -40,6 +43,7 @@ public record ExecSettings(
   private static final String WORKER = "GLEANER_WORKER";
   private static final String SLOT = "GLEANER_SLOT";
   private static final String MORE = "GLEANER_MORE";
+  private static final String CHECKPOINT = "GLEANER_CHECKPOINT";
 
   /** Copies the set of secrets and rejects negative limits. */
   public ExecSettings {
@@ -59,7 +63,7 @@ public record ExecSettings(
       Duration grace,
       int maxResult,
       Set<String> secrets) {
-    this(worker, timeout, grace, Outputs.inline(maxResult), secrets, Duration.ZERO);
+    this(worker, timeout, grace, Outputs.inline(maxResult), secrets, Duration.ZERO, null);
   }
 
   /**
@@ -68,7 +72,7 @@ public record ExecSettings(
    */
   Environment environment() {
     Set<String> hidden = new HashSet<>(secrets);
-    hidden.addAll(List.of(JOB, INDEX, ATTEMPT, TOKEN, WORKER, SLOT, MORE, OUTPUT));
+    hidden.addAll(List.of(JOB, INDEX, ATTEMPT, TOKEN, WORKER, SLOT, MORE, OUTPUT, CHECKPOINT));
     return Environment.ofThisProcess().filter(name -> !hidden.contains(name));
   }
 
@@ -98,6 +102,9 @@ public record ExecSettings(
     if (output != null) {
       variables.add(Bytes.latin1(OUTPUT + "=" + output.latin1()));
     }
+    if (assignment.checkpoint() != null) {
+      variables.add(variable(CHECKPOINT, assignment.checkpoint().toString()));
+    }
     return variables;
   }
 
@@ -110,5 +117,10 @@ public record ExecSettings(
     BigDecimal seconds =
         BigDecimal.valueOf(Objects.requireNonNull(timeout).toMillis(), MILLI_DIGITS);
     return "timed out after " + seconds.stripTrailingZeros().toPlainString() + "s";
+  }
+
+  /** Returns how long an item runs before it is warned of its timeout, or null if it never is. */
+  public @Nullable Duration untilWarning() {
+    return timeout == null || warning == null ? null : timeout.minus(warning.lead());
   }
 }

@@ -10,6 +10,7 @@ import io.gleaner.worker.handler.posix.Spawner;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -45,12 +46,16 @@ final class PipedProgram implements AutoCloseable {
   /** The program's process, which leads its own process group. */
   final Child process;
 
+  /** The time in nanoseconds, which stands still while the guard has paused the program. */
+  final LongSupplier clock;
+
   private final ProcessGuard guard;
   private final int[] childEnds;
   private int pause = 1;
 
   private PipedProgram(ProcessGuard guard, Pipes pipes, int[] childEnds, Child process) {
     this.guard = guard;
+    this.clock = System::nanoTime;
     this.pipes = pipes;
     this.childEnds = childEnds;
     this.process = process;
@@ -189,7 +194,7 @@ final class PipedProgram implements AutoCloseable {
       ItemStderr errors,
       BooleanSupplier abandon) {
     pipes.toRead(END, Pipes.NONE);
-    ItemTimeout alarm = new ItemTimeout(linger, grace);
+    ItemTimeout alarm = new ItemTimeout(linger, grace, clock);
     boolean signalled = false;
     int millis = 1;
     do {
@@ -218,7 +223,7 @@ final class PipedProgram implements AutoCloseable {
   }
 
   private void readFor(int millis, ObjIntConsumer<byte[]> output, ItemStderr errors) {
-    ItemTimeout time = new ItemTimeout(Duration.ofMillis(millis), Duration.ZERO);
+    ItemTimeout time = new ItemTimeout(Duration.ofMillis(millis), Duration.ZERO, System::nanoTime);
     for (int left = millis; left > 0; left = time.millisLeft()) {
       pipes.await(left);
       read(output, errors);

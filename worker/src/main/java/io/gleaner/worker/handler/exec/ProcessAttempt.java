@@ -1,7 +1,9 @@
 package io.gleaner.worker.handler.exec;
 
+import io.gleaner.settings.WarnSignal;
 import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.worker.handler.posix.Child;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,8 +11,42 @@ import org.jspecify.annotations.Nullable;
  * process only while it is attached to this attempt.
  */
 final class ProcessAttempt implements RunningAttempt {
+  private final @Nullable WarnSignal warning;
   private @Nullable Child child;
   private int requested;
+  private boolean warned;
+  private volatile boolean ranOutOfTime;
+
+  ProcessAttempt(@Nullable WarnSignal warning) {
+    this.warning = warning;
+  }
+
+  /**
+   * Sends the warning only once, because a second one could interrupt the command while it saves.
+   */
+  @Override
+  public synchronized void warn() {
+    if (!warned) {
+      warned = true;
+      sendWarning();
+    }
+  }
+
+  /** Returns how long the warning has given the attempt, or zero if it has not been warned. */
+  synchronized Duration timeToSave() {
+    return warned && warning != null ? warning.lead() : Duration.ZERO;
+  }
+
+  /** Notes that the timeout is near or has passed, and sends the warning if there is one. */
+  void runOutOfTime() {
+    ranOutOfTime = true;
+    warn();
+  }
+
+  @Override
+  public boolean ranOutOfTime() {
+    return ranOutOfTime;
+  }
 
   @Override
   public void terminate() {
@@ -35,6 +71,8 @@ final class ProcessAttempt implements RunningAttempt {
     child = working;
     if (requested != 0) {
       working.signalGroup(requested);
+    } else if (warned) {
+      sendWarning();
     }
   }
 
@@ -47,6 +85,12 @@ final class ProcessAttempt implements RunningAttempt {
     requested = requested == Child.KILL ? Child.KILL : signal;
     if (child != null) {
       child.signalGroup(signal);
+    }
+  }
+
+  private void sendWarning() {
+    if (child != null && warning != null) {
+      child.signalGroup(Child.number(warning.name()));
     }
   }
 }

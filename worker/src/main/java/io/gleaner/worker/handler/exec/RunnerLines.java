@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.exec;
 
 import com.fasterxml.jackson.core.io.NumberOutput;
+import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.exec.StreamLines.Answer;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class RunnerLines {
   private static final byte[] INDEX = ascii("{\"index\":");
   private static final byte[] ITEM = ascii(",\"itemBase64\":\"");
+  private static final byte[] NOTHING = {};
   private static final byte[] REQUEST_END = ascii("\"}\n");
   private static final byte[] RESULT = ascii(",\"ok\":true,\"resultBase64\":\"");
   private static final byte[] REPLY_END = ascii("\",\"ahead\":true}");
@@ -25,7 +27,7 @@ final class RunnerLines {
 
   /**
    * Returns the request lines for {@code first} and then {@code others}. They have only the index
-   * and the item.
+   * and the item, and between them the checkpoint folder if there is one.
    */
   static byte[] request(Assignment first, List<Assignment> others) {
     int capacity = maxLength(first);
@@ -42,15 +44,29 @@ final class RunnerLines {
 
   private static int maxLength(Assignment assignment) {
     int encoded = (assignment.item().size() + 2) / 3 * 4;
-    return INDEX.length + MAX_DIGITS + ITEM.length + encoded + REQUEST_END.length;
+    return INDEX.length
+        + MAX_DIGITS
+        + checkpoint(assignment).length
+        + ITEM.length
+        + encoded
+        + REQUEST_END.length;
   }
 
   private static int write(Assignment assignment, byte[] lines, int from) {
     int at = put(INDEX, lines, from);
     at = NumberOutput.outputLong(assignment.index(), lines, at);
+    at = put(checkpoint(assignment), lines, at);
     at = put(ITEM, lines, at);
     at = put(Base64.getEncoder().encode(assignment.item().array()), lines, at);
     return put(REQUEST_END, lines, at);
+  }
+
+  private static byte[] checkpoint(Assignment assignment) {
+    if (assignment.checkpoint() == null) {
+      return NOTHING;
+    }
+    byte[] path = RawPath.name(assignment.checkpoint()).array();
+    return ascii(",\"checkpointBase64\":\"" + Base64.getEncoder().encodeToString(path) + "\"");
   }
 
   private static int put(byte[] part, byte[] lines, int at) {

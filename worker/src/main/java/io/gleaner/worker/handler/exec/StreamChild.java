@@ -159,8 +159,9 @@ final class StreamChild {
     boolean pipeClosed = false;
     // Limits how long the program may keep running after it has closed its standard input or
     // output.
-    ItemTimeout exitTimeout = new ItemTimeout(null, grace);
-    ItemTimeout silence = new ItemTimeout(hasReplied || isRunner ? null : FLUSH_HINT_DELAY, grace);
+    ItemTimeout exitTimeout = new ItemTimeout(null, grace, program.clock);
+    ItemTimeout silence =
+        new ItemTimeout(hasReplied || isRunner ? null : FLUSH_HINT_DELAY, grace, program.clock);
     while (!lineTooLong()) {
       if (silence.dueSignal() == Child.TERM) {
         errors.warn("no answer yet: does the program flush its output after each line?");
@@ -205,7 +206,7 @@ final class StreamChild {
       }
       if (!pipeClosed && hasClosedPipe()) {
         pipeClosed = true;
-        exitTimeout = new ItemTimeout(grace, grace);
+        exitTimeout = new ItemTimeout(grace, grace, program.clock);
       }
       int due = alarm.dueSignal();
       timedOut |= due != 0;

@@ -94,7 +94,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
 
   @Override
   protected ProcessAttempt attempt(Assignment assignment) {
-    return new ProcessAttempt();
+    return new ProcessAttempt(settings.warning());
   }
 
   @Override
@@ -153,7 +153,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       return watch.failed("stopped before it was started");
     }
     ItemStderr errors = new ItemStderr(stderr, assignment, logs());
-    ItemTimeout alarm = new ItemTimeout(settings.timeout(), settings.grace());
+    ItemTimeout alarm = new ItemTimeout(run, settings, child.program.clock);
     StreamReply reply = new StreamReply(settings.outputs(), assignment, run);
     ExitStatus status = null;
     try {

@@ -97,6 +97,9 @@ final class StreamLines {
     json.writeNumberField("fencingToken", assignment.token());
     json.writeStringField("job", assignment.job());
     json.writeStringField("worker", worker);
+    if (assignment.checkpoint() != null) {
+      json.writeStringField("checkpoint", assignment.checkpoint().toString());
+    }
     Bytes item = assignment.item();
     if (item.isUtf8()) {
       json.writeStringField("item", item.text());

@@ -4,8 +4,10 @@ import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.worker.handler.WorkContext;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,9 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
   private boolean killed;
   volatile boolean timedOut;
   volatile boolean ended;
+  volatile @Nullable Path checkpoint;
+  private volatile boolean warned;
+  private volatile boolean warnedOfTimeout;
 
   JavaAttempt(Assignment assignment, JavaHandler handler) {
     this.assignment = assignment;
@@ -50,6 +55,20 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
   @Override
   public synchronized boolean stopRequested() {
     return cancelled && !timedOut;
+  }
+
+  @Override
+  public void warn() {
+    warned = true;
+  }
+
+  void warnOfTimeout() {
+    warnedOfTimeout = true;
+  }
+
+  @Override
+  public boolean ranOutOfTime() {
+    return timedOut || warnedOfTimeout;
   }
 
   /** Marks the attempt as timed out and interrupts it, unless it has already ended. */
@@ -121,5 +140,15 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
   @Override
   public synchronized boolean cancelled() {
     return cancelled;
+  }
+
+  @Override
+  public Path checkpoint() {
+    return Objects.requireNonNullElseGet(checkpoint, WorkContext.super::checkpoint);
+  }
+
+  @Override
+  public boolean warned() {
+    return warned || warnedOfTimeout;
   }
 }

@@ -103,6 +103,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
 
   @Override
   protected AttemptOutcome run(JavaAttempt run, Assignment assignment, Stopwatch watch) {
+    run.checkpoint = assignment.checkpoint();
     return inputs == null
         ? runInTime(run, assignment.item(), watch)
         : inputs.run(assignment, watch, run::cancelled, here -> runInTime(run, here.item(), watch));
@@ -115,6 +116,11 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
             ? null
             : timer.schedule(
                 () -> run.timeOut(settings.timedOut()), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    Duration untilWarning = settings.untilWarning();
+    @Nullable Future<?> warning =
+        untilWarning == null
+            ? null
+            : timer.schedule(run::warnOfTimeout, untilWarning.toNanos(), TimeUnit.NANOSECONDS);
     try {
       return call(run, item, watch);
     } catch (Throwable e) {
@@ -123,6 +129,9 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     } finally {
       if (alarm != null) {
         alarm.cancel(false);
+      }
+      if (warning != null) {
+        warning.cancel(false);
       }
     }
   }

@@ -2,9 +2,11 @@ package io.gleaner.worker.handler.posix;
 
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
+import com.sun.jna.Platform;
 import com.sun.jna.Pointer;
 import io.gleaner.ledger.ResourceUsage;
 import io.gleaner.process.ProcessStat;
+import io.gleaner.settings.WarnSignal;
 import java.io.File;
 import java.util.List;
 import java.util.Set;
@@ -48,6 +50,21 @@ public final class Child {
   Child(int pid, boolean withDescriptor) {
     this.pid = pid;
     this.pidfd = withDescriptor ? (int) Libc.Linux.syscall(PIDFD_OPEN, pid, 0) : Pipes.NONE;
+  }
+
+  /** Returns the number that a signal has on this system. */
+  public static int number(WarnSignal.Name signal) {
+    return switch (signal) {
+      case HUP -> 1;
+      case INT -> 2;
+      case QUIT -> 3;
+      case USR1 -> Platform.isLinux() ? 10 : 30;
+      case USR2 -> Platform.isLinux() ? 12 : 31;
+      case ALRM -> 14;
+      case TERM -> TERM;
+      case URG -> Platform.isLinux() ? 23 : 16;
+      case XCPU -> 24;
+    };
   }
 
   /** Returns the process id, which is also the id of its process group. */

@@ -23,6 +23,7 @@ MAX_ERROR_LENGTH = 3000
 # A multiple of three, so that the pieces of a large result can be encoded one by one.
 PIECE_BYTES = 3 << 14
 LOG_TIMEOUT_SECONDS = 0.5
+QUOTE = ord('"')
 RESULT = b',"resultBase64":"'
 
 
@@ -120,9 +121,12 @@ def serve(task: Task, requests: BinaryIO, replies: BinaryIO, log: int) -> None:
     usual_end = b'"}\n' if last else b'","ahead":true}\n'
     unread, nothing = bytearray(4), bytearray(4)
     for count, request in enumerate(requests, 1):
-        # RunnerLines writes exactly {"index":N,"itemBase64":"ITEM"}, and a reply begins the same
-        # way. A JSON parser would take longer than a short call.
+        # RunnerLines writes {"index":N,"itemBase64":"ITEM"}, with any checkpoint folder in between,
+        # and a reply begins the same way. A JSON parser would take longer than a short call.
         start, _, item = request.partition(b',"itemBase64":"')
+        if start[-1] == QUOTE:
+            start, _, folder = start.partition(b',"checkpointBase64":"')
+            os.environb[b"GLEANER_CHECKPOINT"] = a2b_base64(folder[:-1])
         try:
             result, fields = call(a2b_base64(item[:-3])), b',"ok":true'
         except BaseException as error:

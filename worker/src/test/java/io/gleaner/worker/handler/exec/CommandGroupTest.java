@@ -55,7 +55,8 @@ class CommandGroupTest {
             Duration.ZERO,
             Outputs.inline(1000),
             Set.of(),
-            Duration.ofMinutes(1));
+            Duration.ofMinutes(1),
+            null);
     String afterTheParent = "(while kill -0 $$ 2>/dev/null; do :; done; echo late) & echo early";
     try (Commands commands = Commands.of(patient, false, "sh", "-c", afterTheParent, "sh")) {
       AttemptOutcome ending = commands.run("");

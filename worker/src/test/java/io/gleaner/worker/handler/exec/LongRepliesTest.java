@@ -109,6 +109,6 @@ class LongRepliesTest {
     AttemptStreams streams = new AttemptStreams(new AttemptFolder(folder), MemoryByteStreams::new);
     Outputs outputs = new Outputs(maxResult, INLINE, streams, new ResultMemory(), notice -> {});
     return new ExecSettings(
-        Streams.WORKER, null, Duration.ofMillis(500), outputs, Set.of(), Duration.ZERO);
+        Streams.WORKER, null, Duration.ofMillis(500), outputs, Set.of(), Duration.ZERO, null);
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(30)
 class ShortageTest {
   private final Shortage shortage = new Shortage();
-  private final ProcessAttempt attempt = new ProcessAttempt();
+  private final ProcessAttempt attempt = new ProcessAttempt(null);
   private final List<String> warnings = new ArrayList<>();
   private final AtomicInteger starts = new AtomicInteger();
 

@@ -103,7 +103,7 @@ public record ClusterJob(
           container.cpu(),
           container.memory(),
           // Pods share no folder with this process, so they send their output files back.
-          handler.sendingOutput().workerOptions(),
+          handler.sendingOutput().keepingCheckpointsIn("/tmp").workerOptions(),
           command,
           handler.drain().plus(RELEASE_TIME),
           manifest,

@@ -99,7 +99,10 @@ public record WorkQueueContext(
             job.name(),
             job.uid(),
             endpoints,
-            items.handler(job.name(), job.uid(), job.spec()).workerOptions(),
+            items
+                .handler(job.name(), job.uid(), job.spec())
+                .keepingCheckpointsIn(files(job).attempts().path().toString())
+                .workerOptions(),
             container.command().isEmpty() ? null : commandFile(job, container.command(), workerId));
     Map<String, String> env = new LinkedHashMap<>(container.env());
     env.putAll(order.environment());

@@ -9,6 +9,7 @@ import io.gleaner.config.PackagedFile;
 import io.gleaner.config.Quantities;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.resources.MemorySize;
+import io.gleaner.settings.WarnSignal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -169,6 +170,8 @@ final class ManifestSchema {
       case "memory" ->
           new ValueType(
               "an amount of memory, as in 500Mi or 2Gi", TEXT.or(INTEGER), MemorySize::parse);
+      case "signal" ->
+          new ValueType("a signal and a duration, as in USR1@60s", TEXT, WarnSignal::parse);
       case "rate" ->
           new ValueType("a rate, as in 5/s, 100/m or 1000/h", TEXT, Quantities::stepMicros);
       default -> new ValueType(AN_OBJECT, JsonNode::isObject);

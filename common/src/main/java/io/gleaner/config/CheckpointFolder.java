@@ -1,0 +1,88 @@
+package io.gleaner.config;
+
+import io.gleaner.disk.DiskSpace;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The folder that holds the checkpoints of one Job, with a subfolder for each item. Its name
+ * contains the Job's uid, so a later Job of the same name never finds them. It is outside the state
+ * folder, which therefore keeps a list of the places that the Job has used.
+ */
+public record CheckpointFolder(Path path) {
+  private static final Logger LOG = LoggerFactory.getLogger(CheckpointFolder.class);
+  private static final String PREFIX = ".gleaner-checkpoints-";
+
+  /** The file in the state folder that has the URI of one checkpoint folder on each line. */
+  private static final String LIST = "checkpoint-folders";
+
+  /** Returns a Job's folder inside {@code parent}, without creating it. */
+  public static CheckpointFolder of(Path parent, JobName job, String uid) {
+    String name = PREFIX + job + "-" + uid.replaceAll("[^A-Za-z0-9-]", "_");
+    return new CheckpointFolder(parent.toAbsolutePath().resolve(name));
+  }
+
+  /** Returns the folders that a state folder lists. They need not exist. */
+  public static List<CheckpointFolder> listedIn(StateFolder state) {
+    // These folders get deleted, so a damaged line must never be taken for one of their parents.
+    return state
+        .note(LIST)
+        .orElse("")
+        .lines()
+        .filter(line -> line.startsWith("file:///") && line.contains("/" + PREFIX))
+        .map(line -> Path.of(URI.create(line)))
+        .filter(path -> String.valueOf(path.getFileName()).startsWith(PREFIX))
+        .map(CheckpointFolder::new)
+        .toList();
+  }
+
+  /** Replaces the list of the folders that are removed together with a state folder. */
+  public static void list(StateFolder state, List<CheckpointFolder> folders) {
+    if (folders.isEmpty()) {
+      state.delete(LIST);
+    } else {
+      state.write(
+          LIST, String.join("\n", folders.stream().map(it -> it.path.toUri().toString()).toList()));
+    }
+  }
+
+  /** Returns the subfolder of the item with this index. */
+  public Path item(long index) {
+    return path.resolve(Long.toString(index));
+  }
+
+  /** Returns the indexes of the items that have a subfolder, or none if this one is unreadable. */
+  public List<Long> items() {
+    String[] names = path.toFile().list();
+    return names == null
+        ? List.of()
+        : Stream.of(names).filter(name -> name.matches("[0-9]{1,10}")).map(Long::valueOf).toList();
+  }
+
+  /** Removes an item's subfolder, and only warns if that fails. */
+  public void remove(long index) {
+    removeOrWarn(item(index));
+  }
+
+  /** Removes this folder with all checkpoints, and only warns if that fails. */
+  public void remove() {
+    removeOrWarn(path);
+  }
+
+  private static void removeOrWarn(Path folder) {
+    try {
+      FolderRemoval.delete(folder);
+    } catch (IOException e) {
+      // On NFS, it is an error if another worker has just removed the same folder.
+      if (Files.exists(folder)) {
+        LOG.warn("{} is no longer needed, but cannot be removed: {}", folder, DiskSpace.reason(e));
+      }
+    }
+  }
+}

@@ -1,0 +1,15 @@
+package io.gleaner.worker.runtime;
+
+import io.gleaner.ledger.LedgerSpec;
+
+/** Follows the time for which a worker is part of a Job. It is called on the worker's thread. */
+public interface JobListener {
+  /** Does nothing. */
+  JobListener NONE = new JobListener() {};
+
+  /** Called once, before the first item starts. It may throw to refuse the Job. */
+  default void joined(String uid, LedgerSpec spec) {}
+
+  /** Called when the worker is about to exit, even if it has never joined. */
+  default void leaving() {}
+}
