@@ -14,8 +14,21 @@ import org.jspecify.annotations.Nullable;
  *     soon as it is granted
  * @param isolated true if the worker promises to run no other item at the same time, as {@link
  *     ClaimOutcome.Isolate} demands
+ * @param yielding true if another worker's expired lease is not to be taken over, because that
+ *     worker may have been paused together with this one
  */
-public record Claim(long index, int jitter, @Nullable Bytes body, boolean batch, boolean isolated) {
+public record Claim(
+    long index,
+    int jitter,
+    @Nullable Bytes body,
+    boolean batch,
+    boolean isolated,
+    boolean yielding) {
+  /** Creates a claim that takes over an expired lease. */
+  public Claim(long index, int jitter, @Nullable Bytes body, boolean batch, boolean isolated) {
+    this(index, jitter, body, batch, isolated, false);
+  }
+
   /** Creates a claim for an item that may run beside others. */
   public Claim(long index, int jitter, @Nullable Bytes body, boolean batch) {
     this(index, jitter, body, batch, false);

@@ -43,12 +43,14 @@ public record JobSummary(
     long now,
     List<RegisteredWorker> workers,
     long cancelled) {
-  /**
-   * Returns true if the worker's last heartbeat is less than one lease duration old. After that
-   * time all its leases have expired.
-   */
+  /** Returns true if the worker may still be running an item, because a lease may be valid. */
   public boolean isLive(RegisteredWorker worker) {
-    return now - worker.seenAt() < spec.leaseMillis();
+    return !isSilent(worker) || worker.heldItems() > 0;
+  }
+
+  /** Returns true if the worker has sent no heartbeat for a short lease. */
+  public boolean isSilent(RegisteredWorker worker) {
+    return now - worker.seenAt() >= spec.shortLeaseMillis();
   }
 
   /**
@@ -83,6 +85,20 @@ public record JobSummary(
   /**
    * A worker with the times of its registration and of its last heartbeat, in milliseconds on the
    * Redis clock.
+   *
+   * @param heldItems how many extended leases the worker has; 0 unless its heartbeat is overdue
+   * @param heldUntil when the last of those leases expires
    */
-  public record RegisteredWorker(WorkerInfo info, long registeredAt, long seenAt) {}
+  public record RegisteredWorker(
+      WorkerInfo info, long registeredAt, long seenAt, long heldItems, long heldUntil) {
+    /** Creates the record of a worker without extended leases. */
+    public RegisteredWorker(WorkerInfo info, long registeredAt, long seenAt) {
+      this(info, registeredAt, seenAt, 0, 0);
+    }
+
+    /** Returns a copy with these extended leases. */
+    public RegisteredWorker holding(long items, long until) {
+      return new RegisteredWorker(info, registeredAt, seenAt, items, until);
+    }
+  }
 }

@@ -68,5 +68,8 @@ public interface Ledger extends AutoCloseable {
 
     /** Called when a process has announced a message about scaling, this process included. */
     default void scaling(ScaleMessage message) {}
+
+    /** Called when attempts that were running have ended without an outcome. */
+    default void discarded(DiscardedWork work) {}
   }
 }

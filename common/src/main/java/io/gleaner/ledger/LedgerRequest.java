@@ -176,8 +176,8 @@ public sealed interface LedgerRequest {
   record Excuse(long leader, String worker, String reason) implements OfLeader {}
 
   /**
-   * Makes the ledger usable again after a Redis restart. Normally nothing is granted for one lease
-   * duration afterwards, because forgotten lease holders may still be running.
+   * Makes the ledger usable again after a Redis restart. Normally nothing is granted for one short
+   * lease afterwards, because forgotten lease holders may still be running.
    *
    * @param alone true to skip that wait, because the caller has just started the servers with a new
    *     password and every worker of an earlier run is dead
@@ -252,8 +252,19 @@ public sealed interface LedgerRequest {
    * @param attempt the attempt number, so that the ledger can restore it after a Redis restart
    * @param batch true if the item was granted in a batch
    * @param live false if the lease has expired by the worker's own clock. The grant is still listed
-   *     while its handler is being killed, but the lease is never renewed or regained, because the
-   *     item may have gone to another worker in a grant that Redis has lost.
+   *     while its handler is being killed, but the lease is never regained, because the item may
+   *     have gone to another worker in a grant that Redis has lost.
+   * @param paused true if a lease that is not live is to be renewed all the same, unless the ledger
+   *     has ended it
+   * @param extendMillis the length of the extended lease that the worker asks for, or 0 for none. A
+   *     Redis restart keeps such a lease, so the worker may rely on it after a barrier. It is never
+   *     given for a chunk, or in a Job with backup attempts.
    */
-  record Held(Grant grant, int attempt, boolean batch, boolean live) {}
+  record Held(
+      Grant grant, int attempt, boolean batch, boolean live, boolean paused, long extendMillis) {
+    /** Lists a grant that is neither paused nor to be extended. */
+    public Held(Grant grant, int attempt, boolean batch, boolean live) {
+      this(grant, attempt, batch, live, false, 0);
+    }
+  }
 }

@@ -67,6 +67,14 @@ public record LedgerSpec(
   /** The default limit on uncollected results: 64 MiB. */
   public static final long DEFAULT_MAX_WAITING_RESULT_BYTES = 64L << 20;
 
+  /**
+   * Returns how long a worker relies on a lease that is not extended. Heartbeats and the settling
+   * after a Redis restart follow this time, so they stay short however long the leases are.
+   */
+  public long shortLeaseMillis() {
+    return speculate ? leaseMillis : Math.min(leaseMillis, DEFAULT_LEASE_MILLIS);
+  }
+
   /** Returns a copy with other {@link #parameters}. */
   public LedgerSpec withParameters(String other) {
     return new LedgerSpec(

@@ -39,6 +39,9 @@ public final class JobSettings {
   /** The value of {@link #DRAIN} for a run that a person or a Java program is waiting for. */
   public static final Duration ATTENDED_DRAIN = Duration.ofSeconds(5);
 
+  /** The value of {@link #MAX_LEASE} for the workers that a run starts. */
+  public static final Duration RUN_MAX_LEASE = Duration.ofHours(1);
+
   private static final String AMOUNT_RANGE = "must be between 0.001 and 10000.";
   private static final String NOT_NEGATIVE = "must not be negative.";
 
@@ -363,6 +366,18 @@ public final class JobSettings {
               .visibility(INTERNAL)
               .help("The worker does not run in the run's folder."));
 
+  /** A run gives its workers {@link #RUN_MAX_LEASE} unless the user has chosen a lease. */
+  public static final Setting<Duration> MAX_LEASE =
+      declare(
+          forWorkers("--max-lease", SettingType.DURATION)
+              .field("handler.maxLease")
+              .method("maxLease")
+              .require(atLeast(LedgerSpec.MIN_LEASE), "must be at least 3s.")
+              .help(
+                  "Let leases grow up to this duration: an item that has run for 30s survives a loss of contact for as long as it has run, and at least 3 minutes. Leases do not grow with --speculate. Default: "
+                      + SettingType.DURATION.describe(RUN_MAX_LEASE)
+                      + " for gleaner run without --lease; otherwise leases do not grow."));
+
   // The settings that the ledger applies.
 
   public static final Setting<Duration> LEASE =
@@ -374,7 +389,7 @@ public final class JobSettings {
               .resuming(FIXED)
               .require(atLeast(LedgerSpec.MIN_LEASE), "must be at least 3s.")
               .help(
-                  "How long a worker may go without a heartbeat before its items are given to other workers. Default: ${DEFAULT-VALUE}."));
+                  "How long a worker may go without a heartbeat before its items are given to other workers. Default: ${DEFAULT-VALUE}, which gleaner run lets grow for long items (see --max-lease)."));
 
   public static final Setting<Integer> MAX_ATTEMPTS =
       declare(

@@ -8,6 +8,8 @@ import static io.gleaner.settings.JobSettings.GPU_DEVICES;
 import static io.gleaner.settings.JobSettings.HANDLER;
 import static io.gleaner.settings.JobSettings.ITEM_GPUS;
 import static io.gleaner.settings.JobSettings.ITEM_TIMEOUT;
+import static io.gleaner.settings.JobSettings.LEASE;
+import static io.gleaner.settings.JobSettings.MAX_LEASE;
 import static io.gleaner.settings.JobSettings.MAX_RETRY_DELAY;
 import static io.gleaner.settings.JobSettings.OUTPUT;
 import static io.gleaner.settings.JobSettings.PYTHON;
@@ -69,6 +71,7 @@ public final class SettingsCheck {
     check.checkEnvironment();
     check.checkSentInputs();
     check.checkRetries();
+    check.checkLeases();
     check.checkCheckpoints();
   }
 
@@ -223,6 +226,14 @@ public final class SettingsCheck {
     return settings.has(WARN_SIGNAL)
         && settings.has(ITEM_TIMEOUT)
         && settings.get(WARN_SIGNAL).lead().compareTo(settings.get(ITEM_TIMEOUT)) >= 0;
+  }
+
+  private void checkLeases() {
+    if (settings.has(LEASE)
+        && settings.has(MAX_LEASE)
+        && settings.get(MAX_LEASE).compareTo(settings.get(LEASE)) < 0) {
+      refuse(MAX_LEASE, "must not be shorter than %s.".formatted(naming.of(LEASE)));
+    }
   }
 
   /** Returns whether one process or object handles many items. */

@@ -17,6 +17,14 @@ final class Claiming {
     if (draft.state.phase.terminal()) {
       return new ClaimOutcome.Ended();
     }
+    Lease lease = draft.state.leases.get(index);
+    if (claim.yielding()
+        && lease != null
+        && !lease.worker().equals(worker)
+        && draft.now >= lease.expiresAt()
+        && draft.has(LedgerRule.CLAIMS_CAN_YIELD)) {
+      return new ClaimOutcome.HeldByAnother(draft.state.spec.shortLeaseMillis() / 3);
+    }
     if (Chunk.is(index)) {
       return Chunks.claim(draft, worker, index);
     }
@@ -29,7 +37,6 @@ final class Claiming {
     if (draft.state.total >= 0 && index >= draft.state.total) {
       return new ClaimOutcome.NotAnItem();
     }
-    Lease lease = draft.state.leases.get(index);
     if (lease != null && draft.now >= lease.expiresAt() && draft.backup(index) != null) {
       Speculating.lose(draft, index, lease, lease.expiresAt());
       lease = draft.state.leases.get(index);

@@ -8,11 +8,23 @@ package io.gleaner.ledger;
  * @param attempt what the item's attempts come to when this one fails, from 1
  * @param batch it was granted in a batch: whether its handler was started, only the worker knows
  * @param expiresAt on Redis' clock, milliseconds since the epoch
+ * @param extended whether a Redis restart keeps it
  */
-public record Lease(String worker, long token, int attempt, boolean batch, long expiresAt) {
+public record Lease(
+    String worker, long token, int attempt, boolean batch, long expiresAt, boolean extended) {
+  /** Creates a lease that is not extended. */
+  public Lease(String worker, long token, int attempt, boolean batch, long expiresAt) {
+    this(worker, token, attempt, batch, expiresAt, false);
+  }
+
+  /** Returns this lease after a heartbeat, which never shortens it. */
+  Lease renewed(long time, boolean extend) {
+    return new Lease(worker, token, attempt, batch, Math.max(time, expiresAt), extended || extend);
+  }
+
   /** The same, until another time. */
   public Lease until(long time) {
-    return new Lease(worker, token, attempt, batch, time);
+    return new Lease(worker, token, attempt, batch, time, extended);
   }
 
   /** The same, counted as another attempt. */

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * What every ledger does, one test a rule; whoever implements the port extends this. Here:
  * restarts, retries, deletion and hints.
  */
-public abstract class LedgerContract extends ControlRules {
+public abstract class LedgerContract extends ExtendedLeaseRules {
   @Test
   void afterARestartNothingIsDoneUntilItIsRecoveredAndThenItSettles() {
     Ledger ledger = opened(SPEC);

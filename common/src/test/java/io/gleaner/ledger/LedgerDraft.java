@@ -108,10 +108,15 @@ final class LedgerDraft {
     return state.lastToken;
   }
 
-  /** A registration expires one lease time after it was last heard of. */
+  /**
+   * A worker is live for a short lease after its last heartbeat, and while it has an extended one.
+   */
   boolean live(String worker) {
     RegisteredWorker record = state.workers.get(worker);
-    return record != null && now < record.seenAt() + state.spec.leaseMillis();
+    return record != null
+        && (now < record.seenAt() + state.spec.shortLeaseMillis()
+            || (has(LedgerRule.EXTENDED_LEASES_KEEP_WORKERS_LIVE)
+                && ExtendedLeases.of(this, worker).getCount() > 0));
   }
 
   boolean quiescent() {

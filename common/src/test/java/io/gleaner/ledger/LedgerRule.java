@@ -10,8 +10,16 @@ public enum LedgerRule {
    * Redis' time.
    */
   TOKENS_OUTGROW_A_ROLLBACK,
-  /** Recovery from a restart drops every lease: its worker may have been superseded. */
+  /** Recovery from a restart drops every short lease: its worker may have been superseded. */
   RECOVERY_DROPS_LEASES,
+  /** Recovery keeps an extended lease, because settling is too short to outlast it. */
+  RECOVERY_KEEPS_EXTENDED_LEASES,
+  /** A silent worker is live until its last extended lease ends. */
+  EXTENDED_LEASES_KEEP_WORKERS_LIVE,
+  /** A paused handler never regains a dropped lease, because a newer grant may have been lost. */
+  PAUSED_REGAIN_NOTHING,
+  /** A worker that was paused leaves the expired leases of others alone. */
+  CLAIMS_CAN_YIELD,
   /** A lease that recovery dropped is taken up again only under its own token or a newer one. */
   SUPERSEDED_TAKE_UP_NOTHING,
   /** A worker is told of a restart even if another client has already recovered the ledger. */

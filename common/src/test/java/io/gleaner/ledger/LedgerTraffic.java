@@ -234,7 +234,8 @@ public final class LedgerTraffic {
               random.nextInt(RetryPolicy.JITTER_SCALE + 1),
               random.nextBoolean() ? bytes() : null,
               random.nextBoolean(),
-              random.nextBoolean()));
+              random.nextBoolean(),
+              random.nextInt(4) == 0));
     }
     return new LedgerRequest.Exchange(name(client), commits, claims, random.nextInt(4));
   }
@@ -319,7 +320,15 @@ public final class LedgerTraffic {
     List<LedgerRequest.Held> chosen = new ArrayList<>();
     for (LedgerRequest.Held held : grants.get(client)) {
       if (random.nextInt(3) > 0) {
-        chosen.add(held);
+        long extend = random.nextBoolean() ? 0 : seconds(random.nextInt(90));
+        chosen.add(
+            new LedgerRequest.Held(
+                held.grant(),
+                held.attempt(),
+                held.batch(),
+                held.live(),
+                random.nextBoolean(),
+                extend));
       }
     }
     return chosen;

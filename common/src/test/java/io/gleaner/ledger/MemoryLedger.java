@@ -103,7 +103,7 @@ public final class MemoryLedger implements Ledger, LedgerReading {
             Math.max(0, (state.pausedUntil - draft.micros + 999) / 1_000),
             draft.now < state.leader.until() ? state.leader.holder() : "",
             draft.now,
-            List.copyOf(state.workers.values()),
+            state.workers.values().stream().map(it -> ExtendedLeases.summarize(draft, it)).toList(),
             state.cancelled.size()));
   }
 

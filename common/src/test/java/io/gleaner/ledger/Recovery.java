@@ -34,6 +34,7 @@ final class Recovery {
       return;
     }
     draft.state.runId = draft.server.runId();
+    long restartedAt = draft.now;
     draft.keepTimeAfterRestart();
     draft.state.epoch++;
     draft.state.leader = LedgerState.Leader.NOBODY;
@@ -44,33 +45,45 @@ final class Recovery {
           .forEach(chunk -> Chunks.loosen(draft, chunk));
     }
     if (draft.has(RECOVERY_DROPS_LEASES)) {
-      dropLeases(draft, alone);
+      dropLeases(draft, alone, restartedAt);
     }
     if (alone) {
       draft.state.workers = TreePMap.empty();
       draft.state.grants = TreePMap.empty();
     } else {
-      draft.state.settlingUntil = draft.now + draft.state.spec.leaseMillis();
+      draft.state.settlingUntil = draft.now + draft.state.spec.shortLeaseMillis();
     }
     JobEnd.endIfOver(draft);
   }
 
-  private static void dropLeases(LedgerDraft draft, boolean alone) {
+  private static void dropLeases(LedgerDraft draft, boolean alone, long restartedAt) {
     for (Map.Entry<Long, Lease> entry : draft.state.leases.entrySet()) {
-      ItemHistory before = draft.history(entry.getKey());
       Lease lease = entry.getValue();
-      ItemHistory after = dropped(draft, before, lease, draft.backup(entry.getKey()));
-      boolean blameless = !alone || Refunds.causeOf(draft, lease.worker()).refund();
-      if (!lease.batch() && blameless && Refunds.take(draft, entry.getKey())) {
-        after = after.withAttempts(lease.attempt() - 1);
-      } else if (!lease.batch() && alone) {
-        // The whole run has died, and an item may have killed it.
-        after = Suspects.blame(draft, after, lease);
+      if (lease.extended()
+          && !alone
+          && restartedAt < lease.expiresAt()
+          && draft.has(LedgerRule.RECOVERY_KEEPS_EXTENDED_LEASES)) {
+        Lease kept = lease.until(lease.expiresAt() + draft.now - restartedAt);
+        draft.state.leases = draft.state.leases.plus(entry.getKey(), kept);
+      } else {
+        drop(draft, entry.getKey(), lease, alone);
       }
-      draft.state.histories = draft.state.histories.plus(entry.getKey(), after);
     }
-    draft.state.leases = TreePMap.empty();
     draft.state.backups = TreePMap.empty();
+  }
+
+  /** Ends a lease because of a restart. */
+  static void drop(LedgerDraft draft, long index, Lease lease, boolean alone) {
+    ItemHistory after = dropped(draft, draft.history(index), lease, draft.backup(index));
+    boolean blameless = !alone || Refunds.causeOf(draft, lease.worker()).refund();
+    if (!lease.batch() && blameless && Refunds.take(draft, index)) {
+      after = after.withAttempts(lease.attempt() - 1);
+    } else if (!lease.batch() && alone) {
+      // The whole run has died, and an item may have killed it.
+      after = Suspects.blame(draft, after, lease);
+    }
+    draft.state.histories = draft.state.histories.plus(index, after);
+    draft.unlease(index);
   }
 
   /** Of two attempts the newer may take its lease up again, and the two count as one. */

@@ -49,11 +49,14 @@ final class Workers {
       // Superseded or not, its handler may still run: it is listed until the worker gives it back.
       draft.state.grants = draft.state.grants.plus(held.grant(), worker);
       listed.add(held.grant());
-      boolean holds = extend(draft, renew, held);
+      boolean holds = renewLease(draft, renew, held);
       answers.add(holds);
       if (holds && Cancelling.isAsked(draft, held.grant().index())) {
         cancelling.add(held.grant().index());
       }
+    }
+    if (renew.complete() || draft.settling()) {
+      ExtendedLeases.disown(draft, worker, listed);
     }
     if (renew.complete()) {
       List.copyOf(draft.state.grants.entrySet())
@@ -67,23 +70,25 @@ final class Workers {
     return new Renewed(answers, cancelling, draft.view());
   }
 
-  private static boolean extend(
+  private static boolean renewLease(
       LedgerDraft draft, LedgerRequest.Renew renew, LedgerRequest.Held held) {
     Grant grant = held.grant();
     long index = grant.index();
     Lease lease = draft.state.leases.get(index);
-    if (draft.terminal(index) || !held.live()) {
+    if (draft.terminal(index) || !(held.live() || held.paused())) {
       return false;
     }
-    long until = draft.now + draft.state.spec.leaseMillis();
+    boolean extended = held.extendMillis() > 0 && !draft.state.spec.speculate() && !Chunk.is(index);
+    long until =
+        draft.now + Math.max(draft.state.spec.leaseMillis(), extended ? held.extendMillis() : 0);
     if (lease != null && lease.token() == grant.token()) {
-      draft.state.leases = draft.state.leases.plus(index, lease.until(until));
+      draft.state.leases = draft.state.leases.plus(index, lease.renewed(until, extended));
       return true;
     }
     Lease backup = draft.backup(index);
     if (backup != null && backup.token() == grant.token()) {
       draft.state.backups =
-          draft.state.backups.plus(index, new Backup.Running(backup.until(until)));
+          draft.state.backups.plus(index, new Backup.Running(backup.renewed(until, false)));
       return true;
     }
     // After a restart every lease was dropped; its holder may take it up again while nobody else
@@ -92,11 +97,13 @@ final class Workers {
     boolean newer = lease == null || lease.token() < grant.token();
     boolean superseded = grant.token() < draft.history(index).token();
     newer &= !superseded || !draft.has(SUPERSEDED_TAKE_UP_NOTHING);
-    if (draft.settling() && renew.epoch() == draft.state.epoch && newer) {
+    boolean valid = held.live() || !draft.has(LedgerRule.PAUSED_REGAIN_NOTHING);
+    if (valid && draft.settling() && renew.epoch() == draft.state.epoch && newer) {
       String worker = renew.worker().id();
       draft.state.leases =
           draft.state.leases.plus(
-              index, new Lease(worker, grant.token(), held.attempt(), held.batch(), until));
+              index,
+              new Lease(worker, grant.token(), held.attempt(), held.batch(), until, extended));
       int size = draft.state.spec.chunk();
       if (size > 0 && !Chunk.is(index) && draft.has(TAKING_UP_AN_ITEM_LOOSENS_ITS_CHUNK)) {
         // A worker that has regained the chunk as well is about to commit it.
@@ -162,6 +169,7 @@ final class Workers {
     if (draft.state.phase.terminal() && !draft.quiescent()) {
       return new NotQuiescent(draft.view());
     }
+    ExtendedLeases.disown(draft, leave.worker(), Set.of());
     remove(draft, leave.worker());
     return new Left(draft.view());
   }

@@ -142,12 +142,22 @@ public final class RedisLedger implements Ledger, LedgerReading {
             in.number(),
             in.text(),
             now,
-            in.array().all(each -> Map.entry(each.text(), each.blob())).stream()
-                .filter(worker -> !LedgerUpgrade.isOldWorker(worker.getValue()))
-                .map(worker -> LedgerBlobs.worker(worker.getKey(), worker.getValue()))
+            in.array().all(RedisLedger::worker).stream()
+                .flatMap(Optional::stream)
                 .sorted(Comparator.comparing(record -> record.info().id()))
                 .toList(),
             in.number()));
+  }
+
+  /** Reads one worker of a summary, or nothing if an older release wrote its record. */
+  private static Optional<JobSummary.RegisteredWorker> worker(ReplyFields in) {
+    String id = in.text();
+    byte[] record = in.blob();
+    long leases = in.number();
+    long until = in.number();
+    return LedgerUpgrade.isOldWorker(record)
+        ? Optional.empty()
+        : Optional.of(LedgerBlobs.worker(id, record).holding(leases, until));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.gleaner.ledger.redis;
 import io.gleaner.config.Authority.Host;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.ServerUnavailableException;
+import io.gleaner.ledger.DiscardedWork;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.ScaleMessage;
 import io.gleaner.ledger.redis.RedisSession.StartedBarrier;
@@ -342,6 +343,9 @@ final class SessionKeeper implements AutoCloseable {
       case "changed" -> listeners.forEach(Ledger.Hints::changed);
       case "freed" -> listeners.forEach(each -> each.freed(Long.parseLong(words[1])));
       case "straggler" -> listeners.forEach(each -> each.straggler(Long.parseLong(words[1])));
+      case "discarded" ->
+          DiscardedWork.parse(words[1])
+              .ifPresent(work -> listeners.forEach(each -> each.discarded(work)));
       case "scale" ->
           ScaleMessage.parse(words[1])
               .ifPresent(message -> listeners.forEach(each -> each.scaling(message)));

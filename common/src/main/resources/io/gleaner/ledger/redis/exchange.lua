@@ -5,7 +5,7 @@
 --       the number of commits, and for each: index, token, kind of outcome, result (see ResultBlob), attempt, jitter,
 --       pause in milliseconds, end of standard error, number of found items, their bodies;
 --       the number of claims, and for each: index, jitter, 1 if in a batch, 1 if no other item will run at the same
---       time, 1 if the body follows, the body
+--       time, 1 if an expired lease is not to be taken over, 1 if the body follows, the body
 -- Returns: the time, 'exchanged', the commit outcomes, the claim outcomes, the view. Each outcome is an array of its
 --          name and its fields (see CommitOutcome and ClaimOutcome).
 local OUTRUN = 'another attempt was done first'
@@ -315,6 +315,12 @@ local function claim(index, jitter, batch, isolated, body)
   return outcome
 end
 
+-- Answers a claim that leaves another worker's expired lease alone. Returns nil if there is no such lease.
+local function yield(index)
+  local lease = not ended() and leaseOf(index)
+  return lease and lease.worker ~= worker and now >= lease.expiresAt and {'held', math.floor(shortLease() / 3)} or nil
+end
+
 local committed, claimed, granted = {}, {}, false
 for i = 1, number() do
   local index, token = text(), text()
@@ -323,7 +329,8 @@ for i = 1, number() do
 end
 for i = 1, number() do
   local index, jitter, batch, isolated = text(), number(), text() == '1', text() == '1'
-  claimed[i] = claim(index, jitter, batch, isolated, text() == '1' and text() or nil)
+  local yielding, body = text() == '1', text() == '1' and text() or nil
+  claimed[i] = yielding and yield(index) or claim(index, jitter, batch, isolated, body)
   granted = granted or claimed[i][1] == 'granted'
 end
 -- With backup attempts, a worker that gets a grant may lose the race and still be running when the Job ends. The end

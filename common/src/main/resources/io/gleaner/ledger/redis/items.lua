@@ -1,4 +1,4 @@
--- Shared functions for leases, item histories, lost attempts, results and dead letters. This file follows prelude.lua
+-- Shared functions for leases, item histories, lost attempts, results and dead letters. This file follows discards.lua
 -- in the scripts that need them, and reads no arguments.
 
 local LOST = 'lost with its worker'
@@ -20,25 +20,10 @@ local function forgetCancelling(index)
   end
 end
 
--- Parses a stored lease. Returns nil if there is none, or if the value is one of the backup markers 'wanted' and
--- 'spent'.
-local function leaseIn(value)
-  if not value then
-    return nil
-  end
-  local token, attempt, expiresAt, batch, worker = string.match(value, '^(%d+) (%d+) (%d+) (%d) (.*)$')
-  return token and {
-    token = token, attempt = tonumber(attempt), expiresAt = tonumber(expiresAt), batch = batch == '1', worker = worker}
-end
-
-local function leaseOf(index)
-  return leaseIn(redis.call('HGET', LEASES, index))
-end
-
 -- Stores a lease in the hash `key`, which is LEASES or BACKUPS.
-local function putLease(key, index, token, attempt, expiresAt, batch, worker)
-  redis.call(
-    'HSET', key, index, token .. ' ' .. digits(attempt) .. ' ' .. digits(expiresAt) .. (batch and ' 1 ' or ' 0 ') .. worker)
+local function putLease(key, index, token, attempt, expiresAt, batch, worker, extended)
+  local flags = extended and (batch and ' 3 ' or ' 2 ') or (batch and ' 1 ' or ' 0 ')
+  redis.call('HSET', key, index, token .. ' ' .. digits(attempt) .. ' ' .. digits(expiresAt) .. flags .. worker)
 end
 
 -- Returns the lease of the item's backup attempt, or nil if none is running (model: LedgerDraft.backup).
@@ -269,6 +254,10 @@ end
 -- Records that a lease was lost with its worker. The attempt counts unless it was in a batch or chunk, or is
 -- refunded. The loss of a first attempt causes no retry delay.
 local function lose(index, lease, time, jitter)
+  local reason, excused = causeOf(lease.worker)
+  local seen = seenAt(lease.worker) or 0
+  local justDied = givenCause and now < seen + shortLease() / 2
+  announceDiscard(index, lease, justDied and now or seen, reason or (givenCause and 'its worker died' or 'its lease expired'))
   unlease(index)
   if not live(lease.worker) then
     giveBack(lease.worker, index, lease.token)
@@ -280,7 +269,6 @@ local function lose(index, lease, time, jitter)
   end
   put('retries', job.retries + 1)
   local before = historyOf(index)
-  local reason, excused = causeOf(lease.worker)
   local attempts, suspicion = lease.attempt - 1, before.suspicion
   if not (excused and refund(index)) then
     attempts, suspicion = blame(before, lease)
@@ -289,6 +277,38 @@ local function lose(index, lease, time, jitter)
     attempts = attempts, suspicion = suspicion, notBefore = time + delayAfter(lease.attempt - 1, jitter), releases = 0,
     error = reason or lostUnless(before), token = newest(lease.token, before.token),
     failures = failuresAndEnded(before.failures, lease, time, reason or LOST)})
+end
+
+-- Records that a Redis restart has ended a lease, which the caller removes. `alone` is true if the whole run has died
+-- (model: Recovery.drop).
+local function dropAfterRestart(index, lease, alone)
+  if alone and isChunk(index) then
+    return loosen(index)
+  elseif lease.batch then
+    return drop(index, lease)
+  end
+  local before, backup = historyOf(index), backupOf(index)
+  local token = backup and backup.token or newest(lease.token, before.token)
+  local given = {attempts = lease.attempt, releases = 0, error = lostUnless(before), token = token}
+  -- If only Redis has restarted, the item is not to blame, and its holder may not even have learned of its grant.
+  if (not alone or select(2, causeOf(lease.worker))) and refund(index) then
+    given.attempts = lease.attempt - 1
+  elseif alone then
+    -- An item may have killed the run.
+    given.attempts, given.suspicion = blame(before, lease)
+  end
+  putHistory(index, before, given)
+end
+
+-- Ends the extended lease, if any, of a member of GRANTS that its worker no longer holds. A restart has then lost the
+-- write that ended it (model: ExtendedLeases.disown).
+local function disown(member)
+  local lease, index = extendedLeaseOf(member)
+  if lease then
+    dropAfterRestart(index, lease, false)
+    unlease(index)
+    freed[#freed + 1] = index
+  end
 end
 
 -- Calls act(index, lease) for every lease. This is slow, so it is used only for rare events such as a restart or a dead

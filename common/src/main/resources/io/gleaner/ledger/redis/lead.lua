@@ -14,4 +14,5 @@ if not held then
   put('leaderHolder', holder)
 end
 put('leaderUntil', now + ttl)
+announceDropped()
 return reply('leading', job.leaderToken)

@@ -6,5 +6,9 @@
 if ended() and not quiescent() then
   return reply('notQuiescent', view())
 end
-forget(text())
+local worker = text()
+for _, member in ipairs(grantsOf(worker)) do
+  disown(member)
+end
+forget(worker)
 return reply('left', view())

@@ -3,9 +3,10 @@
 -- the counterparts after "model:". Those of this file are LedgerRules.answer, LedgerDraft and JobEnd.
 --
 -- KEYS  are the same for every script, and all have the hash tag {JOB}:
---    1 job        hash: the fields in FIELDS, plus spec and digest, which only some scripts read
+--    1 job        hash: the fields in FIELDS, plus spec, digest and dropped, which only some scripts read
 --    2 done       bitmap: one bit for each item, set when the item is done
---    3 leases     hash: index -> "token attempt expiresAt batch worker", where batch is 1 or 0
+--    3 leases     hash: index -> "token attempt expiresAt flags worker", where flags is the sum of 1 for a grant in a
+--                 batch and 2 for an extended lease
 --    4 histories  hash: index -> "attempts notBefore releases suspicion token errorLength error failures", only for
 --                 unfinished items that were granted before; suspicion is 0, 1 or 2 (see items.lua)
 --    5 dead       hash: index -> dead letter (see LedgerBlobs)
@@ -125,7 +126,13 @@ local function keepTime()
   end
 end
 
--- Returns true during the lease duration after a Redis restart, in which nothing is granted.
+-- Returns how long a worker relies on a lease that is not extended (LedgerSpec.shortLeaseMillis).
+local function shortLease()
+  local MAX_SHORT_LEASE = 15000
+  return job.speculate == 1 and job.leaseMillis or math.min(job.leaseMillis, MAX_SHORT_LEASE)
+end
+
+-- Returns true during the short lease after a Redis restart, in which nothing is granted.
 local function settling()
   return now < job.settlingUntil
 end
@@ -157,14 +164,61 @@ local function ended()
   return job.phase ~= 'ACTIVE'
 end
 
--- Returns true if the worker is registered and its last heartbeat is less than one lease duration old.
-local function live(worker)
-  local record = redis.call('HGET', WORKERS, worker)
-  local seen = record and string.match(record, '^%d+ (%d+) ')
-  return seen and now < tonumber(seen) + job.leaseMillis
+-- Parses a stored lease. Returns nil if there is none, or if the value is one of the backup markers 'wanted' and
+-- 'spent'.
+local function leaseIn(value)
+  if not value then
+    return nil
+  end
+  local token, attempt, expiresAt, flags, worker = string.match(value, '^(%d+) (%d+) (%d+) (%d) (.*)$')
+  return token and {
+    token = token, attempt = tonumber(attempt), expiresAt = tonumber(expiresAt), batch = flags == '1' or flags == '3',
+    extended = flags == '2' or flags == '3', worker = worker}
 end
 
--- Returns true if the Job is not settling and no live worker has a grant. Only one grant of each worker is read.
+local function leaseOf(index)
+  return leaseIn(redis.call('HGET', LEASES, index))
+end
+
+-- Returns a worker's members of GRANTS.
+local function grantsOf(worker)
+  return redis.call('ZRANGEBYLEX', GRANTS, '[' .. worker .. ' ', '(' .. worker .. '!')
+end
+
+-- Returns the lease and the index of a member of GRANTS, or nil unless that grant has an extended lease.
+local function extendedLeaseOf(member)
+  local index, token = string.match(member, ' (%S+) (%d+)$')
+  local lease = leaseOf(index)
+  return lease and lease.extended and lease.token == token and lease or nil, index
+end
+
+-- Returns how many extended leases of a worker have not expired, and when the last one does (model:
+-- ExtendedLeases.of).
+local function extendedLeases(worker)
+  local count, last = 0, 0
+  for _, member in ipairs(grantsOf(worker)) do
+    local lease = extendedLeaseOf(member)
+    if lease and now < lease.expiresAt then
+      count, last = count + 1, math.max(last, lease.expiresAt)
+    end
+  end
+  return count, last
+end
+
+-- Returns the time of a worker's last heartbeat, or nil if it is not registered.
+local function seenAt(worker)
+  local record = redis.call('HGET', WORKERS, worker)
+  return record and tonumber((string.match(record, '^%d+ (%d+) '))) or nil
+end
+
+-- Returns true if the worker is registered and may still be running an item: its last heartbeat is less than one short
+-- lease old, or it has an extended lease.
+local function live(worker)
+  local seen = seenAt(worker)
+  return seen and (now < seen + shortLease() or extendedLeases(worker) > 0)
+end
+
+-- Returns true if the Job is not settling and no live worker has a grant.
 local function nothingRuns()
   if settling() then
     return false

@@ -1,5 +1,5 @@
--- Makes the ledger usable after a Redis restart: raises the epoch, ends the lead and drops all leases. Does nothing if
--- Redis has not restarted (LedgerRequest.Recover; model: Recovery.recover).
+-- Makes the ledger usable after a Redis restart: raises the epoch, ends the lead and drops all leases but the extended
+-- ones. Does nothing if Redis has not restarted (LedgerRequest.Recover; model: Recovery.recover).
 --
 -- KEYS  see prelude.lua
 -- ARGV  uid; 1 if no other process can hold a lease, so that the Job need not wait for the old leases to expire
@@ -9,6 +9,7 @@ if missing(true) then
 end
 if job.runId ~= runId then
   put('runId', runId)
+  local lastUsed, restartedAt = math.floor(job.clock / 1000), now
   -- The Redis clock went back, so skip ahead of any times and tokens in writes that the restart may have lost.
   if micros - redisMicros > job.clockAhead then
     local LOST_WRITES = 60000000 -- microseconds (model: LedgerDraft.keepTimeAfterRestart)
@@ -20,29 +21,20 @@ if job.runId ~= runId then
   put('doneCount', redis.call('BITCOUNT', DONE))
   local alone = text() == '1'
   eachLease(function(index, lease)
-    if alone and isChunk(index) then
-      loosen(index)
-    elseif lease.batch then
-      drop(index, lease)
+    if lease.extended and not alone and restartedAt < lease.expiresAt then
+      -- The time that the ledger has skipped did not pass for the holder.
+      putLease(LEASES, index, lease.token, lease.attempt, lease.expiresAt + now - restartedAt, lease.batch, lease.worker, true)
     else
-      local before, backup = historyOf(index), backupOf(index)
-      local token = backup and backup.token or newest(lease.token, before.token)
-      local given = {attempts = lease.attempt, releases = 0, error = lostUnless(before), token = token}
-      -- A restart of Redis alone is no fault of the item, whose holder may not even have learned of its grant.
-      if (not alone or select(2, causeOf(lease.worker))) and refund(index) then
-        given.attempts = lease.attempt - 1
-      elseif alone then
-        -- The whole run has died, and an item may have killed it.
-        given.attempts, given.suspicion = blame(before, lease)
-      end
-      putHistory(index, before, given)
+      noteDropped(index, lease, lastUsed, alone and 'the previous run was killed' or 'its lease ended while Redis was down')
+      dropAfterRestart(index, lease, alone)
+      redis.call('HDEL', LEASES, index)
     end
   end)
-  redis.call('DEL', LEASES, BACKUPS)
+  redis.call('DEL', BACKUPS)
   if alone then
     redis.call('DEL', WORKERS, GRANTS)
   else
-    put('settlingUntil', now + job.leaseMillis)
+    put('settlingUntil', now + shortLease())
   end
   endIfOver()
   changed = true

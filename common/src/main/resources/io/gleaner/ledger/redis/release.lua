@@ -6,9 +6,9 @@
 local FREE_RELEASES = 2 -- after this many consecutive releases of an item, each further one counts as an attempt
 
 local STOPPED = 'stopped again and again before it could finish'
-local worker = text()
+local worker, ran = text(), text() == '1'
 -- An attempt that the Job's end has stopped never counts, so that the item starts afresh if the Job is reopened.
-local started = text() == '1' and not ended()
+local started = ran and not ended()
 local excuse = text()
 givenCause = excuse ~= '' and {reason = excuse, refund = true} or nil
 for _ = 1, number() do
@@ -41,6 +41,10 @@ for _ = 1, number() do
         -- The item itself may be what stops its workers, by sending them SIGTERM.
         given.attempts, given.suspicion = blame(before, mine)
         given.error = reason or before.error == '' and STOPPED or before.error
+      end
+      if ran then
+        local why = ended() and 'the Job has ended' or job.suspended == 1 and 'the Job was suspended'
+        announceDiscard(index, mine, now, why or givenCause and reason or 'its worker was stopped')
       end
       unlease(index)
       putHistory(index, before, given)

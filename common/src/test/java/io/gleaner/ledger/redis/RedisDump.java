@@ -133,8 +133,9 @@ final class RedisDump {
         parts[4],
         Long.parseLong(parts[0]),
         Integer.parseInt(parts[1]),
-        parts[3].equals("1"),
-        Long.parseLong(parts[2]));
+        parts[3].matches("[13]"),
+        Long.parseLong(parts[2]),
+        parts[3].matches("[23]"));
   }
 
   private static Backup backup(byte[] value) {

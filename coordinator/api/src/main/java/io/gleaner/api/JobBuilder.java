@@ -360,13 +360,25 @@ public final class JobBuilder {
 
   /**
    * Sets how long a silent worker keeps its items before others take them over. The default is 15
-   * seconds.
+   * seconds, and grows for long items. A lease that is set here grows only if {@link #maxLease} is
+   * set too.
    *
    * @param duration at least 3 seconds
    * @return this builder
    */
   public JobBuilder lease(Duration duration) {
     return set(JobSettings.LEASE, duration);
+  }
+
+  /**
+   * Limits how far leases grow. An item that has run for 30 seconds survives a loss of contact for
+   * as long as it has run, at least 3 minutes and at most this duration. The default is one hour.
+   *
+   * @param duration at least as long as the {@linkplain #lease lease}
+   * @return this builder
+   */
+  public JobBuilder maxLease(Duration duration) {
+    return set(JobSettings.MAX_LEASE, duration);
   }
 
   /**
@@ -564,7 +576,7 @@ public final class JobBuilder {
     if (handler != null) {
       WorkerJvm.requireInstantiable(handler);
     }
-    return description;
+    return description.forRun();
   }
 
   private JobLocator locator() {

@@ -9,9 +9,12 @@ import io.gleaner.ledger.LedgerRequest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +25,14 @@ import org.jspecify.annotations.Nullable;
  * @param needsLeader whether the run is also out of sight while the ledger answers but no process
  *     leads the Job
  * @param knownGone says, without asking the ledger, that the run's servers have ended for good
+ * @param outlastsLeases whether the worker waits beyond the timeout until its last lease has ended
  */
-record OrphanDetector(Duration timeout, boolean needsLeader, BooleanSupplier knownGone) {
+record OrphanDetector(
+    Duration timeout, boolean needsLeader, BooleanSupplier knownGone, boolean outlastsLeases) {
   /** The default timeout of a worker that reaches a run's embedded server through a tunnel. */
   static final Duration TUNNEL_TIMEOUT = Duration.ofMinutes(1);
 
+  private static final int PROBES_UNTIL_AWAY = 4;
   private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
@@ -36,6 +42,8 @@ record OrphanDetector(Duration timeout, boolean needsLeader, BooleanSupplier kno
   private enum Sight {
     LEADER,
     NO_LEADER,
+    /** The ledger may still answer, and a slow answer is as good as any. */
+    WAITING,
     NO_ANSWER
   }
 
@@ -54,50 +62,73 @@ record OrphanDetector(Duration timeout, boolean needsLeader, BooleanSupplier kno
       boolean launched) {
     BooleanSupplier knownGone = () -> joined != null && !EmbeddedRun.remains(joined, servers);
     if (timeout != null) {
-      return Optional.of(new OrphanDetector(timeout, true, knownGone));
+      return Optional.of(new OrphanDetector(timeout, true, knownGone, launched));
     }
     if (joined != null) {
-      return Optional.of(new OrphanDetector(FOREVER, false, knownGone));
+      return Optional.of(new OrphanDetector(FOREVER, false, knownGone, true));
     }
     // Only an embedded server holds both the queue and the ledger on a loopback address.
     String host = String.valueOf(servers.ledger().getHost());
     boolean tunnel = servers.brokerIsRedis() && host.matches("localhost|127\\.[0-9.]+|\\[::1]");
     return tunnel && !launched
-        ? Optional.of(new OrphanDetector(TUNNEL_TIMEOUT, false, knownGone))
+        ? Optional.of(new OrphanDetector(TUNNEL_TIMEOUT, false, knownGone, true))
         : Optional.empty();
   }
 
-  /** Blocks until the run is gone, and returns a sentence that says how that is known. */
-  String awaitEnd(Ledger ledger) throws InterruptedException {
+  /**
+   * Blocks until the run is gone, and returns a sentence that says how that is known.
+   *
+   * @param leaseLeft gives the time until the worker's last lease ends
+   * @param away is told when a worker that outlasts its leases loses or regains sight of its run
+   */
+  String awaitEnd(Ledger ledger, Supplier<Duration> leaseLeft, Consumer<Boolean> away)
+      throws InterruptedException {
     long intervalMillis = Math.min(PROBE_INTERVAL.toMillis(), timeout.toMillis() / 4 + 1);
     long seenAt = System.nanoTime();
+    boolean wasAway = false;
+    Duration leasesEnd = FOREVER;
+    Future<LedgerReply> probe = null;
     while (true) {
       Thread.sleep(intervalMillis);
-      Sight sight = look(ledger, timeout.minusNanos(System.nanoTime() - seenAt));
+      if (probe == null) {
+        probe = ledger.send(new LedgerRequest.CheckDeadline(NOBODYS_TOKEN)).toCompletableFuture();
+      }
+      Sight sight = look(probe);
+      probe = sight == Sight.WAITING ? probe : null;
       if (sight == Sight.LEADER || (sight == Sight.NO_LEADER && !needsLeader)) {
         seenAt = System.nanoTime();
+        leasesEnd = FOREVER;
       } else if (sight == Sight.NO_ANSWER && knownGone.getAsBoolean()) {
         return "The run that this worker joined is over, and its embedded servers have stopped.";
-      } else if (System.nanoTime() - seenAt >= timeout.toNanos()) {
-        String what =
-            sight == Sight.NO_ANSWER ? "The ledger has not answered" : "The Job has had no run";
-        return "%s for %s s.".formatted(what, timeout.toSeconds());
+      }
+      Duration absence = Duration.ofNanos(System.nanoTime() - seenAt);
+      boolean isAway = outlastsLeases && absence.toMillis() > PROBES_UNTIL_AWAY * intervalMillis;
+      if (isAway != wasAway) {
+        away.accept(isAway);
+        wasAway = isAway;
+      }
+      if (absence.compareTo(timeout) >= 0) {
+        // A ledger that still answers renews leases for ever, so their end never moves later here.
+        Duration end = outlastsLeases ? absence.plus(leaseLeft.get()) : absence;
+        leasesEnd = end.compareTo(leasesEnd) < 0 ? end : leasesEnd;
+        if (absence.compareTo(leasesEnd) >= 0) {
+          String what =
+              sight == Sight.NO_LEADER ? "The Job has had no run" : "The ledger has not answered";
+          return "%s for %s s.".formatted(what, (outlastsLeases ? absence : timeout).toSeconds());
+        }
       }
     }
   }
 
-  private static Sight look(Ledger ledger, Duration left) throws InterruptedException {
+  private static Sight look(Future<LedgerReply> probe) throws InterruptedException {
     try {
-      // A slow answer is as good as any, so it is awaited for all the time that is left.
-      LedgerReply reply =
-          ledger
-              .send(new LedgerRequest.CheckDeadline(NOBODYS_TOKEN))
-              .toCompletableFuture()
-              .get(Math.max(left.toNanos(), PROBE_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
+      LedgerReply reply = probe.get(PROBE_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
       return reply instanceof LedgerReply.NotLeader other && other.waitMillis() > 0
           ? Sight.LEADER
           : Sight.NO_LEADER;
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (TimeoutException e) {
+      return Sight.WAITING;
+    } catch (ExecutionException e) {
       return Sight.NO_ANSWER;
     }
   }

@@ -48,15 +48,19 @@ record StopSignals(
     }
   }
 
-  /** Starts a thread that stops the worker once its run is gone. */
-  void watch(OrphanDetector detector, Ledger ledger) {
-    DaemonThreads.start("watch-run", () -> awaitRun(detector, ledger));
+  /**
+   * Starts a thread that stops the worker once its run is gone.
+   *
+   * @param unanswered the exit code if the ledger cannot be reached then
+   */
+  void watch(OrphanDetector detector, Ledger ledger, ExitCode unanswered) {
+    DaemonThreads.start("watch-run", () -> awaitRun(detector, ledger, unanswered));
   }
 
-  private void awaitRun(OrphanDetector detector, Ledger ledger) {
+  private void awaitRun(OrphanDetector detector, Ledger ledger, ExitCode unanswered) {
     String reason;
     try {
-      reason = detector.awaitEnd(ledger);
+      reason = detector.awaitEnd(ledger, worker::leaseLeft, worker::setOrphaned);
     } catch (InterruptedException e) {
       throw new IllegalStateException("this private thread must never be interrupted", e);
     }
@@ -73,7 +77,7 @@ record StopSignals(
           "This worker cannot tell whether the Job is complete. Its unfinished items run again when the Job is resumed.";
       System.err.println("gleaner worker: " + sentence);
       terminationLog.write(reason + " " + sentence);
-      halt(ExitCode.ERROR);
+      halt(unanswered);
     }
   }
 

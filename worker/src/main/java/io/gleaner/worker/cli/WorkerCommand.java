@@ -2,6 +2,7 @@ package io.gleaner.worker.cli;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.config.LocalWorkers;
 import io.gleaner.config.StateFolder;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.ExitCode;
@@ -121,6 +122,21 @@ final class WorkerCommand implements Callable<Integer> {
   private @Nullable Path attempts;
 
   @Option(
+      names = "--host",
+      hidden = true,
+      paramLabel = "NAME",
+      description = "The name by which the run knows this machine.")
+  private @Nullable String host;
+
+  @Option(
+      names = "--local-workers",
+      hidden = true,
+      paramLabel = "DIR",
+      description =
+          "The folder that records the workers that run beside their run and die with it.")
+  private @Nullable Path localWorkers;
+
+  @Option(
       names = "--check-script",
       hidden = true,
       description = "Exit with 2 if the first program of a shell command is missing.")
@@ -210,7 +226,9 @@ final class WorkerCommand implements Callable<Integer> {
             batch,
             firstSlot,
             launched,
-            attempts == null ? null : new AttemptFolder(attempts));
+            attempts == null ? null : new AttemptFolder(attempts),
+            host == null ? ThisHost.name() : host,
+            localWorkers == null ? null : new LocalWorkers(localWorkers));
     ServerWait wait =
         new ServerWait(
             servers.awaitServers(), sentence -> System.err.println("gleaner worker: " + sentence));
@@ -244,7 +262,9 @@ final class WorkerCommand implements Callable<Integer> {
     allocation.applyTo(running);
     StopSignals signals = new StopSignals(running, handler, handling, terminationLog, ended);
     signals.listen(launched);
-    detector.ifPresent(it -> signals.watch(it, ledger));
+    // An outage must not count towards the back-off limit of a run's workers.
+    ExitCode unanswered = uid.isEmpty() ? ExitCode.ERROR : ExitCode.STOPPED;
+    detector.ifPresent(it -> signals.watch(it, ledger, unanswered));
     ExitCode code = ExitCode.ERROR;
     try (MetricsServer metricsServer = metrics.serve(running::metrics)) {
       share.check(ledger);

@@ -2,6 +2,7 @@ package io.gleaner.worker.cli;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.config.LocalWorkers;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
@@ -24,6 +25,7 @@ import io.gleaner.queue.amqp.AmqpItemConsumer;
 import io.gleaner.queue.redis.RedisItemConsumer;
 import io.gleaner.reconnect.ServerWait;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.Stopwatch;
@@ -33,6 +35,7 @@ import io.gleaner.worker.handler.posix.HandlerGuard;
 import io.gleaner.worker.handler.posix.SystemLimits;
 import io.gleaner.worker.itemlog.LogShipper;
 import io.gleaner.worker.runtime.Worker;
+import io.gleaner.worker.state.LeaseTerms;
 import io.gleaner.worker.state.WorkerSettings;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -49,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  * @param launched true if a coordinator started this worker, and reports lost servers once for all
  *     its workers
  * @param attempts see {@link AttemptStreams#folder}
+ * @param local where the worker records itself if it runs beside its run and dies with it, or else
+ *     null
  * @see WorkerSettings the other parameters
  */
 public record WorkerRun(
@@ -62,7 +67,9 @@ public record WorkerRun(
     long batchMillis,
     int firstSlot,
     boolean launched,
-    @Nullable AttemptFolder attempts) {
+    @Nullable AttemptFolder attempts,
+    String host,
+    @Nullable LocalWorkers local) {
 
   /**
    * How long a launched worker tries to connect to an overloaded ledger. Its failure would count
@@ -85,11 +92,25 @@ public record WorkerRun(
       Endpoints endpoints,
       HandlerSettings handling,
       List<Bytes> command,
-      AttemptFolder attempts) {
+      AttemptFolder attempts,
+      LocalWorkers local) {
     HandlerChoice choice = HandlerChoice.of(handling, command);
     long all = WorkerSettings.UNLIMITED;
     long batch = WorkerSettings.DEFAULT_BATCH_MILLIS;
-    return new WorkerRun(job, uid, id, endpoints, handling, choice, all, batch, 1, true, attempts);
+    return new WorkerRun(
+        job,
+        uid,
+        id,
+        endpoints,
+        handling,
+        choice,
+        all,
+        batch,
+        1,
+        true,
+        attempts,
+        ThisHost.name(),
+        local);
   }
 
   /**
@@ -111,7 +132,8 @@ public record WorkerRun(
     ResultMemory memory = new ResultMemory();
     Outputs outputs =
         new Outputs(handling.maxResult(), handling.inlineBytes(), streams, memory, err::println);
-    try (HandlerGuard guard = HandlerGuard.start(id);
+    try (LocalWorkers.Presence presence = local == null ? null : local.enter(id);
+        HandlerGuard guard = HandlerGuard.start(id);
         Handler opened = handler.open(id, guard, err, streams, outputs);
         RedisLedger ledger =
             wait.connect(
@@ -126,7 +148,7 @@ public record WorkerRun(
               settings(slots),
               firstSlot,
               ledger,
-              this::consumer,
+              spec -> begin(spec, guard),
               opened,
               guard::deadlineIn);
       worker.limitSlots(limit);
@@ -178,7 +200,7 @@ public record WorkerRun(
   private WorkerSettings settings(int slots) {
     return new WorkerSettings(
         id,
-        ThisHost.name(),
+        host,
         ProcessHandle.current().pid(),
         uid,
         slots,
@@ -187,11 +209,30 @@ public record WorkerRun(
         maxItems,
         WorkerSettings.DEFAULT_POLL_MILLIS,
         WorkerSettings.DEFAULT_MAX_AHEAD,
-        batchMillis);
+        batchMillis,
+        leaseTerms());
+  }
+
+  private LeaseTerms leaseTerms() {
+    Duration max = handling.values().getOrNull(JobSettings.MAX_LEASE);
+    LeaseTerms.Expiry ofLocal =
+        handling.classpath() == null ? LeaseTerms.Expiry.PAUSE : LeaseTerms.Expiry.ASK_AFTER_PAUSE;
+    return new LeaseTerms(
+        max == null ? 0 : max.toMillis(), local == null ? LeaseTerms.Expiry.STOP : ofLocal);
+  }
+
+  /** Prepares the guard and returns the queue's consumer, once the Job's spec is known. */
+  private ItemConsumer begin(LedgerSpec spec, HandlerGuard guard) {
+    // The guard has one deadline for all commands, and must not kill those whose leases last
+    // longer.
+    if (!leaseTerms().equals(LeaseTerms.FIXED) || spec.leaseMillis() > spec.shortLeaseMillis()) {
+      guard.pauseAtDeadlines();
+    }
+    return consumer(spec);
   }
 
   private ItemConsumer consumer(LedgerSpec spec) {
-    Duration heartbeat = AmqpConnections.heartbeat(Duration.ofMillis(spec.leaseMillis()));
+    Duration heartbeat = AmqpConnections.heartbeat(Duration.ofMillis(spec.shortLeaseMillis()));
     if (endpoints.brokerIsRedis()) {
       Duration silence = heartbeat.multipliedBy(2);
       return new RedisItemConsumer(endpoints.broker(), job.value(), id, silence);

@@ -89,7 +89,7 @@ final class LedgerSender {
       unanswered.remove();
       failures = 0;
       if (reply instanceof LedgerReply.Registered registered) {
-        claimBackoff = new ClaimBackoff(registered.spec().leaseMillis());
+        claimBackoff = new ClaimBackoff(registered.spec().shortLeaseMillis());
       }
       paceClaims(request, sentAt);
       mailbox.deliver(new WorkerEvent.Answered(request, reply, sentAt));

@@ -64,6 +64,9 @@ public final class Worker {
    */
   private @Nullable Long warnAt;
 
+  /** When the ledger last replied, on the wall clock, which also counts a suspension. */
+  private long answeredAtMillis = System.currentTimeMillis();
+
   private @Nullable ItemConsumer consumer;
   private WorkerEffect.@Nullable Exit exit;
   private IntUnaryOperator slotLimit = IntUnaryOperator.identity();
@@ -76,7 +79,7 @@ public final class Worker {
    * @param queue creates the Job's queue consumer, without starting it, once the Job's spec is
    *     known
    * @param guard receives, after each step, the time from now within which all handlers must be
-   *     killed if the worker freezes
+   *     killed or paused, unless another step follows
    */
   public Worker(
       String job,
@@ -117,6 +120,16 @@ public final class Worker {
    */
   public void stop(long drainMillis) {
     mailbox.post(new WorkerEvent.StopAsked(drainMillis));
+  }
+
+  /** Makes the worker take no new items while its run is away. May be called from any thread. */
+  public void setOrphaned(boolean orphaned) {
+    mailbox.post(new WorkerEvent.Orphaned(orphaned));
+  }
+
+  /** Returns the time until the worker's last lease ends. May be called from any thread. */
+  public Duration leaseLeft() {
+    return Duration.ofMillis(state.leaseLeftMillis(Mailbox.now()));
   }
 
   /**
@@ -168,10 +181,6 @@ public final class Worker {
   }
 
   /**
-   * Waits for an event or for the next scheduled time, and then runs one step of the state machine
-   * with all events that have arrived.
-   */
-  /**
    * Names the budget under which the handler's results wait, which this worker replenishes as it
    * commits them. Call it before {@link #run}.
    */
@@ -179,6 +188,10 @@ public final class Worker {
     memory = budget;
   }
 
+  /**
+   * Waits for an event or for the next scheduled time, and then runs one step of the state machine
+   * with all events that have arrived.
+   */
   private void step() throws InterruptedException {
     Runnable task = mailbox.next(wakeAt);
     long linger = task == null ? 0 : state.lingerMillis(machine.settings());
@@ -188,6 +201,7 @@ public final class Worker {
     for (; task != null; task = mailbox.poll()) {
       task.run();
     }
+    noteContact();
     List<WorkerEvent> events =
         arrived.isEmpty() ? List.of(new WorkerEvent.Tick()) : List.copyOf(arrived);
     arrived.clear();
@@ -202,11 +216,26 @@ public final class Worker {
       }
       // Set a deadline even if no item is running: idle stream handlers may live only while the
       // worker keeps taking steps.
-      long left = Math.max(0, state.leaseUntil() - Mailbox.now());
-      guard.accept(Duration.ofMillis(Math.min(left, spec.leaseMillis())));
+      long now = Mailbox.now();
+      long left = Math.max(0, state.guardDeadline(machine.settings().leases()) - now);
+      guard.accept(Duration.ofMillis(Math.min(left, spec.shortLeaseMillis())));
+      wakeAt = Math.min(wakeAt, now + spec.shortLeaseMillis() / 3);
     }
     next.effects().forEach(this::carryOut);
     memory.recount(state::uncommittedBytes);
+  }
+
+  private void noteContact() {
+    long now = System.currentTimeMillis();
+    LedgerSpec spec = state.spec();
+    if (spec != null && now - answeredAtMillis > spec.shortLeaseMillis() * 2 / 3) {
+      arrived.add(new WorkerEvent.OutOfTouch());
+    }
+    for (WorkerEvent event : arrived) {
+      if (event instanceof WorkerEvent.Answered) {
+        answeredAtMillis = now;
+      }
+    }
   }
 
   private void carryOut(WorkerEffect effect) {

@@ -38,12 +38,13 @@ final class Acknowledgements {
   }
 
   /**
-   * Requests a durability barrier if an item or the Job's end is waiting for one. Only one barrier
-   * is in flight at a time, because one disk sync covers many items.
+   * Requests a durability barrier if an item, a lease or the Job's end is waiting for one. Only one
+   * barrier is in flight at a time, because one disk sync covers many items.
    */
   static void requestBarrier(WorkerDraft draft) {
     boolean wanted =
-        draft.state.endBarrier > draft.state.barriers || draft.items.count(Step.SETTLED) > 0;
+        Math.max(draft.state.endBarrier, draft.state.extensionBarrier) > draft.state.barriers
+            || draft.items.count(Step.SETTLED) > 0;
     if (wanted
         && draft.state.barrierSince == WorkerState.NEVER
         && !draft.awaits(LedgerRequest.Recover.class)) {

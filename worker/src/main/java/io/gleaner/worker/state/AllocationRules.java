@@ -37,9 +37,12 @@ final class AllocationRules {
     if (allocation.limits().preemptible()) {
       holdFailures(draft, allocation.departure() == Departure.SIGNAL);
     }
-    // A worker whose items wait for a retry delay or a rate limit is not idle.
+    // A worker whose items wait for a retry delay or a rate limit is not idle, nor is one that
+    // waits for its run.
     long idleSince =
-        draft.items.isEmpty() ? Math.min(allocation.idleSince(), draft.now) : WorkerState.NEVER;
+        draft.items.isEmpty() && !draft.state.orphaned
+            ? Math.min(allocation.idleSince(), draft.now)
+            : WorkerState.NEVER;
     draft.state.allocation = allocation.idleSince(idleSince);
     long idleMillis = allocation.limits().idleMillis();
     if (allocation.stopAt() != WorkerState.NEVER

@@ -50,7 +50,7 @@ final class Exchanges {
       for (InFlightItem item : waiting) {
         bytes += item.bodyWanted ? item.work.body().size() : 0;
         if (claims.size() < room && (bytes <= MAX_REQUEST_BYTES || claims.isEmpty())) {
-          claims.add(claim(item, batch));
+          claims.add(claim(item, batch, draft.now < draft.state.yieldUntil));
           draft.items.put(item.forAnotherClaim(Step.CLAIMING, item.bodyWanted, batch));
         }
       }
@@ -116,10 +116,15 @@ final class Exchanges {
     return new Commit(grant, item.attempt, item.work.body(), outcome, jitter, pause);
   }
 
-  private static Claim claim(InFlightItem item, boolean batch) {
+  private static Claim claim(InFlightItem item, boolean batch, boolean yielding) {
     long index = item.index();
     return new Claim(
-        index, jitter(index), item.bodyWanted ? item.work.body() : null, batch, item.isolated);
+        index,
+        jitter(index),
+        item.bodyWanted ? item.work.body() : null,
+        batch,
+        item.isolated,
+        yielding);
   }
 
   /**
@@ -185,7 +190,9 @@ final class Exchanges {
       granted(draft, item, granted, sentAt);
     } else if (outcome instanceof ClaimOutcome.HeldByAnother held) {
       // Keep the delivery, because the worker that holds the lease may have lost its own.
-      draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + held.waitMillis()));
+      // A long lease usually ends early, and not always with a notification.
+      long wait = Math.min(held.waitMillis(), draft.shortLeaseMillis());
+      draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + wait));
     } else if (outcome instanceof ClaimOutcome.NotYet notYet) {
       draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + notYet.waitMillis()));
     } else if (outcome instanceof ClaimOutcome.Terminal
@@ -224,7 +231,7 @@ final class Exchanges {
 
   private static void granted(
       WorkerDraft draft, InFlightItem item, ClaimOutcome.Granted granted, long sentAt) {
-    long until = sentAt + draft.leaseMillis();
+    long until = sentAt + draft.shortLeaseMillis();
     Grant grant = new Grant(item.index(), granted.token());
     if (item.outcome != null && grant.equals(item.grant)) {
       // The old grant is still valid, so commit the existing outcome without running the item
@@ -232,7 +239,7 @@ final class Exchanges {
       draft.items.put(item.moveTo(Step.ENDED, 0).withLeaseUntil(until));
       return;
     }
-    InFlightItem running = item.granted(grant, granted.attempt(), until);
+    InFlightItem running = item.granted(grant, granted.attempt(), sentAt, until);
     running.due = Chunk.is(item.index()) ? draft.now + draft.settings.longestChunkMillis() : 0;
     if (Chunk.is(item.index()) && draft.settings.maxItems() != WorkerSettings.UNLIMITED) {
       // The --max-items limit could be reached in the middle of the chunk, so unpack the chunk
@@ -240,7 +247,7 @@ final class Exchanges {
       Unpacking.ended(draft, running, List.of(), false);
       return;
     }
-    long startBy = until - Leases.marginMillis(draft.leaseMillis());
+    long startBy = until - Leases.marginMillis(draft.shortLeaseMillis());
     // Fencing tokens increase, and each allows one start. A token that is not newer than the last
     // one started was already used: its handler has ended or was withdrawn, and the outcome is no
     // longer known.
@@ -250,6 +257,7 @@ final class Exchanges {
     if (draft.working() && draft.slots() > 0 && fresh && inTime) {
       draft.state.lastStartedToken = grant.token();
       draft.items.put(running);
+      LeaseExtension.started(draft, running);
       draft.effect(
           new WorkerEffect.StartHandler(
               item.work, grant, granted.attempt(), startBy, granted.outOfMemory()));

@@ -87,7 +87,15 @@ final class InFlightItem implements Cloneable {
 
   int attempt;
 
+  long grantedAt;
+
+  /** The time until which the worker may rely on the lease. */
   long leaseUntil;
+
+  LeaseExtension.@Nullable Pending extension;
+
+  /** The time until which an expired lease may still be renewed after a pause, or 0. */
+  long reprievedUntil;
 
   Stop stop = Stop.NO;
 
@@ -184,15 +192,17 @@ final class InFlightItem implements Cloneable {
     again.batch = inBatch && (batch || outcome == null);
     again.grant = grant;
     again.attempt = attempt;
+    again.grantedAt = grantedAt;
     again.outcome = outcome;
     return again;
   }
 
-  InFlightItem granted(Grant newGrant, int newAttempt, long until) {
+  InFlightItem granted(Grant newGrant, int newAttempt, long at, long until) {
     InFlightItem running = resetTo(Step.RUNNING, 0);
     running.batch = batch;
     running.grant = newGrant;
     running.attempt = newAttempt;
+    running.grantedAt = at;
     running.leaseUntil = until;
     return running;
   }
@@ -203,6 +213,21 @@ final class InFlightItem implements Cloneable {
 
   InFlightItem withLeaseUntil(long time) {
     return copyWith(item -> item.leaseUntil = time);
+  }
+
+  /**
+   * Returns a copy whose lease lasts at least until this time. A handler that was killed for its
+   * lease keeps the old one, so that the guard never lets it continue.
+   */
+  InFlightItem renewedUntil(long time) {
+    if (time <= leaseUntil || (killed && step == Step.RUNNING && stop == Stop.LEASE)) {
+      return this;
+    }
+    return withLeaseUntil(time);
+  }
+
+  InFlightItem withExtension(LeaseExtension.@Nullable Pending pending) {
+    return copyWith(item -> item.extension = pending);
   }
 
   InFlightItem withDeliveries(PSortedSet<DeliveryId> other) {

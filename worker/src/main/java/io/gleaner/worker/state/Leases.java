@@ -30,7 +30,7 @@ final class Leases {
    * Returns the grace period of a handler whose lease is running out: at most a fifth of a lease.
    */
   private static long graceMillis(WorkerDraft draft) {
-    return Math.min(draft.settings.graceMillis(), draft.leaseMillis() / 5);
+    return Math.min(draft.settings.graceMillis(), draft.shortLeaseMillis() / 5);
   }
 
   /**
@@ -40,8 +40,9 @@ final class Leases {
    */
   static void enforce(WorkerDraft draft) {
     for (InFlightItem item : draft.items.inStep(Step.RUNNING)) {
-      long killAt = item.leaseUntil - marginMillis(draft.leaseMillis());
-      if (draft.due(killAt) || draft.due(killAt - graceMillis(draft))) {
+      long killAt = item.leaseUntil - marginMillis(draft.shortLeaseMillis());
+      long stopAt = killAt - graceMillis(draft);
+      if ((draft.due(killAt) || draft.due(stopAt)) && !Pauses.spare(draft, item, stopAt)) {
         draft.state.lostLease = true;
         stop(draft, item, Stop.LEASE, draft.now >= killAt);
       }
@@ -75,7 +76,7 @@ final class Leases {
    */
   static boolean admit(WorkerDraft draft, long sentAt) {
     WorkerState state = draft.state;
-    long limit = draft.leaseMillis() / 8 + draft.leaseMillis() * state.slowGrants / 64;
+    long limit = draft.shortLeaseMillis() / 8 + draft.shortLeaseMillis() * state.slowGrants / 64;
     boolean admitted = !state.lostLease || draft.now - sentAt <= limit;
     state.slowGrants = admitted ? 0 : state.slowGrants + 1;
     return admitted;
@@ -102,12 +103,13 @@ final class Leases {
         && draft.canSend(LedgerRequest.Renew.class)
         && draft.due(heartbeatDue(draft))) {
       draft.state.renewDue = draft.now + intervalMillis(draft);
+      draft.state.heartbeatSentAt = draft.now;
       draft.send(heartbeat(draft));
     }
   }
 
   private static long intervalMillis(WorkerDraft draft) {
-    long third = draft.leaseMillis() / 3;
+    long third = draft.shortLeaseMillis() / 3;
     return draft.ended() ? Math.min(third, draft.settings.pollMillis()) : third;
   }
 
@@ -115,10 +117,15 @@ final class Leases {
     List<LedgerRequest.Held> held = new ArrayList<>();
     for (InFlightItem item : draft.items.values()) {
       if (item.held()) {
-        boolean live = draft.now < item.leaseUntil - marginMillis(draft.leaseMillis());
+        boolean live = draft.now < item.leaseUntil - marginMillis(draft.shortLeaseMillis());
         held.add(
             new LedgerRequest.Held(
-                Objects.requireNonNull(item.grant), item.attempt, item.batch, live));
+                Objects.requireNonNull(item.grant),
+                item.attempt,
+                item.batch,
+                live,
+                !live && Pauses.mayResume(draft, item),
+                LeaseExtension.wantedMillis(draft, item)));
       }
     }
     boolean complete =
@@ -135,6 +142,10 @@ final class Leases {
     draft.state.heartbeatMillis = draft.now - sentAt;
     draft.state.heartbeatsPausedUntil =
         sentAt + Math.min(IDLE_ROUND_TRIPS * roundTrip, MAX_IDLE_PAUSE_MILLIS);
+    if (draft.ended() || reply.view().suspended()) {
+      // Paused handlers must be killed before a renewed lease would let them continue.
+      enforce(draft);
+    }
     boolean listedReturnedGrant = false;
     for (int i = 0; i < request.held().size(); i++) {
       LedgerRequest.Held held = request.held().get(i);
@@ -142,8 +153,11 @@ final class Leases {
       if (item == null || !item.held() || !held.grant().equals(item.grant)) {
         listedReturnedGrant = true;
       } else if (reply.held().get(i)) {
+        InFlightItem renewed = item.renewedUntil(sentAt + draft.shortLeaseMillis());
         draft.items.put(
-            item.withLeaseUntil(Math.max(item.leaseUntil, sentAt + draft.leaseMillis())));
+            held.extendMillis() == 0
+                ? renewed
+                : LeaseExtension.offered(draft, renewed, sentAt + held.extendMillis()));
       } else if (item.step == Step.RUNNING) {
         stop(draft, item, Stop.LEASE, true);
       }

@@ -175,7 +175,7 @@ final class Shutdown {
       if (draft.items.isEmpty() && !awaitsReply) {
         leave(draft);
       } else if (draft.due(
-          draft.state.stopBy + draft.settings.graceMillis() + draft.leaseMillis())) {
+          draft.state.stopBy + draft.settings.graceMillis() + draft.shortLeaseMillis())) {
         exit(
             draft,
             ExitCode.TERMINATED,

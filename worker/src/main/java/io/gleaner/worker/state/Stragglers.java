@@ -58,7 +58,7 @@ final class Stragglers {
   }
 
   private static long retryMillis(WorkerDraft draft) {
-    return draft.leaseMillis() / 15;
+    return draft.shortLeaseMillis() / 15;
   }
 
   /**
@@ -66,7 +66,7 @@ final class Stragglers {
    * any remaining items. It is 250 ms with the default lease.
    */
   private static long minWaitMillis(WorkerDraft draft) {
-    return draft.leaseMillis() / 60;
+    return draft.shortLeaseMillis() / 60;
   }
 
   /**
@@ -74,7 +74,7 @@ final class Stragglers {
    * have missed the notification, or the delivery may go to another worker.
    */
   static void sought(WorkerDraft draft, LedgerReply.Sought reply) {
-    long maxWait = draft.leaseMillis() / 3;
+    long maxWait = draft.shortLeaseMillis() / 3;
     long wait =
         reply.found() ? retryMillis(draft) : reply.waitMillis() == 0 ? maxWait : reply.waitMillis();
     draft.state.seekDue = draft.now + Math.min(maxWait, Math.max(minWaitMillis(draft), wait));

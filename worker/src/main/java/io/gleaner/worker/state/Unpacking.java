@@ -74,7 +74,7 @@ final class Unpacking {
         // end.
         InFlightItem copy = draft.items.get(item.index());
         InFlightItem single = copy == null ? new InFlightItem(item, TreePSet.empty()) : copy;
-        single = single.granted(own, 1, chunk.leaseUntil);
+        single = single.granted(own, 1, chunk.grantedAt, chunk.leaseUntil);
         draft.items.put(outcome == null ? single : single.ended(outcome));
       }
     }

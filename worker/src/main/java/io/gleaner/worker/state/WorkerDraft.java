@@ -152,7 +152,7 @@ final class WorkerDraft {
   }
 
   private int room(int capacity) {
-    if (items.hasExclusive() || slots() == 0) {
+    if (items.hasExclusive() || slots() == 0 || state.orphaned) {
       return 0;
     }
     int taken = items.count(Step.RUNNING) + items.count(Step.CLAIMING);
@@ -200,8 +200,8 @@ final class WorkerDraft {
     return registered() && state.failure == null && !ended() && !stopping();
   }
 
-  long leaseMillis() {
-    return state.spec == null ? LedgerSpec.DEFAULT_LEASE_MILLIS : state.spec.leaseMillis();
+  long shortLeaseMillis() {
+    return state.spec == null ? LedgerSpec.DEFAULT_LEASE_MILLIS : state.spec.shortLeaseMillis();
   }
 
   private String status() {

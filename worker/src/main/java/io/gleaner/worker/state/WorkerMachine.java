@@ -107,8 +107,10 @@ public record WorkerMachine(WorkerSettings settings) {
     } else if (event instanceof WorkerEvent.HandlerUnusable unusable) {
       draft.refuse(unusable.why());
     } else if (event instanceof WorkerEvent.BarrierPassed passed) {
+      LeaseExtension.barrierPassed(draft, passed.number());
       Acknowledgements.passed(draft, passed.number());
     } else if (event instanceof WorkerEvent.BarrierBroken) {
+      LeaseExtension.barrierBroken(draft);
       Acknowledgements.broken(draft);
     } else if (event instanceof WorkerEvent.JobChanged) {
       draft.state.turnAt = 0;
@@ -123,6 +125,10 @@ public record WorkerMachine(WorkerSettings settings) {
       draft.state.renewDue = draft.now;
     } else if (event instanceof WorkerEvent.ClaimsPaused paused) {
       draft.state.claimsPausedUntil = paused.until();
+    } else if (event instanceof WorkerEvent.OutOfTouch) {
+      Pauses.outOfTouch(draft);
+    } else if (event instanceof WorkerEvent.Orphaned run) {
+      draft.state.orphaned = run.orphaned();
     } else if (event instanceof WorkerEvent.Resized resized) {
       Resizing.resize(draft, resized.slots());
     } else if (event instanceof WorkerEvent.Limited limited) {
@@ -150,7 +156,7 @@ public record WorkerMachine(WorkerSettings settings) {
       draft.state.spec = registered.spec();
       draft.state.epoch = registered.view().epoch();
       draft.state.regaining = false;
-      draft.state.renewDue = draft.now + registered.spec().leaseMillis() / 3;
+      draft.state.renewDue = draft.now + registered.spec().shortLeaseMillis() / 3;
       updateView(draft, registered.view());
     } else if (reply instanceof LedgerReply.Exchanged exchanged
         && request instanceof LedgerRequest.Exchange exchange) {

@@ -25,7 +25,8 @@ public record WorkerSettings(
     long maxItems,
     long pollMillis,
     int maxAhead,
-    long batchMillis) {
+    long batchMillis,
+    LeaseTerms leases) {
   /** The {@link #maxItems} of a worker that stays until the Job's end. */
   public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -57,6 +58,7 @@ public record WorkerSettings(
             maxItems,
             pollMillis,
             maxAhead,
-            batchMillis);
+            batchMillis,
+            leases);
   }
 }

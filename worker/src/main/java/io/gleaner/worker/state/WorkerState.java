@@ -79,6 +79,17 @@ public final class WorkerState implements Cloneable {
    */
   long endBarrier;
 
+  /** The number of the barrier that the latest extension of a lease waits for. */
+  long extensionBarrier;
+
+  /** Until this time the worker takes over no expired lease, because it was paused itself. */
+  long yieldUntil;
+
+  /** True while the worker's run is out of sight, so that it takes no new items. */
+  boolean orphaned;
+
+  long heartbeatSentAt;
+
   // The times of the next heartbeat and of the next search for a straggler. The latter is NEVER
   // unless the worker is idle.
   long renewDue;
@@ -183,14 +194,28 @@ public final class WorkerState implements Cloneable {
   }
 
   /**
-   * Returns the earliest time at which the lease of a running handler expires, or {@link #NEVER} if
+   * Returns the time after which no handler may run unless a lease is renewed, or {@link #NEVER} if
    * no handler is running.
    */
-  public long leaseUntil() {
+  public long guardDeadline(LeaseTerms terms) {
+    // A worker that stops its own handlers uses the margin for that, and the guard only backs it
+    // up.
+    long margin =
+        spec != null && terms.expiry() == LeaseTerms.Expiry.PAUSE
+            ? Leases.marginMillis(spec.shortLeaseMillis())
+            : 0;
     return items.inStep(InFlightItem.Step.RUNNING).stream()
-        .mapToLong(item -> item.leaseUntil)
+        .mapToLong(item -> item.leaseUntil - margin)
         .min()
         .orElse(NEVER);
+  }
+
+  /** Returns how long after {@code now} the worker's last lease ends, or 0 if it has none. */
+  public long leaseLeftMillis(long now) {
+    return items.values().stream()
+        .filter(InFlightItem::held)
+        .mapToLong(item -> item.leaseUntil - now)
+        .reduce(0, Math::max);
   }
 
   /** Returns the total size of the outcomes that are about to be committed, or are being. */

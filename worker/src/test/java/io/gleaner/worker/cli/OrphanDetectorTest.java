@@ -8,6 +8,8 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.MemoryLedgerServer;
 import io.gleaner.ledger.Specs;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -39,7 +41,7 @@ class OrphanDetectorTest {
 
   @Test
   void aRunIsGoneOnceItsLeadHasExpired() throws Exception {
-    Future<String> end = watching(new OrphanDetector(SHORT, true, () -> false));
+    Future<String> end = watching(new OrphanDetector(SHORT, true, () -> false, false));
 
     server.advance(LEAD_MILLIS);
 
@@ -49,7 +51,7 @@ class OrphanDetectorTest {
   @Test
   void aWatchThatNeedsNoLeaderEndsOnlyWhenTheLedgerIsSilent() throws Exception {
     server.advance(LEAD_MILLIS);
-    Future<String> end = watching(new OrphanDetector(SHORT, false, () -> false));
+    Future<String> end = watching(new OrphanDetector(SHORT, false, () -> false, false));
 
     server.cut("the tunnel is closed");
 
@@ -58,7 +60,7 @@ class OrphanDetectorTest {
 
   @Test
   void theStateFolderIsBelievedOnlyWhileTheLedgerIsSilent() throws Exception {
-    Future<String> end = watching(new OrphanDetector(SHORT, false, () -> true));
+    Future<String> end = watching(new OrphanDetector(SHORT, false, () -> true, false));
 
     server.cut("the server has stopped");
 
@@ -79,8 +81,25 @@ class OrphanDetectorTest {
   }
 
   /** Starts a watch, and checks that it outlasts its timeout while all is well. */
+  @Test
+  void a_worker_of_a_run_waits_for_its_last_lease_but_not_for_later_renewals()
+      throws InterruptedException {
+    server.advance(LEAD_MILLIS);
+    List<Boolean> away = new ArrayList<>();
+    Duration lease = SHORT.multipliedBy(2);
+    long began = System.nanoTime();
+
+    String reason =
+        new OrphanDetector(SHORT, true, () -> false, true).awaitEnd(ledger, () -> lease, away::add);
+
+    assertThat(reason).startsWith("The Job has had no run");
+    assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(SHORT.plus(lease));
+    assertThat(away).containsExactly(true);
+  }
+
   private Future<String> watching(OrphanDetector watch) {
-    Future<String> end = threads.submit(() -> watch.awaitEnd(ledger));
+    Future<String> end =
+        threads.submit(() -> watch.awaitEnd(ledger, () -> Duration.ofHours(1), away -> {}));
     Awaitility.await().during(SHORT.multipliedBy(5)).until(() -> !end.isDone());
     return end;
   }

@@ -28,6 +28,7 @@ import io.gleaner.queue.amqp.RealBroker;
 import io.gleaner.queue.redis.RedisItemConsumer;
 import io.gleaner.queue.redis.RedisQueue;
 import io.gleaner.retry.RetryPolicy;
+import io.gleaner.worker.state.LeaseTerms;
 import io.gleaner.worker.state.WorkerSettings;
 import java.io.IOException;
 import java.net.URI;
@@ -208,7 +209,8 @@ class OverloadFaultIT {
             WorkerSettings.UNLIMITED,
             WorkerSettings.DEFAULT_POLL_MILLIS,
             WorkerSettings.DEFAULT_MAX_AHEAD,
-            WorkerSettings.DEFAULT_BATCH_MILLIS);
+            WorkerSettings.DEFAULT_BATCH_MILLIS,
+            LeaseTerms.FIXED);
     Worker worker =
         new Worker(
             job,

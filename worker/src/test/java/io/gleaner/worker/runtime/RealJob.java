@@ -22,6 +22,7 @@ import io.gleaner.queue.amqp.AmqpQueueAdmin;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.retry.RetryPolicy;
 import io.gleaner.worker.runtime.WatchedConsumer.Seen;
+import io.gleaner.worker.state.LeaseTerms;
 import io.gleaner.worker.state.WorkerSettings;
 import java.net.URI;
 import java.time.Duration;
@@ -118,7 +119,18 @@ public final class RealJob implements AutoCloseable {
   Future<ExitCode> work(String worker, int slots, FakeHandler handler) {
     WorkerSettings settings =
         new WorkerSettings(
-            worker, "host", 4711, "", slots, 100, 200, WorkerSettings.UNLIMITED, 50, 512, 100);
+            worker,
+            "host",
+            4711,
+            "",
+            slots,
+            100,
+            200,
+            WorkerSettings.UNLIMITED,
+            50,
+            512,
+            100,
+            LeaseTerms.FIXED);
     Worker running =
         new Worker(
             name,

@@ -11,6 +11,7 @@ import io.gleaner.ledger.MemoryLedgerServer;
 import io.gleaner.queue.ItemPublisher;
 import io.gleaner.queue.MemoryQueue;
 import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.state.LeaseTerms;
 import io.gleaner.worker.state.WorkerSettings;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +62,8 @@ abstract class WorkerCase {
             maxItems,
             20,
             WorkerSettings.DEFAULT_MAX_AHEAD,
-            BATCH_MILLIS);
+            BATCH_MILLIS,
+            LeaseTerms.FIXED);
     return new Worker(
         "job", settings, 1, ledger, spec -> queue.consumer(), handler, deadlines::add);
   }

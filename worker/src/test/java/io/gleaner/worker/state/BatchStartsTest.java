@@ -21,7 +21,18 @@ class BatchStartsTest extends MachineCase {
   BatchStartsTest() {
     super(
         new WorkerSettings(
-            "a", "host", 1, "", 1, 2_000, 200, WorkerSettings.UNLIMITED, 500, AHEAD, 100),
+            "a",
+            "host",
+            1,
+            "",
+            1,
+            2_000,
+            200,
+            WorkerSettings.UNLIMITED,
+            500,
+            AHEAD,
+            100,
+            LeaseTerms.FIXED),
         PrefetchingWorkers.ahead(AHEAD));
   }
 

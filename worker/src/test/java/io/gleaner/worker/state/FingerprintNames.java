@@ -18,10 +18,12 @@ final class FingerprintNames {
   private final int[] numbers;
   private final int[] order;
   private final boolean sharing;
+  private final boolean growing;
 
   FingerprintNames(Model model, World world) {
     tokens = new Tokens().of(world);
     sharing = model.maxItems != WorkerSettings.UNLIMITED;
+    growing = model.setup.leases().maxMillis() > 0;
     int items = (int) model.setup.all();
     int chunks = model.setup.chunk() == 0 ? 0 : items / model.setup.chunk();
     order = IntStream.concat(IntStream.range(0, items), IntStream.range(-chunks, 0)).toArray();
@@ -41,6 +43,11 @@ final class FingerprintNames {
   /** Whether it matters how many items a worker has run. */
   boolean sharing() {
     return sharing;
+  }
+
+  /** Returns whether the age of an attempt matters. */
+  boolean growing() {
+    return growing;
   }
 
   /** The same for every state that differs only in which item is which. */

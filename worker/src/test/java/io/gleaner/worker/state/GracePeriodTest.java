@@ -23,7 +23,18 @@ class GracePeriodTest extends MachineCase {
   GracePeriodTest() {
     super(
         new WorkerSettings(
-            "a", "host", 1, "", 1, GRACE, 200, WorkerSettings.UNLIMITED, 500, 8, 250),
+            "a",
+            "host",
+            1,
+            "",
+            1,
+            GRACE,
+            200,
+            WorkerSettings.UNLIMITED,
+            500,
+            8,
+            250,
+            LeaseTerms.FIXED),
         WorkerState.START);
   }
 

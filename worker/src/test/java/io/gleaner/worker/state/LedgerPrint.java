@@ -110,6 +110,7 @@ final class LedgerPrint extends Print {
     token(lease.token());
     add(lease.attempt());
     add(lease.batch());
+    add(lease.extended());
     time(lease.expiresAt());
   }
 

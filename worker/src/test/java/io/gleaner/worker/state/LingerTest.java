@@ -34,7 +34,7 @@ class LingerTest {
     state.prefetch = Prefetch.UNKNOWN.ended(1, 1_000, 64, 0);
     for (long index : granted) {
       InFlightItem item = new InFlightItem(new WorkItem(index, Bytes.EMPTY), TreePSet.empty());
-      state.items.put(item.granted(new Grant(index, 1), 1, WorkerState.NEVER));
+      state.items.put(item.granted(new Grant(index, 1), 1, 0, WorkerState.NEVER));
     }
     return state.lingerMillis(MachineCase.settings(1));
   }

@@ -64,7 +64,8 @@ abstract class MachineCase {
         WorkerSettings.UNLIMITED,
         WorkerSettings.DEFAULT_POLL_MILLIS,
         WorkerSettings.DEFAULT_MAX_AHEAD,
-        WorkerSettings.DEFAULT_BATCH_MILLIS);
+        WorkerSettings.DEFAULT_BATCH_MILLIS,
+        LeaseTerms.FIXED);
   }
 
   /** It knows the Job, and the queue is up. */

@@ -31,6 +31,7 @@ import org.pcollections.TreePVector;
  */
 final class Model {
   static final long LEASE = 15;
+  static final long MAX_LEASE = 25;
 
   /** Time moves in steps of a heartbeat interval. */
   static final long GRID = LEASE / 3;
@@ -118,7 +119,18 @@ final class Model {
     int parked = removed == WorkerRule.PARKING_TAKES_NO_SLOT ? 1 : 10;
     WorkerSettings settings =
         new WorkerSettings(
-            worker.id(), "", 0, "", setup.slots(), 3, parked, maxItems, GRID, setup.ahead(), GRID);
+            worker.id(),
+            "",
+            0,
+            "",
+            setup.slots(),
+            3,
+            parked,
+            maxItems,
+            GRID,
+            setup.ahead(),
+            GRID,
+            setup.leases());
     return removed == null
         ? new WorkerMachine(settings).next(worker.state(), events, now)
         : new WorkerWithout(removed, settings).next(worker.state(), events, now);
@@ -153,7 +165,7 @@ final class Model {
         happen(world, w, new WorkerEvent.Straggler(sought.index()));
       }
     }
-    ProtocolInvariants.drained(world, before, request);
+    ProtocolInvariants.drained(this, world, before, request);
     Restarts.answered(this, world, request, applied.reply());
     Backups.supersede(this, world);
     return applied.reply();
@@ -464,9 +476,10 @@ final class Model {
     if (world.unpacking.stream().anyMatch(each -> world.workers[each.worker()].running())) {
       return false;
     }
-    for (ModelWorker worker : world.workers) {
+    for (int w = 0; w < world.workers.length; w++) {
+      ModelWorker worker = world.workers[w];
       boolean deliverable = !world.ready.isEmpty() && worker.laneWithCredit() != 0;
-      if (worker.running() && (!worker.wire().isEmpty() || deliverable)) {
+      if (worker.running() && w != world.partitioned && (!worker.wire().isEmpty() || deliverable)) {
         return false;
       }
     }

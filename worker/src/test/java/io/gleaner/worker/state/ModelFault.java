@@ -10,6 +10,10 @@ enum ModelFault {
    * A worker stands still for as long as it likes; the broker may drop its connection meanwhile.
    */
   FREEZE,
+  /** A worker and its handlers go on, but reach neither server for as long as it takes. */
+  PARTITION,
+  /** All workers stand still together for longer than any lease, and the broker drops them. */
+  PAUSE,
   /** A lane is lost: its deliveries go back to the queue. */
   REDELIVERY,
   /** A worker's answer from the ledger is lost with its connection. */

@@ -112,7 +112,9 @@ final class Moves {
 
   private void ordinaryOf(int w, ModelWorker worker) {
     String id = worker.id();
-    if (!worker.wire().isEmpty()) {
+    if (w == from.partitioned) {
+      add(() -> id + " reaches the servers again", world -> Outages.heal(model, world));
+    } else if (!worker.wire().isEmpty()) {
       add(() -> id + " ledger: " + worker.wire().get(0), world -> model.answer(world, w));
     }
     int lane = worker.laneWithCredit();
@@ -139,6 +141,8 @@ final class Moves {
   }
 
   private void ofWorkers() {
+    fault(
+        ModelFault.PAUSE, () -> "all workers are paused", world -> Outages.pauseAll(model, world));
     for (int i = 0; i < from.workers.length; i++) {
       if (from.workers[i].life() == Life.ALIVE) {
         ofAWorker(i, from.workers[i]);
@@ -293,6 +297,10 @@ final class Moves {
 
   private void ofAWorker(int w, ModelWorker worker) {
     fault(ModelFault.CRASH, () -> worker.id() + " dies", world -> model.crash(world, w));
+    fault(
+        ModelFault.PARTITION,
+        () -> worker.id() + " is cut off",
+        world -> Outages.partition(model, world, w));
     fault(
         ModelFault.FREEZE,
         () -> worker.id() + " freezes",

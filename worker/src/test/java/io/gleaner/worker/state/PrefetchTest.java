@@ -74,7 +74,8 @@ class PrefetchTest {
   @Test
   void manySlotsTakeMoreAheadUnlessAsManyChunksWouldNotFitTheHeap() {
     WorkerSettings eight =
-        new WorkerSettings("worker", "", 1, "", 8, 0, 0, WorkerSettings.UNLIMITED, 0, 512, 250);
+        new WorkerSettings(
+            "worker", "", 1, "", 8, 0, 0, WorkerSettings.UNLIMITED, 0, 512, 250, LeaseTerms.FIXED);
     assertThat(grown(Prefetch.UNKNOWN.ended(1, 3_000, 64, 0), eight).ahead()).isEqualTo(256);
     assertThat(grown(Prefetch.UNKNOWN.ended(1, 3_000, 1_024, 0), eight).ahead()).isEqualTo(64);
   }
@@ -176,7 +177,18 @@ class PrefetchTest {
 
   private static WorkerSettings allowing(int maxAhead) {
     return new WorkerSettings(
-        "worker", "", 1, "", 1, 0, 0, WorkerSettings.UNLIMITED, 0, maxAhead, BATCH_MILLIS);
+        "worker",
+        "",
+        1,
+        "",
+        1,
+        0,
+        0,
+        WorkerSettings.UNLIMITED,
+        0,
+        maxAhead,
+        BATCH_MILLIS,
+        LeaseTerms.FIXED);
   }
 
   private void run(int items, LongUnaryOperator micros) {

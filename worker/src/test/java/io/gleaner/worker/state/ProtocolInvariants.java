@@ -61,12 +61,14 @@ final class ProtocolInvariants {
   }
 
   /** When a drain suspends the Job, no worker that is in contact with the ledger runs a handler. */
-  static void drained(World world, LedgerState before, LedgerRequest request) {
+  static void drained(Model model, World world, LedgerState before, LedgerRequest request) {
     if (before.suspended || !world.ledger.suspended || request instanceof LedgerRequest.Suspend) {
       return;
     }
     for (ModelWorker worker : world.workers) {
-      if (worker.running() && !worker.handlers().isEmpty()) {
+      if (worker.running()
+          && !worker.handlers().isEmpty()
+          && !Outages.isPaused(model, world, worker)) {
         world.violated(CONTROL + ": the drain ended while " + worker.id() + " ran a handler");
       }
     }
@@ -205,7 +207,8 @@ final class ProtocolInvariants {
     noLoss(model, world);
     exclusive(model, world);
     for (ModelWorker worker : world.workers) {
-      boolean unreachable = worker.life() == ModelWorker.Life.FROZEN;
+      boolean unreachable =
+          worker.life() == ModelWorker.Life.FROZEN || Outages.isPaused(model, world, worker);
       for (long generation : worker.handlers().values()) {
         if (generation <= world.exitedZero && !unreachable && !world.oldCopy) {
           world.violated(QUIET_END + ": a handler runs after an exit 0");
@@ -228,7 +231,9 @@ final class ProtocolInvariants {
       for (Grant grant : worker.handlers().keySet()) {
         for (long index : model.items(grant.index())) {
           int most = world.sought.contains(index) ? 2 : 1;
-          if (worker.running() && running.merge(index, 1, Integer::sum) > most) {
+          if (worker.running()
+              && !Outages.isPaused(model, world, worker)
+              && running.merge(index, 1, Integer::sum) > most) {
             world.violated(LEASE + ": " + (most + 1) + " handlers run item " + index);
           }
         }

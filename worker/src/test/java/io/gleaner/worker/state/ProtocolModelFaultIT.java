@@ -3,12 +3,15 @@ package io.gleaner.worker.state;
 import static io.gleaner.worker.state.ModelFault.CRASH;
 import static io.gleaner.worker.state.ModelFault.CUT;
 import static io.gleaner.worker.state.ModelFault.DELETE;
+import static io.gleaner.worker.state.ModelFault.DRAIN;
 import static io.gleaner.worker.state.ModelFault.EARLY_EXPIRY;
 import static io.gleaner.worker.state.ModelFault.FAIL;
 import static io.gleaner.worker.state.ModelFault.FAILURE;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
 import static io.gleaner.worker.state.ModelFault.FREEZE;
 import static io.gleaner.worker.state.ModelFault.LEAD_LOST;
+import static io.gleaner.worker.state.ModelFault.PARTITION;
+import static io.gleaner.worker.state.ModelFault.PAUSE;
 import static io.gleaner.worker.state.ModelFault.REDELIVERY;
 import static io.gleaner.worker.state.ModelFault.RESUME;
 import static io.gleaner.worker.state.ModelFault.RETRY;
@@ -42,6 +45,13 @@ class ProtocolModelFaultIT {
         Setup.of(1, FAIL, ROLLBACK, REDELIVERY),
         Setup.of(1, FAILURE, RETRY, FREEZE).attempts(1).relaunching(),
         Setup.of(1, FAILURE, RETRY, ROLLBACK).attempts(1).relaunching(),
+        // Extended leases and paused handlers.
+        Setup.of(1, PARTITION, ROLLBACK).growing(),
+        Setup.of(1, PARTITION, ROLLBACK).pausing(),
+        Setup.of(1, ROLLBACK, FAILURE, STOP).growing(),
+        Setup.of(1, CRASH, REVOKE, RUN_KILLED).growing(),
+        Setup.of(1, PARTITION, DRAIN, RESUME).growing().pausing().relaunching(),
+        Setup.of(2, PAUSE).pausing().inChunksOf(2),
         // The Job is suspended and resumed.
         Setup.of(1, SUSPEND, RESUME, ROLLBACK).relaunching(),
         Setup.of(1, SUSPEND, RESUME, FREEZE).relaunching(),

@@ -13,6 +13,8 @@ import static io.gleaner.worker.state.ModelFault.FREEZE;
 import static io.gleaner.worker.state.ModelFault.HASTY_SEAL;
 import static io.gleaner.worker.state.ModelFault.LEAD_LOST;
 import static io.gleaner.worker.state.ModelFault.OLD_COPY;
+import static io.gleaner.worker.state.ModelFault.PARTITION;
+import static io.gleaner.worker.state.ModelFault.PAUSE;
 import static io.gleaner.worker.state.ModelFault.REDELIVERY;
 import static io.gleaner.worker.state.ModelFault.REFUND;
 import static io.gleaner.worker.state.ModelFault.RESTART;
@@ -66,6 +68,12 @@ class ProtocolModelTest {
         Setup.of(2, RESTART).workers(1).inChunksOf(2).attempts(1),
         Setup.of(2, RESTART).workers(1).inChunksOf(2).finding(1).attempts(1),
         Setup.of(1, RESTART).workers(1).overlapping().finding(1).attempts(1),
+        // Leases grow, and local handlers are paused instead of stopped.
+        Setup.of(1, PARTITION).growing(),
+        Setup.of(1, RESTART).growing().workers(1).attempts(1),
+        Setup.of(1, PARTITION).pausing(),
+        Setup.of(1, PAUSE).pausing().growing().attempts(1),
+        Setup.of(2, PAUSE).pausing().workers(1).inChunksOf(2).attempts(1),
         // Redis comes back with a copy from before its last sync.
         Setup.of(1, OLD_COPY, CRASH, REDELIVERY),
         // A whole run dies with its Redis.

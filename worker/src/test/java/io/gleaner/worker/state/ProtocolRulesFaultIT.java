@@ -2,13 +2,17 @@ package io.gleaner.worker.state;
 
 import static io.gleaner.worker.state.ModelFault.CRASH;
 import static io.gleaner.worker.state.ModelFault.CUT;
+import static io.gleaner.worker.state.ModelFault.DRAIN;
 import static io.gleaner.worker.state.ModelFault.EARLY_EXPIRY;
 import static io.gleaner.worker.state.ModelFault.FAILURE;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
 import static io.gleaner.worker.state.ModelFault.FREEZE;
 import static io.gleaner.worker.state.ModelFault.HASTY_SEAL;
+import static io.gleaner.worker.state.ModelFault.PARTITION;
+import static io.gleaner.worker.state.ModelFault.PAUSE;
 import static io.gleaner.worker.state.ModelFault.REDELIVERY;
 import static io.gleaner.worker.state.ModelFault.RESTART;
+import static io.gleaner.worker.state.ModelFault.RESUME;
 import static io.gleaner.worker.state.ModelFault.RETRY;
 import static io.gleaner.worker.state.ModelFault.ROLLBACK;
 import static io.gleaner.worker.state.ModelFault.SLOW_INPUT;
@@ -36,6 +40,19 @@ class ProtocolRulesFaultIT {
             LedgerRule.RECOVERY_DROPS_LEASES,
             Setup.of(1, ROLLBACK, FREEZE, SYNC),
             ProtocolInvariants.ONE_COMMIT),
+        Arguments.of(
+            LedgerRule.RECOVERY_KEEPS_EXTENDED_LEASES,
+            Setup.of(1, PARTITION, ROLLBACK).growing(),
+            ProtocolInvariants.LEASE),
+        Arguments.of(
+            LedgerRule.EXTENDED_LEASES_KEEP_WORKERS_LIVE,
+            Setup.of(1, PARTITION, DRAIN, RESUME).growing().relaunching(),
+            ProtocolInvariants.CONTROL),
+        Arguments.of(
+            LedgerRule.PAUSED_REGAIN_NOTHING,
+            Setup.of(1, PARTITION, ROLLBACK).pausing(),
+            ProtocolInvariants.LEASE),
+        Arguments.of(LedgerRule.CLAIMS_CAN_YIELD, Setup.of(1, PAUSE).pausing(), Restarts.KEEP_WORK),
         Arguments.of(
             LedgerRule.SUPERSEDED_TAKE_UP_NOTHING,
             Setup.of(1, ROLLBACK, EARLY_EXPIRY, REDELIVERY),
@@ -156,6 +173,10 @@ class ProtocolRulesFaultIT {
             ProtocolInvariants.LIVE_END),
         Arguments.of(
             WorkerRule.LEASES_ARE_NOT_OUTLIVED, Setup.of(1, FREEZE), ProtocolInvariants.LEASE),
+        Arguments.of(
+            WorkerRule.EXTEND_BEHIND_A_BARRIER,
+            Setup.of(1, PARTITION, ROLLBACK).growing(),
+            ProtocolInvariants.LEASE),
         Arguments.of(
             WorkerRule.A_TOKEN_IS_FOR_ONE_START,
             Setup.of(1, ROLLBACK, FAILURE, CUT).workers(1),

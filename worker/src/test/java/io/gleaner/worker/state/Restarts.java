@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks that a Redis restart within the lease costs no work: no handler is stopped, no outcome is
- * discarded, and no item loses an attempt. The checks apply to setups whose other faults cannot
- * cost work either.
+ * Checks that a Redis restart within the lease, or a pause of all local workers, costs no work: no
+ * handler is stopped, no outcome is discarded, and no item loses an attempt. The checks apply to
+ * setups whose other faults cannot cost work either.
  */
 final class Restarts {
-  static final String KEEP_WORK = "A restart keeps work";
+  static final String KEEP_WORK = "A restart or a pause keeps work";
 
   private static final Set<ModelFault> HARMLESS = Set.of(ModelFault.RESTART, ModelFault.CUT);
 
@@ -50,6 +50,7 @@ final class Restarts {
 
   private static boolean applies(Model model) {
     Set<ModelFault> faults = model.setup.faults().keySet();
-    return faults.contains(ModelFault.RESTART) && HARMLESS.containsAll(faults);
+    return (faults.contains(ModelFault.RESTART) && HARMLESS.containsAll(faults))
+        || faults.equals(Set.of(ModelFault.PAUSE));
   }
 }

@@ -45,6 +45,7 @@ record Setup(
     int chunk,
     long step,
     int finds,
+    LeaseTerms leases,
     Map<ModelFault, Integer> faults) {
   /** Two workers of one slot, one filler, filled before. */
   static Setup of(long items, ModelFault... kinds) {
@@ -52,7 +53,25 @@ record Setup(
     for (ModelFault kind : kinds) {
       faults.merge(kind, 1, Integer::sum);
     }
-    return new Setup(items, 2, 1, 1, true, false, 9, 0, false, 0, 0, false, false, 0, 0, 0, faults);
+    return new Setup(
+        items,
+        2,
+        1,
+        1,
+        true,
+        false,
+        9,
+        0,
+        false,
+        0,
+        0,
+        false,
+        false,
+        0,
+        0,
+        0,
+        LeaseTerms.FIXED,
+        faults);
   }
 
   Setup overlapping() {
@@ -115,6 +134,16 @@ record Setup(
     return with(it -> it.finds = number);
   }
 
+  /** Lets leases grow beyond what settling waits out. */
+  Setup growing() {
+    return with(it -> it.leases = new LeaseTerms(Model.MAX_LEASE, leases.expiry()));
+  }
+
+  /** Makes the workers pause their handlers when a lease expires, as local ones do. */
+  Setup pausing() {
+    return with(it -> it.leases = new LeaseTerms(leases.maxMillis(), LeaseTerms.Expiry.PAUSE));
+  }
+
   /** How many items the Job has in the end. */
   long all() {
     return items + finds;
@@ -143,6 +172,7 @@ record Setup(
     private int chunk;
     private long step;
     private int finds;
+    private LeaseTerms leases;
 
     private Draft(Setup from) {
       workers = from.workers;
@@ -160,6 +190,7 @@ record Setup(
       chunk = from.chunk;
       step = from.step;
       finds = from.finds;
+      leases = from.leases;
     }
 
     private Setup setup(long items, Map<ModelFault, Integer> faults) {
@@ -180,6 +211,7 @@ record Setup(
           chunk,
           step,
           finds,
+          leases,
           faults);
     }
   }
@@ -200,6 +232,8 @@ record Setup(
     text.append(chunk == 0 ? "" : ", in chunks of " + chunk);
     text.append(step == 0 ? "" : ", a start in " + step);
     text.append(finds == 0 ? "" : ", finding " + finds);
+    text.append(leases.maxMillis() == 0 ? "" : ", growing");
+    text.append(leases.expiry() == LeaseTerms.Expiry.STOP ? "" : ", pausing");
     text.append(fillers == 1 ? "" : ", " + fillers + " fillers");
     text.append(filled ? "" : ", overlapping").append(relaunch ? ", relaunching" : "");
     text.append(maxAttempts == 9 ? "" : ", attempts: " + maxAttempts);

@@ -62,7 +62,8 @@ class SlowBarrierTest {
 
   @Test
   void theLastItemsOfAShareAreAskedForToo() {
-    WorkerSettings settings = new WorkerSettings("a", "host", 1, "", 1, 0, 200, 3, 500, 8, 250);
+    WorkerSettings settings =
+        new WorkerSettings("a", "host", 1, "", 1, 0, 200, 3, 500, 8, 250, LeaseTerms.FIXED);
     OneItem worker = new OneItem(settings, PrefetchingWorkers.of(8, true));
     worker.register();
     assertThat(worker.effects()).containsExactly(new WorkerEffect.OpenLane(1, 3));

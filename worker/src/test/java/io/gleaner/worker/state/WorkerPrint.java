@@ -51,7 +51,7 @@ final class WorkerPrint extends Print {
         add(op.barrier() - state.barriers);
       } else {
         request(op.request());
-        time(op.sentAt());
+        time(op.sentAt() + (names.growing() ? Model.MAX_LEASE : 0));
       }
     }
     add(worker.inbox().size());
@@ -103,6 +103,8 @@ final class WorkerPrint extends Print {
     add(state.endBarrier == 0 ? 99 : state.endBarrier - state.barriers);
     add(state.awaited.contains(LedgerRequest.Leave.class));
     time(state.stopBy);
+    time(state.yieldUntil - 1);
+    add(state.extensionBarrier > state.barriers);
     add(state.slots);
     add(state.occupiedSlots);
     add(names.sharing() ? state.done + state.dead : 0);
@@ -177,6 +179,13 @@ final class WorkerPrint extends Print {
     grant(item.grant);
     add(item.attempt);
     time(item.leaseUntil);
+    if (names.growing() && item.held()) {
+      time(item.grantedAt + LeaseExtension.growthAgeMillis(Model.LEASE));
+    }
+    if (item.extension != null) {
+      time(item.extension.until());
+      barrier(item.extension.barrier());
+    }
     add(item.stop.ordinal());
     add(item.killed);
     add(item.outcome == null ? -1 : item.outcome.kind().ordinal());
@@ -212,6 +221,7 @@ final class WorkerPrint extends Print {
                 add(claim.body() == null);
                 add(claim.batch());
                 add(claim.isolated());
+                add(claim.yielding());
               });
     } else if (request instanceof LedgerRequest.CommitChunk commit) {
       grant(commit.chunk());
@@ -227,6 +237,8 @@ final class WorkerPrint extends Print {
                 add(held.attempt());
                 add(held.batch());
                 add(held.live());
+                add(held.paused());
+                add(held.extendMillis());
               });
       add(renew.complete());
       epoch(renew.epoch());

@@ -32,6 +32,8 @@ enum WorkerRule {
   PARKING_TAKES_NO_SLOT,
   /** A handler is killed before its lease can expire; after a thaw that is the first thing done. */
   LEASES_ARE_NOT_OUTLIVED,
+  /** A worker relies on an extended lease only once a barrier has made it durable. */
+  EXTEND_BEHIND_A_BARRIER,
   /** A worker starts nothing under a token that is not newer than all that it has started under. */
   A_TOKEN_IS_FOR_ONE_START
 }

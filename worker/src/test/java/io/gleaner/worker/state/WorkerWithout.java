@@ -52,6 +52,9 @@ final class WorkerWithout {
   }
 
   private boolean needsNone(WorkerState state) {
+    if (state.extensionBarrier == state.barriers) {
+      return removed == WorkerRule.EXTEND_BEHIND_A_BARRIER;
+    }
     // The last items' barrier is the end's too.
     return state.items.count(Step.SETTLED) > 0
         ? removed == WorkerRule.ACKNOWLEDGE_BEHIND_A_BARRIER
@@ -107,6 +110,7 @@ final class WorkerWithout {
         }
       }
       case ACKNOWLEDGE_BEHIND_A_BARRIER,
+          EXTEND_BEHIND_A_BARRIER,
           EXIT_BEHIND_A_BARRIER,
           COPIES_BEFORE_THE_CHUNK_GOES,
           PARKING_TAKES_NO_SLOT -> {}

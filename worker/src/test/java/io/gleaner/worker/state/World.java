@@ -22,6 +22,9 @@ final class World {
   /** What was on disk before the last sync; only kept where it can come back. */
   LedgerState older = LedgerState.NOTHING;
 
+  /** The place of the worker that is cut off from the servers, or -1. */
+  int partitioned = -1;
+
   int run = 1;
   long now;
 
@@ -94,6 +97,7 @@ final class World {
     copy.durable = durable;
     copy.older = older;
     copy.run = run;
+    copy.partitioned = partitioned;
     copy.now = now;
     copy.asked = asked;
     copy.ready = ready;

@@ -15,6 +15,7 @@ import io.gleaner.coordinator.cli.kubectl.WaitCommand;
 import io.gleaner.coordinator.cli.manage.AttachCommand;
 import io.gleaner.coordinator.cli.manage.CancelCommand;
 import io.gleaner.coordinator.cli.manage.DeadLettersCommand;
+import io.gleaner.coordinator.cli.manage.DeclareDeadCommand;
 import io.gleaner.coordinator.cli.manage.ResultsCommand;
 import io.gleaner.coordinator.cli.manage.ResumeCommand;
 import io.gleaner.coordinator.cli.manage.RetryCommand;
@@ -55,7 +56,7 @@ public final class GleanerMain {
   private static final List<String> COMMANDS =
       List.of(
           ("run attach fill seal worker wait status top dead-letters retry results report delete apply get"
-                  + " describe tree logs suspend resume cancel scale create coordinator doctor")
+                  + " describe tree logs suspend resume cancel scale declare-dead create coordinator doctor")
               .split(" "));
 
   private GleanerMain() {}
@@ -153,6 +154,7 @@ public final class GleanerMain {
       case "retry" -> new RetryCommand();
       case "resume" -> new ResumeCommand();
       case "scale" -> new ScaleCommand();
+      case "declare-dead" -> new DeclareDeadCommand();
       case "suspend" -> new SuspendCommand();
       case "cancel" -> new CancelCommand();
       case "results" -> new ResultsCommand();

@@ -15,7 +15,8 @@ public interface WorkerListener {
 
   /**
    * Reports that a worker has exited, and that all commands it had started are gone too. Only this
-   * report allows the worker's leases to be revoked early. It is the last report about the worker.
+   * report and {@link #gone} allow the worker's leases to be revoked early. It is the last report
+   * about the worker.
    *
    * @param exitCode the worker's exit code, or 128 + n after signal n
    */
@@ -31,11 +32,20 @@ public interface WorkerListener {
 
   /**
    * Reports that the backend can no longer see a worker. The worker may still be running, so its
-   * leases must expire by themselves. It is the last report about the worker.
+   * leases must expire by themselves, unless {@link #gone} follows.
    *
    * @param reason a clause for the user, such as "its pod is gone"
    */
   void contactLost(String workerId, String reason);
+
+  /**
+   * Reports proof that a worker and its commands have died through no fault of its items, which are
+   * then freed and refunded. The pool is not asked to settle the worker, which may be one of an
+   * earlier run.
+   *
+   * @param reason the error to record for its attempts, such as "its host was restarted"
+   */
+  default void gone(String workerId, String reason) {}
 
   /**
    * Reports a line of a worker's standard error, without its newline. The backend's own notices

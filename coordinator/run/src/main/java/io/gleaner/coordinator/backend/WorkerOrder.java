@@ -2,6 +2,8 @@ package io.gleaner.coordinator.backend;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.config.LocalWorkers;
+import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.disk.AttemptFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,8 +28,18 @@ public record WorkerOrder(
 
   /** Returns this order for a worker that writes its streams directly to the coordinator's disk. */
   public WorkerOrder writingTo(AttemptFolder attempts) {
+    return with("--attempts-folder=" + attempts.path());
+  }
+
+  /** Returns this order for a worker that runs on the run's machine and dies with the run. */
+  public WorkerOrder besideRun(JobFiles files) {
+    return writingTo(files.attempts())
+        .with("--local-workers=" + LocalWorkers.of(files.folder()).folder());
+  }
+
+  private WorkerOrder with(String option) {
     List<String> all = new ArrayList<>(options);
-    all.add("--attempts-folder=" + attempts.path());
+    all.add(option);
     return new WorkerOrder(job, uid, endpoints, all, commandFile);
   }
 

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * <p>When the worker closes the pipes or dies, the guard kills every registered process group. If
  * /proc exists, it also kills every process whose GLEANER_WORKER variable has this worker's id,
  * which covers processes that left their group or were not registered yet. If a deadline passes
- * because the worker is frozen, the guard kills the same processes but keeps running.
+ * because the worker is frozen, the guard kills the same processes but keeps running, or
+ * {@linkplain #pauseAtDeadlines pauses} them.
  *
  * <p>If the guard dies, it is restarted and sent the current groups and deadline.
  */
@@ -34,6 +35,8 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
   private final Set<Integer> groups = new HashSet<>();
   private CompletableFuture<?> watching = CompletableFuture.completedFuture(null);
   private @Nullable Long deadlineNanos;
+  private boolean pauses;
+  private long earlierPausesNanos;
   volatile GuardProcess process;
   private volatile boolean closed;
 
@@ -83,12 +86,34 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
    * responsive worker sets another before the current one expires.
    */
   public synchronized void deadlineIn(Duration time) {
-    long next = System.nanoTime() + time.toNanos();
+    long now = System.nanoTime();
+    long paused = currentPauseNanos(now);
+    if (paused > 0 && time.isZero()) {
+      // Any new deadline would end the pause.
+      return;
+    }
+    earlierPausesNanos += paused;
+    long next = now + time.toNanos();
     long later = deadlineNanos == null ? Long.MAX_VALUE : next - deadlineNanos;
     if (later < 0 || later > time.toNanos() / 6) {
       deadlineNanos = next;
       sendDeadline(next);
     }
+  }
+
+  /** Makes a deadline that passes pause the handlers until the next one is set. */
+  public synchronized void pauseAtDeadlines() {
+    pauses = true;
+    send("p");
+  }
+
+  @Override
+  public synchronized long pausedNanos() {
+    return earlierPausesNanos + currentPauseNanos(System.nanoTime());
+  }
+
+  private long currentPauseNanos(long now) {
+    return pauses && deadlineNanos != null ? Math.max(0, now - deadlineNanos) : 0;
   }
 
   /** Kills any remaining handlers, stops the guard process and waits for it to exit. */
@@ -137,7 +162,12 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
     try {
       process = GuardProcess.start(workerId);
       groups.forEach(group -> send("+ " + group));
-      if (deadlineNanos != null) {
+      if (pauses) {
+        // The old guard may have paused the handlers, so the new one begins with a pause.
+        send("p");
+        send("t 0");
+      }
+      if (deadlineNanos != null && currentPauseNanos(System.nanoTime()) == 0) {
         sendDeadline(deadlineNanos);
       }
       LOG.warn(

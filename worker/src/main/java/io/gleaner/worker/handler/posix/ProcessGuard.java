@@ -13,4 +13,9 @@ public interface ProcessGuard {
    * fails.
    */
   void remove(int group);
+
+  /** Returns for how long the guard has paused the commands so far, including a pause under way. */
+  default long pausedNanos() {
+    return 0;
+  }
 }

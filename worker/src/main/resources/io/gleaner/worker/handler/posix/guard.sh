@@ -1,8 +1,9 @@
-# Kills what a worker has started when the worker is gone, or frozen beyond its deadline.
+# Kills what a worker has started when the worker is gone. Kills or pauses it when a deadline passes.
 # Arguments: the worker's id, the worker's pid, a folder that goes with the worker. Two pipes that only the worker writes:
 #   standard input:      N SECONDS  deadline N is so far away; its end is the worker's end
 #   descriptor 2, read:  + GROUP    a process group runs          - GROUP    it is gone
 #                        d N        deadline N is set, whatever it was before
+#                        p          from now on, a passed deadline pauses the processes until the next one is set
 # Descriptor 1 is the second pipe's other end, for what the timers say. Two, so that a group's line,
 # of which there are thousands a second, passes through one process only.
 # Needs sleep; with grep, tr and /proc it also finds processes that left their group or were never
@@ -32,19 +33,22 @@ forget() {
   esac
 }
 
+# Sends the signal $1 to all processes of the worker's commands.
 strike() {
-  for group in $groups; do kill -9 "-$group"; done 2>/dev/null
+  for group in $groups; do kill "-$1" "-$group"; done 2>/dev/null
   round=0
-  # A process may start another between being found and being killed: look until none is found.
+  struck=' '
+  # A process may start another between being found and being signalled: look until no new one is found.
   while [ "$round" -lt 50 ]; do
     round=$((round + 1))
     found=
     for file in $(grep -lsF "GLEANER_WORKER=$id" /proc/[0-9]*/environ 2>/dev/null); do
       pid=${file#/proc/}
       pid=${pid%/environ}
-      if [ "$pid" = "$worker" ]; then continue; fi
+      case " $worker$struck" in *" $pid "*) continue ;; esac
       if tr '\0' '\n' <"$file" 2>/dev/null | grep -qxF "GLEANER_WORKER=$id"; then
-        kill -9 "$pid" 2>/dev/null && found=yes
+        kill "-$1" "$pid" 2>/dev/null && found=yes
+        if [ "$1" != KILL ]; then struck="$struck$pid "; fi
       fi
     done
     if [ -z "$found" ]; then break; fi
@@ -54,6 +58,7 @@ strike() {
 keep() {
   groups=' '
   timer=0
+  signal=KILL
   late=
   while IFS= read -r line; do
     word=${line#??}
@@ -62,23 +67,25 @@ keep() {
         forget "$word"
         groups="$groups$word "
         # Started by a worker that has just thawed and does not know yet that it is late.
-        if [ -n "$late" ]; then kill -9 "-$word" 2>/dev/null; fi
+        if [ -n "$late" ]; then kill "-$signal" "-$word" 2>/dev/null; fi
         ;;
       -*) forget "$word" ;;
       d*)
         timer=$word
+        if [ -n "$late" ] && [ "$signal" = STOP ]; then strike CONT; fi
         late=
         ;;
       t*)
         if [ "$word" = "$timer" ]; then
           late=yes
-          strike
+          strike "$signal"
         fi
         ;;
+      p) signal=STOP ;;
       q) break ;;
     esac
   done
-  strike
+  strike KILL
   if [ -d "$folder" ]; then rm -rf "$folder"; fi
   # The last act: this guard's own process group, with the timers that are left. Named by number, so that it is never the caller's.
   kill -9 "-$$"

@@ -160,6 +160,26 @@ class HandlerGuardTest extends GuardCase {
   }
 
   @Test
+  void a_pausing_guard_stops_handlers_from_a_deadline_until_the_next_is_set() throws Exception {
+    Process handler = new ProcessBuilder("setsid", "sleep", "1000").start();
+    workers.add(handler);
+    await().until(() -> Looks.field(handler.pid(), 2).equals(Long.toString(handler.pid())));
+    try (HandlerGuard guard = HandlerGuard.start(id)) {
+      guard.pauseAtDeadlines();
+      guard.add((int) handler.pid());
+
+      guard.deadlineIn(Duration.ofMillis(1));
+      await().until(() -> Looks.state(handler.pid()).equals("T"));
+      guard.deadlineIn(Duration.ofHours(1));
+      long paused = guard.pausedNanos();
+      await().until(() -> Looks.state(handler.pid()).equals("S"));
+
+      assertThat(guard.pausedNanos()).isPositive().isEqualTo(paused);
+    }
+    Looks.awaitEnd(List.of(handler.pid()));
+  }
+
+  @Test
   void aGroupThatWasRemovedIsLeftAlone() throws Exception {
     Process handler = new ProcessBuilder("setsid", "sleep", "1000").start();
     workers.add(handler);

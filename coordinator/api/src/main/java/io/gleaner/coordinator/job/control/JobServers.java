@@ -6,6 +6,7 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.embedded.PrivateServers;
+import io.gleaner.coordinator.job.run.EarlierLocalWorkers;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
@@ -16,6 +17,7 @@ import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.ledger.redis.StoredJob;
@@ -51,7 +53,7 @@ public record JobServers(
     this(job, endpoints, started, requireUp, caller, new AtomicReference<>());
   }
 
-  /** Returns whether this process started the servers, and no worker of an earlier run is alive. */
+  /** Returns whether this process started the servers, so that no run is using them. */
   public boolean own() {
     return started != null && started.openedAlone();
   }
@@ -168,7 +170,8 @@ public record JobServers(
         };
     RedisLedger ledger =
         RedisLedgers.connect(endpoints.ledger(), job.value(), name, own(), listener);
-    return new LedgerCalls(ledger, own(), whileUp, caller::say);
+    LedgerCalls calls = new LedgerCalls(ledger, own(), whileUp, caller::say);
+    return calls.aloneOnlyIf(found -> new EarlierLocalWorkers(folder()).areTheOnlyOnes(found));
   }
 
   private void afterUpgrade(StoredJob upgraded) {
@@ -200,7 +203,24 @@ public record JobServers(
 
   JobSession session(String role, StopToken stopToken) {
     return ledger(role, stopToken)
-        .handOver(calls -> JobSession.attach(calls, job, caller.holder()));
+        .handOver(calls -> clearKilledRun(JobSession.attach(calls, job, caller.holder())));
+  }
+
+  /**
+   * Ends the lead and the local leases of a run that was killed here, so that nobody waits for
+   * them.
+   */
+  JobSession clearKilledRun(JobSession session) {
+    EarlierLocalWorkers earlier = new EarlierLocalWorkers(folder());
+    JobSummary found = session.summary();
+    if (!hasRun(found)) {
+      boolean killedHere = Caller.hasExited(found.leader()) && earlier.anyHasExited();
+      earlier.freeItems(session, found);
+      if (killedHere) {
+        session.calls().send(new LedgerRequest.StepDown(0));
+      }
+    }
+    return session;
   }
 
   /** Returns the Job's state folder, which need not exist. */

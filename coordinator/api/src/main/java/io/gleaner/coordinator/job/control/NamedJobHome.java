@@ -74,8 +74,9 @@ public record NamedJobHome(
           EarlierJob.find(servers, calls.read(LedgerReading::summary), queue, request.role(), stop);
       LedgerSpec spec = request.spec().apply(earlier);
       queue.createFor(servers.job(), calls);
-      return JobSession.open(
-          calls, servers.job(), spec, request.newCommand(), servers.caller().holder());
+      return servers.clearKilledRun(
+          JobSession.open(
+              calls, servers.job(), spec, request.newCommand(), servers.caller().holder()));
     }
 
     @Override

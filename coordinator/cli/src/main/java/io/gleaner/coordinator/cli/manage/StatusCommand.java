@@ -11,6 +11,7 @@ import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.control.JobServers;
+import io.gleaner.coordinator.job.run.LostHosts;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.service.display.Table;
 import io.gleaner.coordinator.service.objects.Kind;
@@ -78,6 +79,9 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     boolean json = format == Format.JSON;
     context.print(
         json ? figures.toPrettyString() + "\n" : table(figures, Texts.status(summary.get())));
+    if (!json) {
+      LostHosts.describe(summary.get()).forEach(context::say);
+    }
   }
 
   private static ObjectNode figures(JobSummary job) {
@@ -102,6 +106,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
       one.put("pid", info.pid()).put("state", info.state());
       one.put("done", info.done()).put("running", info.running());
       one.put("seenMillisAgo", Math.max(0, job.now() - worker.seenAt()));
+      one.put("lost", job.isSilent(worker));
     }
   }
 

@@ -154,7 +154,8 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
 
   private JobDescription describe() {
     return new JobDescription(
-        options.items.format(), work.command(), work.settings(), options.job.policy());
+            options.items.format(), work.command(), work.settings(), options.job.policy())
+        .forRun();
   }
 
   private int run(StateFolder folder, JobDescription description, WorkerBackend backend) {

@@ -42,7 +42,7 @@ public record LocalBackend(
                     job.endpoints(),
                     slots.workerOptions(description.handler()),
                     command)
-                .writingTo(job.files().attempts()),
+                .besideRun(job.files()),
         plan,
         backoffLimit,
         notice -> listener.line("", notice));

@@ -37,7 +37,7 @@ final class ThisMachine implements HostConnection {
 
   @Override
   public WorkerOrder adapt(WorkerOrder order) {
-    return order.writingTo(job.files().attempts());
+    return order.besideRun(job.files());
   }
 
   @Override

@@ -188,7 +188,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
      * This covers the worker's last heartbeat, the broker's timeout for it, and its lease.
      */
     static long toleranceMillis(JobSummary job) {
-      return 2 * job.spec().leaseMillis();
+      return 2 * job.spec().shortLeaseMillis();
     }
 
     /**

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.items.input.ItemFormat;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Naming;
 import io.gleaner.settings.Setting.Applier;
 import io.gleaner.settings.Settings;
@@ -45,6 +46,16 @@ public record JobDescription(
     return policy.ledgerSpec(
         JobParameters.withInputRule(JobParameters.text(format, handler, command), rule),
         handler.chunk());
+  }
+
+  /**
+   * Returns this description for a run, which learns when its workers die. Their leases therefore
+   * grow, unless the user has chosen a fixed one.
+   */
+  public JobDescription forRun() {
+    boolean chosen =
+        policy.values().has(JobSettings.LEASE) || handler.values().has(JobSettings.MAX_LEASE);
+    return chosen ? this : with(handler.with(JobSettings.MAX_LEASE, JobSettings.RUN_MAX_LEASE));
   }
 
   /** Returns a copy with other handler settings. */

@@ -51,6 +51,7 @@ public final class PollingLoop implements WorkerListener {
 
   private final LinkedBlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
   private final ExcusedDeaths excused = new ExcusedDeaths();
+  private final LostHosts lostHosts = new LostHosts();
   private StopToken pacing = this::awaitEvent;
   private @Nullable WorkerPool pool;
   private @Nullable LiveScaling scaling;
@@ -194,6 +195,8 @@ public final class PollingLoop implements WorkerListener {
           workers.tick(end, ready, time.instant());
         }
         if (stopping || workers.status().finished()) {
+          session.calls().discards().takeAll().forEach(notices);
+          LostHosts.leftRunning(end).forEach(notices);
           return end;
         }
       }
@@ -223,6 +226,8 @@ public final class PollingLoop implements WorkerListener {
     }
     seen = List.of(job);
     announceIsolation(job);
+    lostHosts.changes(job).forEach(notices);
+    session.calls().discards().takeDue().forEach(notices);
     OptionalLong total = job.total() >= 0 ? OptionalLong.of(job.total()) : inputTotal.get();
     progress.accept(job, total);
     return job;
@@ -275,6 +280,11 @@ public final class PollingLoop implements WorkerListener {
     events.add(() -> workerLost(workerId, reason));
   }
 
+  @Override
+  public void gone(String workerId, String reason) {
+    events.add(() -> session.revoke(workerId, reason, /* refund= */ true));
+  }
+
   /** The worker may still be running its items, so its leases are not revoked. */
   private void workerLost(String id, String reason) {
     WorkerPool workers = Objects.requireNonNull(pool, "events are handled only while watching");
@@ -284,7 +294,7 @@ public final class PollingLoop implements WorkerListener {
       JobSummary job = pollJob();
       if (!job.ended() && !job.view().suspended()) {
         notices.accept(
-            "lost contact with worker %s: %s. Any items that it still holds go to other workers when their leases expire."
+            "lost contact with worker %s: %s. It keeps its items until their leases expire."
                 .formatted(id, reason));
       }
     }
@@ -304,8 +314,7 @@ public final class PollingLoop implements WorkerListener {
     }
     // The worker's commands are dead by now, so its items can go to other workers at once.
     String reason = outOfMemory ? FailedAttempt.OUT_OF_MEMORY + ", which killed its worker" : "";
-    LedgerReply revoked =
-        session.asLeader(token -> new LedgerRequest.Revoke(token, id, reason, /* refund= */ false));
+    LedgerReply revoked = session.revoke(id, reason, /* refund= */ false);
     WorkerDeath death = WorkerDeath.of(id, exitCode, revoked, session.spec().chunk());
     if (stopping || stop.requested()) {
       workers.dismiss(time.instant());

@@ -22,8 +22,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,8 +130,14 @@ final class RunPipeline {
 
   private <T> T withWorkers(
       WorkerBackend backend, RunOwner owner, BiFunction<PollingLoop, WorkerPool, T> work) {
+    EarlierLocalWorkers earlier = new EarlierLocalWorkers(job.files().folder());
+    BiConsumer<JobSummary, OptionalLong> polled =
+        (state, total) -> {
+          earlier.freeItems(session, state);
+          owner.progress(state, total);
+        };
     PollingLoop running =
-        new PollingLoop(session, stop, owner::progress, owner::workerNotice).scaledBy(scaling);
+        new PollingLoop(session, stop, polled, owner::workerNotice).scaledBy(scaling);
     loop = running;
     try (LogCollector logs = LogCollector.start(session, job.files());
         WorkerPool workers = backend.start(job, running)) {
@@ -159,7 +167,7 @@ final class RunPipeline {
     long deadline = System.nanoTime() + JOINED_WORKERS_TIMEOUT.toNanos();
     JobSummary seen = session.summary();
     while (seen.ended()
-        && seen.workers().stream().anyMatch(seen::isLive)
+        && seen.workers().stream().anyMatch(Predicate.not(seen::isSilent))
         && System.nanoTime() - deadline < 0
         && stop.pause(Duration.ofMillis(20))) {
       seen = session.summary();

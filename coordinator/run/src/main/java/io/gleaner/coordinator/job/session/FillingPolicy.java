@@ -40,7 +40,7 @@ final class FillingPolicy implements FullQueuePolicy {
       waitingSince = seen.now();
     }
     // Heartbeats come every third of a lease, so after half a lease every worker has confirmed it.
-    boolean deadlocked = seen.now() - waitingSince > seen.spec().leaseMillis() / 2;
+    boolean deadlocked = seen.now() - waitingSince > seen.spec().shortLeaseMillis() / 2;
     return deadlocked ? Action.MAKE_ROOM : Action.WAIT;
   }
 

@@ -223,6 +223,22 @@ public record JobSession(
     return durably(() -> present(calls.send(new LedgerRequest.Retry(0, indexes))));
   }
 
+  /**
+   * Ends the leases of a worker that is dead, and returns the ledger's first reply. If there were
+   * any, it waits until that is durable, because a restart of Redis would bring extended leases
+   * back.
+   *
+   * @see LedgerRequest.Revoke
+   */
+  public LedgerReply revoke(String worker, String reason, boolean refund) {
+    LedgerRequest request = new LedgerRequest.Revoke(0, worker, reason, refund);
+    LedgerReply reply = present(calls.send(request));
+    if (reply instanceof LedgerReply.Revoked revoked && !revoked.held().isEmpty()) {
+      durably(() -> present(calls.send(request)));
+    }
+    return reply;
+  }
+
   /** Durably deletes the Job. It is not an error if the Job no longer exists. */
   public void delete() {
     LedgerReply unused = durably(() -> leadership.send(LedgerRequest.Delete::new));

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ByteStreams;
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +30,16 @@ public final class LedgerCalls implements AutoCloseable {
   private final LedgerReading reading;
   private final RetryLoop retry;
   private final AtomicLong breaks = new AtomicLong();
+  private final DiscardReport discards = new DiscardReport();
   private volatile boolean alone;
+  private volatile Predicate<JobSummary> noWorkerSurvives = job -> true;
   private volatile boolean closed;
 
   /**
    * Takes ownership of a ledger connection, which {@link #close} closes.
    *
-   * @param alone true if the caller has just started this Redis with a new password and all earlier
-   *     workers are dead, so that no other process holds a lease
+   * @param alone true if the caller has just started this Redis with a new password, so that
+   *     recovery need not wait for any lease; but see {@link #aloneOnlyIf}
    * @param notices receives messages for the user, from any thread
    */
   public <L extends Ledger & LedgerReading> LedgerCalls(
@@ -45,6 +49,7 @@ public final class LedgerCalls implements AutoCloseable {
     this.alone = alone;
     // A closed ledger looks unreachable, so without this check a pending call would retry forever.
     this.retry = new RetryLoop(duration -> !closed && stopToken.pause(duration), notices);
+    ledger.subscribe(discards);
     ledger.subscribe(
         new Ledger.Hints() {
           @Override
@@ -52,6 +57,12 @@ public final class LedgerCalls implements AutoCloseable {
             breaks.incrementAndGet();
           }
         });
+  }
+
+  /** Makes recovery respect the leases, unless the Job shows that all its workers have died. */
+  public LedgerCalls aloneOnlyIf(Predicate<JobSummary> allWorkersAreDead) {
+    noWorkerSurvives = allWorkersAreDead;
+    return this;
   }
 
   /**
@@ -85,7 +96,8 @@ public final class LedgerCalls implements AutoCloseable {
   LedgerReply attempt(LedgerRequest request) {
     LedgerReply reply = await(ledger.send(request));
     if (reply instanceof LedgerReply.Restarted) {
-      await(ledger.send(new LedgerRequest.Recover(alone)));
+      boolean allDead = alone && reading.summary().filter(noWorkerSurvives).isPresent();
+      await(ledger.send(new LedgerRequest.Recover(allDead)));
     }
     // After the first reply there may be workers, so a later restart must give them time to
     // reconnect.
@@ -152,6 +164,11 @@ public final class LedgerCalls implements AutoCloseable {
    */
   public long breaks() {
     return breaks.get();
+  }
+
+  /** Returns the running work that was discarded since this connection was made. */
+  public DiscardReport discards() {
+    return discards;
   }
 
   /** Returns the retry loop of these calls, with its stop token and its receiver of notices. */

@@ -84,7 +84,7 @@ public record WorkerAtWork(
                       .map(held -> Running.of(held, info, job, durations))
                       .toList();
               return new WorkerAtWork(
-                  info.id(), info.host(), info.pid(), info.state(), !job.isLive(worker), items);
+                  info.id(), info.host(), info.pid(), info.state(), job.isSilent(worker), items);
             })
         .toList();
   }

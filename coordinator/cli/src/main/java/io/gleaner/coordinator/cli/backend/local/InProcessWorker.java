@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli.backend.local;
 
+import io.gleaner.config.LocalWorkers;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.coordinator.cli.context.Preloading;
@@ -61,7 +62,8 @@ final class InProcessWorker implements StartedWorker {
                       order.endpoints(),
                       handling,
                       command,
-                      job.files().attempts()));
+                      job.files().attempts(),
+                      LocalWorkers.of(job.files().folder())));
           started.thread.start();
           return started;
         };

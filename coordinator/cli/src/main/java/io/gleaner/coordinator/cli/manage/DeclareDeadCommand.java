@@ -1,0 +1,40 @@
+package io.gleaner.coordinator.cli.manage;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.job.control.DeadHost;
+import io.gleaner.coordinator.job.control.JobAttachment;
+import io.gleaner.coordinator.terminal.Texts;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The {@code gleaner declare-dead} command. */
+@Command(
+    name = "declare-dead",
+    description = {
+      "Stop waiting for a host that does not answer, and run its items elsewhere now.",
+      "Use this only if you know that nothing runs there. Otherwise an item may run twice at once, although only one result counts."
+    },
+    footer = "  gleaner declare-dead train lab2")
+public final class DeclareDeadCommand extends CommonOptions implements Runnable {
+  @Parameters(index = "0", paramLabel = "NAME", description = "The Job's name.")
+  private String name = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "HOST",
+      description = "The host or node, as the run and gleaner status name it.")
+  private String host = "";
+
+  @Override
+  public void run() {
+    locator().attach(new JobName(name), "declare-dead", this::declare);
+  }
+
+  private void declare(JobAttachment job) {
+    int freed = DeadHost.declare(job.session(), host);
+    context.say(
+        "%s is declared dead, which frees %s.%s"
+            .formatted(host, Texts.count(freed, "item"), job.servers().toGoOn()));
+  }
+}

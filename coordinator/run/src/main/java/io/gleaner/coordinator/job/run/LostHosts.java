@@ -1,0 +1,97 @@
+package io.gleaner.coordinator.job.run;
+
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Tells the user about hosts that are silent while they hold extended leases. */
+public final class LostHosts {
+  private final Set<String> reported = new HashSet<>();
+  private long polledAt;
+  private long watchingSince;
+
+  /** Returns a sentence for each host that was lost or has come back since the last poll. */
+  public List<String> changes(JobSummary job) {
+    // After a pause or a restart of this process, workers need a moment to be heard again.
+    long moment = job.spec().shortLeaseMillis() * 2 / 3;
+    watchingSince = job.now() - polledAt > moment ? job.now() : watchingSince;
+    polledAt = job.now();
+    if (job.now() - watchingSince < moment) {
+      return List.of();
+    }
+    List<String> sentences = new ArrayList<>();
+    Map<String, List<RegisteredWorker>> lost = holders(job, job::isSilent);
+    lost.forEach(
+        (host, workers) -> {
+          if (!reported.contains(host)) {
+            sentences.add(waiting(job, host, workers));
+          }
+        });
+    for (RegisteredWorker worker : job.workers()) {
+      String host = worker.info().host();
+      boolean wasThere = job.now() - worker.registeredAt() >= job.spec().shortLeaseMillis();
+      if (wasThere && !job.isSilent(worker) && !lost.containsKey(host) && reported.remove(host)) {
+        sentences.add(host + " answers again.");
+      }
+    }
+    reported.clear();
+    reported.addAll(lost.keySet());
+    return sentences;
+  }
+
+  /** Returns a sentence for each host that is lost now. */
+  public static List<String> describe(JobSummary job) {
+    return holders(job, job::isSilent).entrySet().stream()
+        .map(host -> waiting(job, host.getKey(), host.getValue()))
+        .toList();
+  }
+
+  /** Returns a sentence for each host whose items a run that is stopping could not stop. */
+  public static List<String> leftRunning(JobSummary job) {
+    return holders(job, worker -> true).entrySet().stream()
+        .map(
+            host ->
+                "%s does not answer, and may go on running %s."
+                    .formatted(host.getKey(), holding(job, host.getValue())))
+        .toList();
+  }
+
+  private static String waiting(JobSummary job, String host, List<RegisteredWorker> workers) {
+    String word = host.matches("[\\w.@:-]+") ? host : "'" + host.replace("'", "'\\''") + "'";
+    return "%s does not answer, and holds %s. If you know that nothing runs there any more, end the wait with: gleaner declare-dead %s %s"
+        .formatted(host, holding(job, workers), job.job(), word);
+  }
+
+  private static Map<String, List<RegisteredWorker>> holders(
+      JobSummary job, Predicate<RegisteredWorker> wanted) {
+    return job.workers().stream()
+        .filter(worker -> worker.heldItems() > 0 && wanted.test(worker))
+        .collect(
+            Collectors.groupingBy(
+                worker -> worker.info().host(), TreeMap::new, Collectors.toList()));
+  }
+
+  private static String holding(JobSummary job, List<RegisteredWorker> workers) {
+    long items = workers.stream().mapToLong(RegisteredWorker::heldItems).sum();
+    long left =
+        workers.stream().mapToLong(RegisteredWorker::heldUntil).max().orElseThrow() - job.now();
+    String pattern = left < TimeUnit.DAYS.toMillis(1) ? "HH:mm:ss" : "yyyy-MM-dd HH:mm";
+    String time =
+        DateTimeFormatter.ofPattern(pattern, Locale.US)
+            .format(Instant.now().plusMillis(left).atZone(ZoneId.systemDefault()));
+    return "%s until %s (in %s)".formatted(Texts.count(items, "item"), time, Texts.about(left));
+  }
+}

@@ -1,0 +1,56 @@
+package io.gleaner.worker.state;
+
+import io.gleaner.ledger.JobView;
+import io.gleaner.worker.state.InFlightItem.Stop;
+import io.gleaner.worker.state.LeaseTerms.Expiry;
+
+/**
+ * Lets the items of a local worker survive a pause of its machine or its run, however long. An
+ * expired lease can still be renewed as long as nobody has taken the item over.
+ */
+final class Pauses {
+  private Pauses() {}
+
+  /** Renews the worker's leases at once, and gives the run's other workers time to do the same. */
+  static void outOfTouch(WorkerDraft draft) {
+    if (draft.settings.leases().expiry() != Expiry.STOP) {
+      if (draft.now >= draft.state.yieldUntil) {
+        draft.state.renewDue = Leases.AT_ONCE;
+      }
+      draft.state.yieldUntil = draft.now + draft.shortLeaseMillis();
+    }
+  }
+
+  /**
+   * Returns whether an item may go on after its lease has expired. The end and the suspension of a
+   * Job do not wait for an expired lease, so nothing may go on after them.
+   */
+  static boolean mayResume(WorkerDraft draft, InFlightItem item) {
+    JobView view = draft.state.view;
+    return draft.settings.leases().expiry() != Expiry.STOP
+        && !item.killed
+        && !draft.ended()
+        && (view == null || !view.suspended());
+  }
+
+  /** Decides whether to spare a handler that was due to be stopped at {@code stopAt}. */
+  static boolean spare(WorkerDraft draft, InFlightItem item, long stopAt) {
+    if (!mayResume(draft, item)) {
+      return false;
+    }
+    if (draft.settings.leases().expiry() == Expiry.PAUSE) {
+      return true;
+    }
+    if (item.reprievedUntil > stopAt) {
+      return !draft.due(item.reprievedUntil);
+    }
+    // A worker that was running would have come here on time.
+    if (item.stop != Stop.NO
+        || draft.now - stopAt <= Leases.marginMillis(draft.shortLeaseMillis()) / 4) {
+      return false;
+    }
+    long until = draft.now + draft.shortLeaseMillis() / 5;
+    draft.items.put(item.copyWith(each -> each.reprievedUntil = until));
+    return !draft.due(until);
+  }
+}
