@@ -14,7 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -43,8 +43,10 @@ public final class Tunnel implements AutoCloseable {
   private static final int CLOSE = 4;
   private static final int PING = 5;
 
-  /** Tells the writing thread to close its stream. It is never sent. */
-  private static final int END = 6;
+  private static final int LAST = 6;
+
+  /** The final frame. Closing the stream is not enough, because a shell may also have it open. */
+  private static final int END = 7;
 
   /** The end of the tunnel that this process has. Each numbers its channels differently. */
   public enum Side {
@@ -62,6 +64,8 @@ public final class Tunnel implements AutoCloseable {
 
   private final CompletableFuture<String> ended = new CompletableFuture<>();
   private final AtomicInteger nextId;
+  private final AtomicBoolean last = new AtomicBoolean();
+  private final CompletableFuture<Boolean> lastSent = new CompletableFuture<>();
 
   /**
    * Heartbeats sent since anything arrived. Counting them instead of measuring time keeps a process
@@ -105,6 +109,22 @@ public final class Tunnel implements AutoCloseable {
     return !ended.isDone();
   }
 
+  /**
+   * Tells the other side that no tunnel will follow this one. The result completes when that has
+   * been written, which may be never.
+   */
+  public CompletableFuture<Boolean> markAsLast() {
+    if (!last.getAndSet(true)) {
+      send(LAST, 0, 0, NO_BYTES);
+    }
+    return lastSent;
+  }
+
+  /** Returns whether either side has called {@link #markAsLast}. */
+  boolean isLast() {
+    return last.get();
+  }
+
   /** Returns for about how long nothing has arrived. */
   public Duration silence() {
     return HEARTBEAT.multipliedBy(unanswered.get());
@@ -113,15 +133,6 @@ public final class Tunnel implements AutoCloseable {
   /** Waits until the tunnel has ended, and returns the reason as a clause for the user. */
   public String awaitEnd() {
     return ended.join();
-  }
-
-  /** Waits at most this long for the tunnel to end, and returns whether it has. */
-  public boolean awaitEnd(Duration timeout) {
-    long millis = timeout.toMillis();
-    return ended
-        .thenApply(why -> true)
-        .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
-        .join();
   }
 
   /** Ends the tunnel after the frames that are waiting to be sent. */
@@ -170,14 +181,19 @@ public final class Tunnel implements AutoCloseable {
     try {
       while (true) {
         int type = in.readUnsignedByte();
-        if (type < OPEN || type > PING) {
+        if (type < OPEN || type > END) {
           end("another program wrote to the connection");
           return;
         }
         int id = in.readInt();
         int number = in.readInt();
         unanswered.set(0);
-        if (type == OPEN) {
+        if (type == END || !isOpen()) {
+          close();
+          return;
+        } else if (type == LAST) {
+          last.set(true);
+        } else if (type == OPEN) {
           acceptor.accept(register(id));
         } else if (type != PING) {
           deliver(type, id, number, in);
@@ -208,15 +224,20 @@ public final class Tunnel implements AutoCloseable {
   private void write(OutputStream stream) {
     try (DataOutputStream out =
         new DataOutputStream(new BufferedOutputStream(stream, 2 * MAX_FRAME_BYTES))) {
-      for (Frame frame = outgoing.take(); frame.type() != END; frame = outgoing.take()) {
+      Frame frame;
+      do {
+        frame = outgoing.take();
         out.writeByte(frame.type());
         out.writeInt(frame.channel());
         out.writeInt(frame.number());
         out.write(frame.bytes());
-        if (outgoing.isEmpty()) {
+        if (frame.type() == LAST) {
+          out.flush();
+          lastSent.complete(true);
+        } else if (outgoing.isEmpty()) {
           out.flush();
         }
-      }
+      } while (frame.type() != END);
     } catch (IOException | InterruptedException e) {
       close();
     }

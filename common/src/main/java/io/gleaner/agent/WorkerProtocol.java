@@ -1,5 +1,6 @@
 package io.gleaner.agent;
 
+import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -7,11 +8,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The messages on the channel of one worker. The coordinator opens the channel and sends a {@link
- * Launch}, and later {@link #STOP} or {@link #KILL}. The agent sends {@link Report}s, of which
- * {@link #EXIT} is the last.
+ * Watch}, then a {@link Launch} if the worker is new, and later {@link #STOP} or {@link #KILL}. The
+ * agent sends {@link Report}s, of which {@link #EXIT} is the last. The coordinator confirms that
+ * one by closing the channel.
  */
 public final class WorkerProtocol {
   /** Asks for SIGTERM. */
@@ -26,10 +29,51 @@ public final class WorkerProtocol {
   /** Reports a piece of the worker's standard error. */
   public static final byte ERROR = 4;
 
-  /** Reports the exit code in decimal digits. The worker's commands are gone too. */
+  /**
+   * Reports the exit code in decimal digits, when the worker's commands are gone too. The report is
+   * empty if some of them could not be killed.
+   */
   public static final byte EXIT = 5;
 
   private WorkerProtocol() {}
+
+  /** Returns whether this is the exit code of a worker that has done nothing wrong. */
+  public static boolean isOrderly(int exitCode) {
+    return Stream.of(ExitCode.COMPLETE, ExitCode.JOB_FAILED, ExitCode.STOPPED)
+        .anyMatch(it -> it.code() == exitCode);
+  }
+
+  /**
+   * Names the worker that a channel is for.
+   *
+   * @param from the number of the first report to send, {@link #NEW_WORKER} or {@link #UNSENT}
+   * @param redis the current URI of the run's private Redis, or empty if it has none
+   */
+  public record Watch(String id, long from, String redis) {
+    /** Says that a {@link Launch} follows. */
+    public static final long NEW_WORKER = -1;
+
+    /** Asks for the reports that the agent could not send to an earlier run. */
+    public static final long UNSENT = -2;
+
+    /** Returns the message. */
+    public byte[] encode() {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      writeBytes(out, Bytes.utf8(id));
+      writeLong(out, from);
+      writeBytes(out, Bytes.utf8(redis));
+      return out.toByteArray();
+    }
+
+    static Watch read(DataInputStream in) throws IOException {
+      return new Watch(readBytes(in).text(), in.readLong(), readBytes(in).text());
+    }
+
+    @Override
+    public String toString() {
+      return "a request for worker " + id;
+    }
+  }
 
   /**
    * How to start a worker. The agent supplies the Java and the class path.
@@ -40,15 +84,10 @@ public final class WorkerProtocol {
    * @param command the words of the command for each item, or none for a Java handler
    */
   public record Launch(
-      String id,
-      String subfolder,
-      List<String> arguments,
-      List<String> variables,
-      List<Bytes> command) {
+      String subfolder, List<String> arguments, List<String> variables, List<Bytes> command) {
     /** Returns the message. */
     public byte[] encode() {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      writeBytes(out, Bytes.utf8(id));
       writeBytes(out, Bytes.utf8(subfolder));
       writeList(out, arguments.stream().map(Bytes::utf8).toList());
       writeList(out, variables.stream().map(Bytes::utf8).toList());
@@ -59,7 +98,6 @@ public final class WorkerProtocol {
     static Launch read(DataInputStream in) throws IOException {
       return new Launch(
           readBytes(in).text(),
-          readBytes(in).text(),
           readList(in).stream().map(Bytes::text).toList(),
           readList(in).stream().map(Bytes::text).toList(),
           readList(in));
@@ -67,22 +105,26 @@ public final class WorkerProtocol {
 
     @Override
     public String toString() {
-      return "the launch of worker " + id;
+      return "a launch, whose variables may be secret";
     }
   }
 
-  /** A message from the agent, whose type is {@link #OUTPUT}, {@link #ERROR} or {@link #EXIT}. */
-  public record Report(byte type, Bytes content) {
+  /**
+   * A message from the agent, whose type is {@link #OUTPUT}, {@link #ERROR} or {@link #EXIT}. A
+   * worker's reports are numbered from 0.
+   */
+  public record Report(byte type, long number, Bytes content) {
     byte[] encode() {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       out.write(type);
+      writeLong(out, number);
       writeBytes(out, content);
       return out.toByteArray();
     }
 
     /** Waits for the next report. */
     public static Report read(DataInputStream in) throws IOException {
-      return new Report(in.readByte(), readBytes(in));
+      return new Report(in.readByte(), in.readLong(), readBytes(in));
     }
   }
 
@@ -94,6 +136,10 @@ public final class WorkerProtocol {
   private static void writeBytes(ByteArrayOutputStream out, Bytes bytes) {
     writeInt(out, bytes.size());
     out.writeBytes(bytes.array());
+  }
+
+  private static void writeLong(ByteArrayOutputStream out, long number) {
+    out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
   }
 
   private static void writeInt(ByteArrayOutputStream out, int number) {

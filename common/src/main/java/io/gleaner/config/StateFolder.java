@@ -1,12 +1,16 @@
 package io.gleaner.config;
 
+import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.DraftFile;
+import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -105,6 +109,17 @@ public record StateFolder(JobName job, Path path) {
       DiskSpace.insist(target, () -> replace(target, content));
     } catch (IOException e) {
       throw notWritable(target, e);
+    }
+  }
+
+  /** Writes a file like {@link #write}, so that it also survives a power cut. */
+  public void writeDurably(String name, String content) {
+    write(name, content);
+    try (FileChannel written = FileChannel.open(file(name), StandardOpenOption.WRITE)) {
+      written.force(true);
+      AppendChannel.syncFolder(path);
+    } catch (IOException e) {
+      throw FileErrors.writing(file(name), e);
     }
   }
 

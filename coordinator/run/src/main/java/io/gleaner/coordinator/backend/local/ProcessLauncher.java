@@ -200,7 +200,8 @@ public final class ProcessLauncher implements WorkerLauncher {
       } catch (InterruptedException e) {
         throw new IllegalStateException("this private thread must never be interrupted", e);
       } finally {
-        workers.remove(id);
+        // A worker that was lost may already be watched again.
+        workers.remove(id, this);
         exitReported.complete(null);
       }
     }

@@ -3,14 +3,17 @@ package io.gleaner.coordinator.backend.ssh;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gleaner.agent.Channel;
+import io.gleaner.agent.HostAgent;
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.agent.Tunnel;
 import io.gleaner.agent.WorkerProtocol.Launch;
+import io.gleaner.agent.WorkerProtocol.Watch;
 import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.backend.WorkerOrder;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.redis.UriFile;
 import io.gleaner.process.DaemonThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -35,7 +38,8 @@ final class AgentConnection implements HostConnection {
 
   private final SshProcess ssh;
   private final Tunnel tunnel;
-  private final Bootstrap.Ready host;
+  private final AgentNote note;
+  private final AgentFacts host;
   private final Workload workload;
   private final CompletableFuture<String> ended = new CompletableFuture<>();
 
@@ -45,37 +49,39 @@ final class AgentConnection implements HostConnection {
    * @param launch the options of a worker's JVM, followed by its main class
    * @param variables what is added to a worker's environment
    * @param privateRedis the embedded server, or empty if workers connect to configured ones
+   * @param nextReports the number of each worker's next report, across connections
    */
   record Workload(
       ProgramBundle program,
       List<String> launch,
       List<Bytes> command,
       Map<String, String> variables,
-      Optional<URI> privateRedis) {
+      Optional<URI> privateRedis,
+      Map<String, Long> nextReports) {
     @Override
     public String toString() {
       return "a workload, whose addresses and variables may be secret";
     }
   }
 
-  private AgentConnection(SshProcess ssh, Tunnel tunnel, Bootstrap.Ready host, Workload workload) {
+  private AgentConnection(SshProcess ssh, Tunnel tunnel, AgentNote note, Workload workload) {
     this.ssh = ssh;
     this.tunnel = tunnel;
-    this.host = host;
+    this.note = note;
+    this.host = note.facts;
     this.workload = workload;
   }
 
   /** Takes over a connection whose agent has just said that it is ready. */
-  static AgentConnection open(
-      SshProcess ssh, Bootstrap.Ready host, Workload workload, Duration maxSilence) {
+  static AgentConnection open(SshProcess ssh, AgentNote note, Workload workload) {
     Tunnel tunnel =
         Tunnel.start(
             Tunnel.Side.COORDINATOR,
             ssh.input(),
             ssh.output(),
-            maxSilence,
+            HostAgent.MAX_SILENCE,
             channel -> DaemonThreads.start("relay-to-redis", () -> relay(channel, workload)));
-    return new AgentConnection(ssh, tunnel, host, workload);
+    return new AgentConnection(ssh, tunnel, note, workload);
   }
 
   /**
@@ -107,15 +113,21 @@ final class AgentConnection implements HostConnection {
 
   @Override
   public WorkerOrder adapt(WorkerOrder order) {
-    String query = "?socket=" + URLEncoder.encode(host.socket(), UTF_8).replace("+", "%20");
     Endpoints servers =
-        workload
-            .privateRedis()
-            .map(redis -> URI.create(redis + query))
+        relayedRedis()
+            .map(new UriFile(Path.of(host.folder(), HostAgent.URI_FILE))::attachTo)
             .map(relayed -> new Endpoints(relayed, relayed))
             .orElse(order.endpoints());
     List<String> options = order.options().stream().map(this::withCopiedHandler).toList();
     return new WorkerOrder(order.job(), order.uid(), servers, options, /* commandFile= */ null);
+  }
+
+  /** Returns the URI under which the host reaches the private Redis. */
+  private Optional<URI> relayedRedis() {
+    String socket =
+        URLEncoder.encode(host.socketFolder() + "/" + HostAgent.REDIS_SOCKET, UTF_8)
+            .replace("+", "%20");
+    return workload.privateRedis().map(redis -> URI.create(redis + "?socket=" + socket));
   }
 
   /** A Java program's handler is on its class path, and so has been copied with the program. */
@@ -133,17 +145,40 @@ final class AgentConnection implements HostConnection {
   @Override
   public StartedWorker.Starter starter(int position) {
     return (id, order, log) -> {
-      Map<String, String> environment = new HashMap<>(workload.variables());
-      environment.putAll(order.environment());
-      List<String> variables = new ArrayList<>();
-      environment.forEach((name, value) -> variables.add(name + "=" + value));
-      List<String> arguments = order.command(workload.launch(), id, /* tied= */ true);
-      String subfolder = sharesFolder() ? "" : Integer.toString(position + 1);
+      boolean isNew = !note.workers().containsKey(id);
+      if (isNew) {
+        note.add(id, position);
+        workload.nextReports().put(id, 0L);
+      }
+      long from = isNew ? Watch.NEW_WORKER : workload.nextReports().getOrDefault(id, Watch.UNSENT);
       Channel channel = tunnel.open();
-      channel.writeNow(
-          new Launch(id, subfolder, arguments, variables, workload.command()).encode());
-      return new RemoteWorker(channel, log, ended);
+      channel.writeNow(new Watch(id, from, relayedRedis().map(URI::toString).orElse("")).encode());
+      if (isNew) {
+        channel.writeNow(launch(id, order, position).encode());
+      }
+      return new RemoteWorker(
+          channel, log, ended, number -> workload.nextReports().put(id, number + 1));
     };
+  }
+
+  private Launch launch(String id, WorkerOrder order, int position) {
+    Map<String, String> environment = new HashMap<>(workload.variables());
+    environment.putAll(order.environment());
+    List<String> variables = new ArrayList<>();
+    environment.forEach((name, value) -> variables.add(name + "=" + value));
+    List<String> arguments = order.command(workload.launch(), id, /* tied= */ true);
+    String subfolder = sharesFolder() ? "" : Integer.toString(position + 1);
+    return new Launch(subfolder, arguments, variables, workload.command());
+  }
+
+  @Override
+  public Map<String, Integer> earlierWorkers() {
+    return note.workers();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> tieWorkers() {
+    return tunnel.markAsLast();
   }
 
   @Override
@@ -162,7 +197,7 @@ final class AgentConnection implements HostConnection {
     if (tunnel.silence().toSeconds() > 1) {
       ssh.kill();
     }
-    // The end of its input makes the agent exit. The script then removes its files, and ssh exits.
+    // After its last connection, the agent exits. The script then removes its files, and ssh exits.
     SshProcess.End end = ssh.end();
     ended.complete(reason.equals(Tunnel.CLOSED) ? end.reason() : reason);
     return ended.join();
@@ -170,6 +205,7 @@ final class AgentConnection implements HostConnection {
 
   @Override
   public void close() {
+    var unused = tieWorkers();
     tunnel.close();
   }
 }

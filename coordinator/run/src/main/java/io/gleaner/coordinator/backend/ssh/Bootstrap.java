@@ -13,13 +13,12 @@ import io.gleaner.resources.ItemResources;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * The coordinator's side of bootstrap.sh. It sends the script to a host after the login and answers
@@ -28,10 +27,10 @@ import java.util.stream.Collectors;
 final class Bootstrap {
   private static final String SCRIPT = PackagedFile.text(Bootstrap.class, "bootstrap.sh");
 
-  private static final String AGENT =
+  /** The options of the JVMs of an agent and of a link to it. */
+  static final String JAVA_OPTIONS =
       "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xms8m -Xmx512m -Xshare:auto"
-          + " -Xlog:disable -XX:+DisplayVMOutputToStderr "
-          + HostAgent.class.getName();
+          + " -Xlog:disable -XX:+DisplayVMOutputToStderr";
 
   /** How long a host may take for one step, such as storing one piece of an archive. */
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
@@ -47,26 +46,10 @@ final class Bootstrap {
   /**
    * What the script and the agent are told.
    *
-   * @param hasSetup whether the login shell runs a command of the user's before the script
    * @param folder the folder in which the run was started
-   * @param maxSilence how long either end of a connection waits for the other
    */
   record Terms(
-      int minJava,
-      String remoteDir,
-      boolean hasSetup,
-      Path folder,
-      Map<String, String> env,
-      Duration maxSilence,
-      ItemResources needs) {}
-
-  /**
-   * A host whose agent is running.
-   *
-   * @param programFolder where the program's files are on the host
-   * @param socket the Unix socket on the host that leads to the coordinator's Redis
-   */
-  record Ready(HostCapacity capacity, boolean sharesFolder, String programFolder, String socket) {}
+      int minJava, String remoteDir, Path folder, Map<String, String> env, ItemResources needs) {}
 
   Bootstrap(ProgramBundle program, JavaRuntime runtime, Terms terms) {
     this.program = program;
@@ -74,33 +57,25 @@ final class Bootstrap {
     this.terms = terms;
   }
 
-  /** Quotes a word for a shell. */
-  static String quote(String word) {
-    return "'" + word.replace("'", "'\\''") + "'";
-  }
-
   /**
    * Prepares a host.
    *
-   * @param session identifies the Job and the host; files of its earlier connections are removed
    * @param progress is told about steps that may take long
    */
-  Ready run(SshProcess ssh, String session, Consumer<String> progress)
+  AgentFacts run(HostShell shell, Consumer<String> progress)
       throws HostFailure, InterruptedException {
-    ssh.send(script(session).getBytes(UTF_8));
-    if (!terms.hasSetup()) {
-      ssh.expectProgressWithin(STEP_TIMEOUT);
-    }
-    if (ssh.nextMessage().isEmpty()) {
-      throw failure(ssh, terms.hasSetup() ? "the --setup command" : "/bin/sh");
-    }
-    HostCapacity capacity = null;
-    String programFolder = "";
-    boolean shared = false;
+    SshProcess ssh = shell.ssh();
+    String session = "session-" + UUID.randomUUID().toString().substring(0, 13);
+    HostIdentity identity = shell.identity();
+    Map<String, String> facts =
+        new HashMap<>(
+            Map.of("session", session, "machine", identity.machine(), "boot", identity.boot()));
+    shell.call(
+        SCRIPT, variables(session), "main", SharedFolderProbe.paths(terms.folder(), terms.env()));
     boolean announced = false;
     try (SharedFolderProbe probe = new SharedFolderProbe(terms.folder())) {
       while (true) {
-        String[] message = next(ssh).split(" ", 2);
+        String[] message = shell.next(STEP_TIMEOUT).split(" ", 2);
         String rest = message[message.length - 1];
         probe.remove();
         switch (message[0]) {
@@ -113,40 +88,25 @@ final class Bootstrap {
             install(ssh, rest);
           }
           case "probe" -> answer(ssh, probe.nameToFind(rest));
-          case "shared" -> shared = true;
-          case "program" -> programFolder = rest;
-          case "capacity" -> capacity = capacity(rest);
           case "ready" -> {
-            ssh.waitWithoutLimit();
-            return new Ready(Objects.requireNonNull(capacity), shared, programFolder, rest);
+            return new AgentFacts(facts);
           }
-          default -> throw new HostFailure(Kind.UNFIT, rest);
+          case "error" -> throw new HostFailure(Kind.UNFIT, rest);
+          default -> facts.put(message[0], rest);
         }
       }
     }
   }
 
-  private String script(String session) {
-    Map<String, String> variables =
-        Map.of(
-            "_mark", HostAgent.MARK,
-            "_step_mark", HostAgent.STEP_MARK,
-            "_program", programName(),
-            "_entries", String.join(" ", program.names()),
-            "_min_java", Integer.toString(terms.minJava()),
-            "_remote_dir", terms.remoteDir(),
-            "_session", "session-" + session,
-            "_agent", AGENT,
-            "_silence", Long.toString(terms.maxSilence().toSeconds()),
-            "_needs", HostCapacity.encode(terms.needs()));
-    String assignments =
-        variables.entrySet().stream()
-            .map(variable -> variable.getKey() + "=" + quote(variable.getValue()) + "\n")
-            .collect(Collectors.joining());
-    List<String> paths = SharedFolderProbe.paths(terms.folder(), terms.env());
-    String arguments = paths.stream().map(Bootstrap::quote).collect(Collectors.joining(" "));
-    // Within braces, the shell reads the whole script before it runs any of it.
-    return "{\n" + assignments + SCRIPT + "main " + arguments + "\nexit\n}\n";
+  private Map<String, String> variables(String session) {
+    return Map.of(
+        "_program", programName(),
+        "_entries", String.join(" ", program.names()),
+        "_min_java", Integer.toString(terms.minJava()),
+        "_remote_dir", terms.remoteDir(),
+        "_session", session,
+        "_agent", JAVA_OPTIONS + " " + HostAgent.class.getName(),
+        "_needs", HostCapacity.encode(terms.needs()));
   }
 
   private String programName() {
@@ -185,31 +145,14 @@ final class Bootstrap {
       bundle.writeArchive(new ArchiveUpload(ssh, STEP_TIMEOUT));
     } catch (IOException e) {
       throw e instanceof ArchiveUpload.Abandoned
-          ? failure(ssh, "the installation")
+          ? ssh.failure("the installation")
           : new HostFailure(Kind.UNFIT, "Gleaner's own files cannot be read: " + e.getMessage());
     } finally {
       uploads.release();
     }
   }
 
-  private static HostCapacity capacity(String numbers) {
-    String[] words = numbers.split(" ", 2);
-    return new HostCapacity(Integer.parseInt(words[0]), Integer.parseInt(words[1]));
-  }
-
   private static void answer(SshProcess ssh, String line) {
     ssh.send((line + "\n").getBytes(UTF_8));
-  }
-
-  private static String next(SshProcess ssh) throws HostFailure {
-    ssh.expectProgressWithin(STEP_TIMEOUT);
-    return ssh.nextMessage().orElseThrow(() -> failure(ssh, "Gleaner's start"));
-  }
-
-  private static HostFailure failure(SshProcess ssh, String program) {
-    SshProcess.End end = ssh.end();
-    return end.isConnectionError()
-        ? new HostFailure(Kind.UNREACHABLE, end.reason())
-        : new HostFailure(Kind.UNFIT, end.reason(program));
   }
 }

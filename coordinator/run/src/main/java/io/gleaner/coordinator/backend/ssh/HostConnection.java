@@ -4,6 +4,8 @@ import io.gleaner.agent.HostCapacity;
 import io.gleaner.coordinator.backend.WorkerOrder;
 import io.gleaner.coordinator.backend.local.StartedWorker;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** A host on which workers can be started now. It is thread-safe. */
 interface HostConnection {
@@ -13,11 +15,21 @@ interface HostConnection {
   boolean sharesFolder();
 
   /**
-   * Returns what starts a worker without blocking.
+   * Returns what starts a worker without blocking, or takes over one of {@link #earlierWorkers}.
    *
    * @param position tells the workers of this host apart; a replacement has the same
    */
   StartedWorker.Starter starter(int position);
+
+  /** Returns the positions, by id, of the workers that earlier connections have left here. */
+  default Map<String, Integer> earlierWorkers() {
+    return Map.of();
+  }
+
+  /** Makes the workers end with this connection. The result completes when that has been sent. */
+  default CompletableFuture<Boolean> tieWorkers() {
+    return CompletableFuture.completedFuture(true);
+  }
 
   /** Returns the order with the paths and addresses that are right on this host. */
   WorkerOrder adapt(WorkerOrder order);
@@ -31,6 +43,6 @@ interface HostConnection {
   /** Waits until the connection has ended and is cleaned up, and returns the reason. */
   String awaitEnd();
 
-  /** Ends the connection without waiting. Workers that still run on another machine are lost. */
+  /** Ends the connection without waiting. Another machine that learns of it ends its workers. */
   void close();
 }

@@ -7,17 +7,23 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one host connected, on a thread of its own. A host that is down or was lost is tried again
- * with growing pauses. One that has never worked and needs the user's attention is given up.
+ * with growing pauses, or every few seconds while it holds leases. One that has never worked and
+ * needs the user's attention is given up.
  */
 final class HostConnector {
   private static final ExponentialBackoff PAUSES =
       new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
+
+  private static final Duration PAUSE_WITH_LEASES = Duration.ofSeconds(2);
 
   /** What is known about the host. */
   sealed interface State {}
@@ -48,6 +54,7 @@ final class HostConnector {
 
   private final SshHost host;
   private final Attempt attempt;
+  private final BooleanSupplier holdsLeases;
   private final Consumer<String> notices;
   private final StopSignal closed = new StopSignal();
   private final Thread thread;
@@ -57,12 +64,15 @@ final class HostConnector {
 
   // These belong to the connector's thread.
   private boolean hasWorked;
+  private boolean denied;
   private int failures;
   private String lastReason = "";
 
-  HostConnector(SshHost host, Attempt attempt, Consumer<String> notices) {
+  HostConnector(
+      SshHost host, Attempt attempt, BooleanSupplier holdsLeases, Consumer<String> notices) {
     this.host = host;
     this.attempt = attempt;
+    this.holdsLeases = holdsLeases;
     this.notices = notices;
     this.thread = DaemonThreads.named("ssh " + host.name()).newThread(this::run);
   }
@@ -110,13 +120,20 @@ final class HostConnector {
         } finally {
           killSsh();
         }
-      } while (state instanceof Down
-          && closed.pause(PAUSES.after(++failures, ThreadLocalRandom.current().nextDouble())));
+      } while (state instanceof Down && closed.pause(nextPause()));
     } catch (InterruptedException e) {
       // The connector was closed while it waited for its turn.
     } catch (RuntimeException e) {
       failed(new HostFailure(Kind.REFUSED, "internal error: " + e));
     }
+  }
+
+  /** Denied logins are never repeated quickly, because that could get this machine banned. */
+  private Duration nextPause() {
+    Duration pause = PAUSES.after(++failures, ThreadLocalRandom.current().nextDouble());
+    return holdsLeases.getAsBoolean() && !denied
+        ? Collections.min(List.of(pause, PAUSE_WITH_LEASES))
+        : pause;
   }
 
   private synchronized void started(SshProcess process) {
@@ -150,6 +167,7 @@ final class HostConnector {
       tell("%s is %s.".formatted(host.name(), hasWorked ? "back" : "reachable now"));
     }
     hasWorked = true;
+    denied = false;
     lastReason = "";
     long began = System.nanoTime();
     // The loss is reported for each of the host's workers.
@@ -161,8 +179,10 @@ final class HostConnector {
 
   private void failed(HostFailure failure) {
     String reason = failure.reason();
+    denied = failure.kind == Kind.NEEDS_USER;
+    boolean proven = hasWorked || holdsLeases.getAsBoolean();
     // A host that has worked may refuse logins for a while, as it does when it restarts.
-    if (failure.kind == Kind.UNREACHABLE || (hasWorked && failure.kind != Kind.REFUSED)) {
+    if (failure.kind == Kind.UNREACHABLE || (proven && failure.kind != Kind.REFUSED)) {
       if (!reason.equals(lastReason)) {
         tell("%s is not available, and will be tried again: %s.".formatted(host.name(), reason));
       }

@@ -23,6 +23,10 @@ final class HostFailure extends Exception {
     this.kind = kind;
   }
 
+  HostFailure asUnreachable() {
+    return new HostFailure(Kind.UNREACHABLE, reason());
+  }
+
   String reason() {
     return String.valueOf(getMessage());
   }

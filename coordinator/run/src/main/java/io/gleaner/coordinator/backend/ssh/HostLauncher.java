@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,9 @@ final class HostLauncher implements AutoCloseable {
    */
   private static final long MESSAGE_DELAY_MILLIS = 2_000;
 
+  /** A worker without a run ends after this time, or with its last lease if that is later. */
+  private static final String ORPHAN_TIMEOUT = "--orphan-timeout=20s";
+
   private final HandlerSettings handler;
   private final OpenJob job;
   private final @Nullable Path commandFile;
@@ -47,6 +51,7 @@ final class HostLauncher implements AutoCloseable {
   private final Map<String, SshHost> hosts = new ConcurrentHashMap<>();
   private final Map<String, Message> lastMessages = new ConcurrentHashMap<>();
   private final Map<String, String> fatalErrors = new ConcurrentHashMap<>();
+  private final Set<String> adopted = ConcurrentHashMap.newKeySet();
   private boolean explainedScratchFolder;
 
   HostLauncher(
@@ -85,23 +90,38 @@ final class HostLauncher implements AutoCloseable {
    * host that does not share the run's folder.
    */
   String launch(SshHost host, HostConnection connection, SlotRange slots) {
-    HandlerSettings settings = connection.sharesFolder() ? handler : handler.sendingOutput();
-    List<String> options = new ArrayList<>(slots.workerOptions(settings));
-    options.add("--check-script");
-    WorkerOrder order =
-        new WorkerOrder(job.name(), job.uid(), job.endpoints(), options, commandFile);
     long pid = ProcessHandle.current().pid();
     String id = ids.computeIfAbsent(host, it -> ProcessLauncher.ids(it.label(), pid)).get();
-    hosts.put(id, host);
-    if (!host.isThisMachine()) {
-      listener.mayVanish(id, "the connection to %s was lost".formatted(host.name()));
-    }
-    launcher.launch(id, connection.adapt(order), connection.starter(slots.position()));
+    watch(id, host, connection, slots);
     if (!connection.sharesFolder() && handler.output() == null && !explainedScratchFolder) {
       explainedScratchFolder = true;
       listener.line(id, scratchFolderNotice(host));
     }
     return id;
+  }
+
+  /** Takes over a worker that an earlier connection has left, and that may have exited since. */
+  void adopt(String id, SshHost host, HostConnection connection, SlotRange slots) {
+    adopted.add(id);
+    watch(id, host, connection, slots);
+  }
+
+  private void watch(String id, SshHost host, HostConnection connection, SlotRange slots) {
+    HandlerSettings settings = connection.sharesFolder() ? handler : handler.sendingOutput();
+    List<String> options = new ArrayList<>(slots.workerOptions(settings));
+    options.addAll(List.of("--check-script", "--host=" + host.workerHost()));
+    hosts.put(id, host);
+    if (!host.isThisMachine()) {
+      options.add(ORPHAN_TIMEOUT);
+      listener.mayVanish(id, lossOf(host));
+    }
+    WorkerOrder order =
+        new WorkerOrder(job.name(), job.uid(), job.endpoints(), options, commandFile);
+    launcher.launch(id, connection.adapt(order), connection.starter(slots.position()));
+  }
+
+  private static String lossOf(SshHost host) {
+    return "the connection to %s was lost".formatted(host.name());
   }
 
   private String scratchFolderNotice(SshHost host) {
@@ -153,6 +173,11 @@ final class HostLauncher implements AutoCloseable {
         fatalErrors.put(id, last.text());
       } else if (last != null) {
         print(id, last);
+      }
+      if (adopted.remove(id)
+          && (exitCode == ExitCode.STOPPED.code() || exitCode == ExitCode.TERMINATED.code())) {
+        // The worker may have stopped while it could not reach the ledger to return its items.
+        listener.gone(id, lossOf(hostOf(id)));
       }
       listener.exited(id, exitCode);
     }

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.backend.ssh.HostConnector.Up;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.WorkerInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +36,16 @@ final class HostPool implements WorkerPool {
   static final Duration SILENCE_AT_END = Duration.ofSeconds(4);
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
+  private static final long TIE_TIMEOUT_MILLIS = 500;
 
   private final SshSettings settings;
   private final List<HostWorkers> hosts;
   private final HostLauncher launcher;
   private final Consumer<String> notices;
+
+  /** Without this hook, a Java program that exits would leave its workers as a killed one does. */
+  private final Thread atExit = new Thread(() -> tieWorkers().join(), "tie-workers");
+
   private OptionalInt parallelism;
   private boolean over;
   private boolean anyUsed;
@@ -55,11 +64,21 @@ final class HostPool implements WorkerPool {
     this.launcher = launcher;
     this.notices = notices;
     this.parallelism = settings.parallelism();
+    Runtime.getRuntime().addShutdownHook(atExit);
   }
 
   @Override
   public void tick(JobSummary job, boolean ready, Instant now) {
-    over = job.view().isOver();
+    Map<String, WorkerInfo> live = new HashMap<>();
+    job.workers().stream().filter(job::isLive).forEach(it -> live.put(it.info().id(), it.info()));
+    for (HostWorkers workers : hosts) {
+      workers.agents.observe(live.keySet());
+      workers.adopt(now);
+    }
+    // Whoever cancels a Job does not want to wait for the leases of a lost host.
+    over =
+        job.view().isOver()
+            || (job.view().reason().equals(JobView.CANCELLED) && lostHostHoldsLeases());
     if (job.ended()) {
       // The workers exit by themselves.
       abandonSilentHosts();
@@ -69,7 +88,7 @@ final class HostPool implements WorkerPool {
     } else {
       List<State> states = hosts.stream().map(HostWorkers::state).toList();
       if (ready) {
-        provideSlots(states, job, now);
+        provideSlots(states, live, now);
         anyUsed |= status().atWork() > 0;
       }
       requireHosts(states, now);
@@ -77,9 +96,14 @@ final class HostPool implements WorkerPool {
     hosts.forEach(HostWorkers::announceIfLeftOut);
   }
 
-  private void provideSlots(List<State> states, JobSummary job, Instant now) {
+  private boolean lostHostHoldsLeases() {
+    return hosts.stream()
+        .anyMatch(it -> it.agents.holdLeases() && !(it.connector.state() instanceof Up));
+  }
+
+  private void provideSlots(List<State> states, Map<String, WorkerInfo> heartbeats, Instant now) {
     if (parallelism.isPresent()) {
-      divideSlots(parallelism.getAsInt(), states, job, now);
+      divideSlots(parallelism.getAsInt(), states, heartbeats, now);
       return;
     }
     for (int at = 0; at < hosts.size(); at++) {
@@ -98,10 +122,10 @@ final class HostPool implements WorkerPool {
    * Moves each host towards its share of the total. A host grows only as others give up slots, so
    * that no more than the total ever run at once.
    */
-  private void divideSlots(int total, List<State> states, JobSummary job, Instant now) {
+  private void divideSlots(
+      int total, List<State> states, Map<String, WorkerInfo> heartbeats, Instant now) {
     int[] shares = SlotShares.divide(total, claims(states));
-    Map<String, WorkerInfo> heartbeats = new HashMap<>();
-    job.workers().forEach(worker -> heartbeats.put(worker.info().id(), worker.info()));
+
     int[] held = new int[shares.length];
     int free = total;
     for (int at = 0; at < shares.length; at++) {
@@ -166,8 +190,9 @@ final class HostPool implements WorkerPool {
       hosts.forEach(HostWorkers::announceIfLeftOut);
       deadline = now.plus(settings.maxWait());
       notices.accept(
-          "no host is available. The run ends unless one comes back within %s.".formatted(time));
-    } else if (!now.isBefore(deadline)) {
+          "no host is available. The run ends unless one comes back within %s%s."
+              .formatted(time, lostHostHoldsLeases() ? ", or before its leases end" : ""));
+    } else if (!now.isBefore(deadline) && !lostHostHoldsLeases()) {
       throw new NoWorkersLeftException(
           "No host has been available for %s. %s".formatted(time, reasons(states)));
     }
@@ -227,19 +252,46 @@ final class HostPool implements WorkerPool {
   }
 
   @Override
+  public boolean expectsHosts(JobSummary job) {
+    Set<String> registered =
+        job.workers().stream().map(it -> it.info().id()).collect(Collectors.toSet());
+    return hosts.size() > 1 && hosts.stream().anyMatch(it -> it.expectsWorker(registered));
+  }
+
+  @Override
+  public void leaveOut(String host, String reason) {
+    hosts.stream().filter(it -> it.host.workerHost().equals(host)).forEach(it -> it.retire(reason));
+  }
+
+  @Override
   public Status status() {
     return new Status(hosts.stream().mapToLong(HostWorkers::count).sum(), over, failure);
   }
 
   @Override
   public void dismiss(Instant now) {
+    var unused = tieWorkers();
     for (HostWorkers workers : hosts) {
+      workers.adopt(now);
       workers.stopAll();
       if (workers.count() == 0) {
         workers.connector.close();
       }
     }
     abandonSilentHosts();
+  }
+
+  /** Makes all workers end with their connections, however this process ends. */
+  private CompletableFuture<@Nullable Void> tieWorkers() {
+    List<CompletableFuture<Boolean>> sent = new ArrayList<>();
+    for (HostWorkers workers : hosts) {
+      if (workers.connector.state() instanceof Up up) {
+        sent.add(up.connection().tieWorkers());
+      }
+    }
+    CompletableFuture<@Nullable Void> all =
+        CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new));
+    return all.completeOnTimeout(null, TIE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -259,6 +311,7 @@ final class HostPool implements WorkerPool {
 
   @Override
   public void killAll() {
+    var unused = tieWorkers();
     launcher.killAll();
     // An ssh that is asking for a password would otherwise keep the terminal.
     hosts.stream()
@@ -276,5 +329,10 @@ final class HostPool implements WorkerPool {
     launcher.close();
     hosts.forEach(workers -> workers.connector.close());
     hosts.forEach(workers -> workers.connector.awaitClosed(CLOSE_TIMEOUT));
+    try {
+      Runtime.getRuntime().removeShutdownHook(atExit);
+    } catch (IllegalStateException e) {
+      // The program is exiting, and closes the run from a hook of its own.
+    }
   }
 }

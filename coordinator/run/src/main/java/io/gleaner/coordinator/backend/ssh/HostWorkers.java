@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.ssh;
 
 import io.gleaner.agent.HostCapacity;
+import io.gleaner.agent.WorkerProtocol;
 import io.gleaner.coordinator.backend.SlotRange;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.ssh.HostConnector.LeftOut;
@@ -14,6 +15,7 @@ import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -29,12 +31,14 @@ final class HostWorkers {
   private static final ExponentialBackoff RESTART_DELAYS =
       new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
-  /** The exit codes of a worker that has done nothing wrong. */
-  private static final Set<Integer> ORDERLY =
-      Set.of(ExitCode.COMPLETE.code(), ExitCode.JOB_FAILED.code(), ExitCode.STOPPED.code());
+  /** The failure of a worker that was adopted this recently is put down to the outage. */
+  private static final Duration AFTER_OUTAGE = Duration.ofSeconds(15);
+
+  private static final int UNKNOWN_SIZE = -1;
 
   final SshHost host;
   final HostConnector connector;
+  final HostAgents agents;
 
   private final int index;
   private final HostLauncher launcher;
@@ -49,12 +53,16 @@ final class HostWorkers {
   /** Why the host's workers cannot work, or null. */
   private @Nullable String unfit;
 
+  /** The latest connection, once its earlier workers have been adopted. */
+  private @Nullable HostConnection current;
+
   private static final class Worker {
     final int position;
     final HostConnection connection;
     int slots;
     boolean resized;
     boolean stopping;
+    Instant excusedUntil = Instant.MIN;
 
     Worker(int position, HostConnection connection, int slots) {
       this.position = position;
@@ -63,17 +71,19 @@ final class HostWorkers {
     }
   }
 
-  /** Creates the workers of the host at this index of the list, of which none runs yet. */
+  /** Creates the workers of a host, whose index selects its range of slot numbers. */
   HostWorkers(
       SshHost host,
       int index,
       HostConnector connector,
+      HostAgents agents,
       HostLauncher launcher,
       int backoffLimit,
       Consumer<String> notices) {
     this.host = host;
     this.index = index;
     this.connector = connector;
+    this.agents = agents;
     this.launcher = launcher;
     this.backoffLimit = backoffLimit;
     this.notices = notices;
@@ -96,7 +106,7 @@ final class HostWorkers {
     return slots;
   }
 
-  /** Returns how many workers have not ended. */
+  /** Returns how many workers have neither ended nor been lost. */
   int count() {
     return workers.size();
   }
@@ -107,12 +117,45 @@ final class HostWorkers {
 
   /** Returns how many items may be running here, according to the workers' last heartbeats. */
   int slotsInUse(Map<String, WorkerInfo> heartbeats) {
+    Set<String> all = new HashSet<>(agents.workers());
+    all.addAll(workers.keySet());
     int inUse = 0;
-    for (String id : workers.keySet()) {
+    for (String id : all) {
       WorkerInfo info = heartbeats.get(id);
       inUse += info == null ? 0 : Math.max(info.slots(), info.running());
     }
     return inUse;
+  }
+
+  /** Returns whether a worker is on its way that is not among those that have registered. */
+  boolean expectsWorker(Set<String> registered) {
+    State state = state();
+    return state instanceof HostConnector.Starting
+        || (state instanceof Up up
+            && (!up.connection().equals(current) || !registered.containsAll(workers.keySet())));
+  }
+
+  /** Takes over the workers that a new connection finds, once the loss of the last is settled. */
+  void adopt(Instant now) {
+    if (!workers.isEmpty()
+        || !(connector.state() instanceof Up up)
+        || up.connection().equals(current)) {
+      return;
+    }
+    HostConnection connection = up.connection();
+    if (current == null && !connection.earlierWorkers().isEmpty()) {
+      notices.accept("%s: continuing with the workers of the previous run.".formatted(host.name()));
+    }
+    current = connection;
+    connection
+        .earlierWorkers()
+        .forEach(
+            (id, position) -> {
+              Worker worker = new Worker(position, connection, UNKNOWN_SIZE);
+              worker.excusedUntil = now.plus(AFTER_OUTAGE);
+              launcher.adopt(id, host, connection, range(position));
+              workers.put(id, worker);
+            });
   }
 
   /** Adds the slots of each worker that has other slots than it started with. */
@@ -136,8 +179,8 @@ final class HostWorkers {
     Set<Integer> taken =
         workers.values().stream().map(it -> it.position).collect(Collectors.toSet());
     for (int position = 0; sizeAt(position) > 0 && !now.isBefore(nextStart); position++) {
-      if (!taken.contains(position) && state() instanceof Up up && up.connection().isOpen()) {
-        start(up.connection(), position);
+      if (!taken.contains(position) && unfit == null && current != null && current.isOpen()) {
+        start(current, position);
       }
     }
   }
@@ -147,10 +190,14 @@ final class HostWorkers {
     return Math.max(0, Math.min(perWorker, slots - position * perWorker));
   }
 
-  private void start(HostConnection connection, int position) {
+  private SlotRange range(int position) {
     // Each host has its own thousand of slot numbers, so it can grow whatever the others do.
     int first = 1 + index * HostCapacity.MAX_SLOTS + position * launcher.slotsPerWorker();
-    SlotRange range = new SlotRange(position, first, sizeAt(position));
+    return new SlotRange(position, first, sizeAt(position));
+  }
+
+  private void start(HostConnection connection, int position) {
+    SlotRange range = range(position);
     try {
       workers.put(
           launcher.launch(host, connection, range), new Worker(position, connection, range.size()));
@@ -177,10 +224,15 @@ final class HostWorkers {
   void settle(String id, WorkerEnd end, Instant now) {
     Worker worker = Objects.requireNonNull(workers.remove(id), id);
     String error = launcher.takeFatalError(id);
-    if (!worker.stopping && end instanceof WorkerEnd.Exited exit) {
+    if (!(end instanceof WorkerEnd.ContactLost)) {
+      agents.forget(id);
+    }
+    if (!worker.stopping
+        && now.isAfter(worker.excusedUntil)
+        && end instanceof WorkerEnd.Exited exit) {
       if (exit.exitCode() == ExitCode.USAGE.code()) {
         leaveOut(explain(error, worker.connection));
-      } else if (!ORDERLY.contains(exit.exitCode())) {
+      } else if (!WorkerProtocol.isOrderly(exit.exitCode())) {
         countFailure(now);
       }
     }
@@ -205,6 +257,15 @@ final class HostWorkers {
     }
   }
 
+  /** Leaves the host out without a notice. Its workers get no slots, and so finish their items. */
+  void retire(String reason) {
+    if (unfit == null) {
+      unfit = reason.replaceFirst("\\.$", "");
+      announced = true;
+      disconnectIfUnfit();
+    }
+  }
+
   private void leaveOut(String reason) {
     if (unfit == null) {
       unfit = reason.replaceFirst("\\.$", "");
@@ -214,7 +275,7 @@ final class HostWorkers {
   }
 
   private void disconnectIfUnfit() {
-    if (unfit != null && workers.isEmpty()) {
+    if (unfit != null && workers.isEmpty() && agents.workers().isEmpty()) {
       connector.close();
     }
   }

@@ -39,7 +39,7 @@ final class LoginCommand {
         + "%s && eval %s; true; eval %s </dev/null && exec /bin/sh"
             .formatted(
                 IS_BOURNE_SHELL,
-                Bootstrap.quote(DEFINE_MODULE.formatted(profileFolder)),
-                Bootstrap.quote(setup));
+                HostShell.quote(DEFINE_MODULE.formatted(profileFolder)),
+                HostShell.quote(setup));
   }
 }

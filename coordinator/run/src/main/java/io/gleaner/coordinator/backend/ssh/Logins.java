@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.backend.ssh;
 
+import io.gleaner.agent.HostAgent;
 import io.gleaner.coordinator.backend.ssh.HostFailure.Kind;
 import io.gleaner.coordinator.terminal.TerminalPrompt;
 import java.time.Duration;
@@ -22,6 +23,8 @@ final class Logins {
   private static final int AT_ONCE = 8;
 
   private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration HURRIED_LOGIN_TIMEOUT = Duration.ofSeconds(10);
+  private static final String HURRIED_CONNECT = "-oConnectTimeout=3";
 
   /** A login that takes less than this has not waited for anybody to type. */
   private static final Duration TOO_QUICK_FOR_A_PROMPT = Duration.ofMillis(1_500);
@@ -39,14 +42,18 @@ final class Logins {
   private final Set<String> quietProxies = ConcurrentHashMap.newKeySet();
 
   private final String remoteCommand;
-  private final Duration maxSilence;
+  private final boolean hurried;
   private final Map<String, String> env;
   private final Consumer<String> notices;
 
-  /** Creates the logins of one run, each of which ends in a /bin/sh that reads its script. */
-  Logins(String setup, Duration maxSilence, Map<String, String> env, Consumer<String> notices) {
+  /**
+   * Creates the logins of one run, each of which ends in a /bin/sh that reads its script.
+   *
+   * @param hurried whether a host that does not answer is given up within seconds
+   */
+  Logins(String setup, boolean hurried, Map<String, String> env, Consumer<String> notices) {
     this.remoteCommand = LoginCommand.of(setup, LoginCommand.PROFILE_FOLDER);
-    this.maxSilence = maxSilence;
+    this.hurried = hurried;
     this.env = env;
     this.notices = notices;
   }
@@ -63,7 +70,11 @@ final class Logins {
       return quietly(() -> SshProcess.startAtTerminal(remote(host.command()), line -> {}), started);
     }
     SshConfiguration configuration = configuration(host);
-    List<String> options = new ArrayList<>(configuration.options(maxSilence));
+    List<String> options = new ArrayList<>(configuration.options(HostAgent.MAX_SILENCE));
+    if (hurried) {
+      // Of two values, ssh takes the first.
+      options.add(0, HURRIED_CONNECT);
+    }
     List<String> asking = host.commandWith(options);
     boolean mayAsk = !configuration.forbidsPrompts() && canAsk();
     String proxy = configuration.proxy().orElse("");
@@ -121,7 +132,7 @@ final class Logins {
     try {
       SshProcess ssh = start.run();
       started.accept(ssh);
-      ssh.expectProgressWithin(LOGIN_TIMEOUT);
+      ssh.expectProgressWithin(hurried ? HURRIED_LOGIN_TIMEOUT : LOGIN_TIMEOUT);
       return awaitLogin(ssh, Kind.NEEDS_USER);
     } finally {
       slots.release();

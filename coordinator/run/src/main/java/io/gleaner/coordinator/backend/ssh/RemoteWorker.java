@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A worker that an agent runs. Its end is noticed by the thread that reads its {@link #output}. */
@@ -23,20 +24,24 @@ final class RemoteWorker implements StartedWorker {
   private final Channel channel;
   private final Path log;
   private final CompletableFuture<String> connectionEnd;
+  private final LongConsumer received;
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile int exitCode = ExitCode.ERROR.code();
   private volatile @Nullable String lostBecause;
 
   /**
-   * Creates the near end of a worker whose launch has been sent.
+   * Creates the near end of a worker that the agent has been asked for.
    *
    * @param log receives the worker's standard output
    * @param connectionEnd gives the reason once the whole connection has ended
+   * @param received is told the number of each report
    */
-  RemoteWorker(Channel channel, Path log, CompletableFuture<String> connectionEnd) {
+  RemoteWorker(
+      Channel channel, Path log, CompletableFuture<String> connectionEnd, LongConsumer received) {
     this.channel = channel;
     this.log = log;
     this.connectionEnd = connectionEnd;
+    this.received = received;
   }
 
   @Override
@@ -67,22 +72,30 @@ final class RemoteWorker implements StartedWorker {
   private InputStream nextPiece() {
     try {
       Report report = Report.read(new DataInputStream(channel));
+      received.accept(report.number());
       switch (report.type()) {
         case WorkerProtocol.ERROR -> {
           return new ByteArrayInputStream(report.content().array());
         }
         case WorkerProtocol.OUTPUT -> appendToLog(report.content().array());
-        default -> {
-          exitCode = Integer.parseInt(report.content().text());
-          ended.countDown();
-        }
+        default -> exited(report.content().text());
       }
     } catch (EOFException e) {
-      lost("some of its commands could not be killed");
+      lost("its agent is ending");
     } catch (IOException e) {
       lost(connectionEnd.join());
     }
     return InputStream.nullInputStream();
+  }
+
+  private void exited(String code) {
+    channel.close();
+    if (code.isEmpty()) {
+      lost("some of its commands could not be killed");
+    } else {
+      exitCode = Integer.parseInt(code);
+      ended.countDown();
+    }
   }
 
   private void lost(String reason) {

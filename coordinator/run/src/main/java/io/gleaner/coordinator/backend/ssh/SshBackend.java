@@ -3,7 +3,9 @@ package io.gleaner.coordinator.backend.ssh;
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.WorkDigest;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
@@ -16,31 +18,42 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.Executables;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Runs workers on hosts that are reached through SSH, with one connection to each.
- *
- * @param env the environment of this process
- */
-public record SshBackend(
-    JobDescription description,
-    SshSettings settings,
-    WorkerSoftware software,
-    Map<String, String> env)
-    implements WorkerBackend {
-  private static final Duration MIN_SILENCE = Duration.ofSeconds(20);
+/** Runs workers on hosts that are reached through SSH, with one connection to each. */
+public final class SshBackend implements WorkerBackend {
+  private final JobDescription description;
+  private final SshSettings settings;
+  private final WorkerSoftware software;
+  private final Map<String, String> env;
+
+  // These read many files, so they are computed once, on first use.
+  private @Nullable ProgramBundle program;
+  private @Nullable String digest;
+
+  /** Creates the backend of one Job. {@code env} is the environment of this process. */
+  public SshBackend(
+      JobDescription description,
+      SshSettings settings,
+      WorkerSoftware software,
+      Map<String, String> env) {
+    this.description = description;
+    this.settings = settings;
+    this.software = software;
+    this.env = env;
+  }
 
   @Override
   public void prepare(JobName job, StopToken stop) {
@@ -59,6 +72,16 @@ public record SshBackend(
   }
 
   @Override
+  public boolean adopts(OpenJob job, Leftover workers) {
+    return workers instanceof SshLeftover left && fits(left.note, job);
+  }
+
+  private boolean fits(AgentNote note, OpenJob job) {
+    return settings.hosts().stream().anyMatch(note::isOn)
+        && note.origin.digest().equals(digest(job));
+  }
+
+  @Override
   public WorkerPool start(OpenJob job, WorkerListener listener) {
     Consumer<String> notices = notice -> listener.line("", notice);
     StartedWorker.Starter local = software.local().apply(job);
@@ -66,11 +89,22 @@ public record SshBackend(
         new HostLauncher(description, settings.fixedConcurrency(), job, local, listener);
     Connections connections = connections(job, local, notices);
     List<HostWorkers> hosts = new ArrayList<>();
+    List<AgentNote> adopted =
+        AgentNote.readAll(job.files().folder()).stream().filter(it -> fits(it, job)).toList();
+    // A host with adopted workers keeps its slot numbers, wherever it is in the list now.
+    BitSet taken = new BitSet();
+    adopted.forEach(note -> taken.set(note.origin.index()));
     for (SshHost host : settings.hosts()) {
-      HostConnector connector = new HostConnector(host, connections.to(host), notices);
+      List<AgentNote> notes = adopted.stream().filter(note -> note.isOn(host)).toList();
+      int index = notes.isEmpty() ? taken.nextClearBit(0) : notes.get(0).origin.index();
+      taken.set(index);
+      HostAgents agents = new HostAgents(notes, listener);
+      HostConnector.Attempt attempt =
+          connections.to(new AgentNote.Origin(host, index, digest(job)), agents);
+      HostConnector connector = new HostConnector(host, attempt, agents::holdLeases, notices);
       hosts.add(
           new HostWorkers(
-              host, hosts.size(), connector, launcher, settings.backoffLimit(), notices));
+              host, index, connector, agents, launcher, settings.backoffLimit(), notices));
     }
     hosts.forEach(workers -> workers.connector.start());
     return new HostPool(settings, hosts, launcher, notices);
@@ -78,58 +112,80 @@ public record SshBackend(
 
   @FunctionalInterface
   private interface Connections {
-    HostConnector.Attempt to(SshHost host);
+    HostConnector.Attempt to(AgentNote.Origin origin, HostAgents agents);
   }
 
   private Connections connections(
       OpenJob job, StartedWorker.Starter local, Consumer<String> notices) {
-    Optional<URI> privateRedis =
-        Endpoints.embedded(job.files().folder())
-            .filter(job.endpoints()::equals)
-            .map(Endpoints::ledger);
+    Optional<URI> privateRedis = privateRedis(job);
     if (privateRedis.isEmpty()) {
       warnOfLoopback(job.endpoints(), notices);
     }
-    Duration silence = maxSilence();
-    ProgramBundle program = ProgramBundle.of(software.classPath());
-    Logins logins = new Logins(settings.setup(), silence, env, notices);
+    ProgramBundle bundle = program();
+    Logins logins = new Logins(settings.setup(), /* hurried= */ false, env, notices);
     Bootstrap bootstrap =
         new Bootstrap(
-            program,
+            bundle,
             new JavaRuntime(env, /* allModules= */ description.handler().classpath() != null),
             new Bootstrap.Terms(
                 software.minJava(),
                 settings.remoteDir(),
-                !settings.setup().isBlank(),
                 Path.of("").toAbsolutePath(),
                 env,
-                silence,
                 description.handler().resources()));
     AgentConnection.Workload workload =
         new AgentConnection.Workload(
-            program, software.launch(), description.command(), exported(), privateRedis);
-    return host ->
+            bundle,
+            software.launch(),
+            description.command(),
+            exported(),
+            privateRedis,
+            new ConcurrentHashMap<>());
+    return (origin, agents) ->
         (started, loggedIn) -> {
+          SshHost host = origin.host();
           if (host.isThisMachine()) {
             return new ThisMachine(
                 HostCapacity.measure(description.handler().resources(), env), job, local);
           }
           SshProcess ssh = logins.login(host, started);
           loggedIn.run();
-          byte[] session = (job.uid() + host.command()).getBytes(StandardCharsets.UTF_8);
-          Bootstrap.Ready ready =
-              bootstrap.run(
-                  ssh,
-                  UUID.nameUUIDFromBytes(session).toString().substring(0, 13),
-                  step -> notices.accept(host.name() + ": " + step));
-          return AgentConnection.open(ssh, ready, workload, silence);
+          HostShell shell = HostShell.open(ssh, !settings.setup().isBlank());
+          Consumer<String> progress = step -> notices.accept(host.name() + ": " + step);
+          HostAgents.Start start =
+              () -> new AgentNote(job.files().folder(), origin, bootstrap.run(shell, progress));
+          return AgentConnection.open(ssh, agents.connect(shell, bundle, start), workload);
         };
   }
 
-  /** A host is not given up while its leases last, because its items could still be committed. */
-  private Duration maxSilence() {
-    Duration lease = description.policy().lease();
-    return Collections.max(List.of(MIN_SILENCE, lease.plusSeconds(5)));
+  private static Optional<URI> privateRedis(OpenJob job) {
+    return Endpoints.embedded(job.files().folder())
+        .filter(job.endpoints()::equals)
+        .map(Endpoints::ledger);
+  }
+
+  private ProgramBundle program() {
+    if (program == null) {
+      program = ProgramBundle.of(software.classPath());
+    }
+    return program;
+  }
+
+  /** Returns a digest of everything that an adopted worker must have in common with a new one. */
+  private String digest(OpenJob job) {
+    if (digest == null) {
+      List<String> terms = new ArrayList<>(software.launch());
+      terms.addAll(List.of(job.uid(), program().files().hash(), settings.setup()));
+      terms.add(new TreeMap<>(exported()).toString());
+      if (settings.fixedConcurrency()) {
+        terms.add(Integer.toString(description.handler().concurrency()));
+      }
+      if (privateRedis(job).isEmpty()) {
+        terms.add(job.endpoints().broker() + " " + job.endpoints().ledger());
+      }
+      digest = WorkDigest.of(description, env, terms);
+    }
+    return digest;
   }
 
   /** Returns the variables and exported bash functions that the user has named for the hosts. */

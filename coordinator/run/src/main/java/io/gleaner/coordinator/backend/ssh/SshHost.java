@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.ssh;
 import static io.gleaner.failure.GleanerException.refuseIf;
 
 import io.gleaner.agent.HostCapacity;
+import io.gleaner.process.ThisHost;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -100,6 +101,11 @@ public record SshHost(String name, OptionalInt slots, List<String> command) {
     List<String> words = new ArrayList<>(command);
     words.addAll(words.size() - 1, options);
     return words;
+  }
+
+  /** Returns the name under which this host's workers register. */
+  String workerHost() {
+    return isThisMachine() ? ThisHost.name() : name;
   }
 
   /** Returns the start of the ids of this host's workers. */

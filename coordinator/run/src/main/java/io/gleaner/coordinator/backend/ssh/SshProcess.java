@@ -170,6 +170,14 @@ final class SshProcess {
         exited ? process.exitValue() : End.SSH_ERROR, lastError.isEmpty() ? lastOutput : lastError);
   }
 
+  /** Ends ssh, and returns the failure of the connection or else of this remote program. */
+  HostFailure failure(String program) {
+    End end = end();
+    return end.isConnectionError()
+        ? new HostFailure(HostFailure.Kind.UNREACHABLE, end.reason())
+        : new HostFailure(HostFailure.Kind.UNFIT, end.reason(program));
+  }
+
   /** Waits briefly for ssh to exit, and returns whether it has. */
   boolean awaitExit() {
     return process

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.job.leftovers;
 
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.Leftover;
+import io.gleaner.coordinator.backend.ssh.SshLeftover;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
@@ -28,6 +29,7 @@ public record Leftovers(List<Leftover> all) {
   /** Reads the notes of all backends. */
   public static Leftovers in(StateFolder folder, Map<String, String> env) {
     List<Leftover> all = new ArrayList<>();
+    all.addAll(SshLeftover.in(folder, env));
     return new Leftovers(all);
   }
 

@@ -17,12 +17,10 @@ import io.gleaner.item.Bytes;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.process.RawArguments;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -192,7 +190,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Durably keeps the Job's parameters in {@link #parameters}. */
   public void keepParameters(String parameters) {
-    writeDurably(named("list-parameters"), parameters);
+    folder.writeDurably(named("list-parameters"), parameters);
   }
 
   /**
@@ -200,18 +198,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    * may be deleted afterwards.
    */
   public void leave(EarlierResults results) {
-    writeDurably(named("next"), results.json());
-  }
-
-  private void writeDurably(String name, String content) {
-    folder.write(name, content);
-    Path file = folder.file(name);
-    try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      written.force(true);
-      AppendChannel.syncFolder(folder.path());
-    } catch (IOException e) {
-      throw FileErrors.writing(file, e);
-    }
+    folder.writeDurably(named("next"), results.json());
   }
 
   /** Returns the files that a Job has left for its successor, if no Job has taken them over yet. */
@@ -332,7 +319,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     }
     // Write this first, because a process that finds the inherited results needs it to interpret
     // them.
-    writeDurably(named("earlier"), note.get());
+    folder.writeDurably(named("earlier"), note.get());
     String end = other.named("");
     for (String name : names(folder)) {
       String what = name.endsWith(end) ? name.substring(0, name.length() - end.length()) : "";

@@ -1,26 +1,18 @@
-# Prepares a host and runs the agent there. /bin/sh reads this script from the SSH connection, and Bootstrap.java is at the other end.
+# Prepares a host and runs the agent there. It follows greeting.sh, and Bootstrap.java is at the other end.
 #
-# The script sends lines that begin with $_mark. Some are questions, and nothing arrives on standard input except the answer to the
+# Some lines that the script sends are questions, and nothing arrives on standard input except the answer to the
 # last one, so no program here can read too far. The caller sets these variables and then calls main:
 #
-#   _mark        the start of each line
-#   _step_mark   tells, on standard error, that the lines before it explain no later failure
 #   _program     the name of the folder with the jars
 #   _entries     the class path, as names in that folder, separated by spaces
 #   _min_java    the oldest usable version of Java
 #   _remote_dir  where to keep the files, or empty to choose a place
-#   _session     the start of the name of this connection's folder
+#   _session     a unique name for the agent and its folder
 #   _agent       the agent's JVM options and main class, separated by spaces
-#   _silence     the agent's first argument
-#   _needs       its second
+#   _needs       the agent's first argument
 #
 # The arguments of main are the paths under which this host may see the run's folder.
-# Variables begin with an underscore: one that the user has exported under the same name would reach the commands with our value.
 # shellcheck shell=sh disable=SC2154
-
-say() {
-  printf '\n%s %s\n' "$_mark" "$*" >&3
-}
 
 fail() {
   say "error $*"
@@ -91,16 +83,15 @@ is_private() {
   [ -d "$_base" ] && [ ! -L "$_base" ] && [ -O "$_base" ] && chmod 700 "$_base"
 }
 
-# Removes what earlier connections of this Job have left, and whatever no run has used for a day. An agent touches what it uses.
+# Removes whatever no run has used for a day. An agent touches what it uses.
 remove_old_files() {
-  rm -rf "$_base/$_session".*
   for _old in "$_base"/program-* "$_base"/java-* "$_base"/classes-* "$_base"/session-*; do
     case ${_old##*/} in "$_program" | "$_runtime") continue ;; esac
     [ -z "$(find "$_old" -prune -mmin +1440)" ] || rm -rf "$_old"
   done
 } 2>/dev/null
 
-# Makes this connection's folder in $_base and installs what is missing. If that fails, the last line on standard error says why.
+# Makes the agent's folder in $_base and installs what is missing. If that fails, the last line on standard error says why.
 use_base() {
   case $_base in *:*) echo "a class path cannot contain ':'" >&2 && return 1 ;; esac
   (umask 077 && mkdir -p "$_base") || return
@@ -112,7 +103,7 @@ use_base() {
 }
 
 try_base() {
-  _folder=$_base/$_session.$$
+  _folder=$_base/$_session
   _problem=$(use_base 2>&1) && return
   [ $? != 9 ] || exit 1
   rm -rf "$_folder"
@@ -169,7 +160,7 @@ prepare_environment() {
 }
 
 # Java starts much faster from an archive of the classes that it needs, which fits only one Java and one copy of the jars.
-# The first run lists the classes and the second archives them, so a host that is used once pays nothing, and no process outlives a run.
+# The first run lists the classes and the second archives them, so a host that is used once pays nothing.
 # Sets _classes to the folder for the list and the archive, and _archive to the archive if there is one.
 find_class_archive() {
   set -- "$_java" "$_base/$_program/.count"
@@ -207,8 +198,23 @@ run_agent() {
     set -- "-XX:DumpLoadedClassList=$_folder/agent.classes"
   fi
   # shellcheck disable=SC2086 # a list of words
-  "$_java" "$@" -cp "$_class_path" $_agent "$_silence" "$_needs" \
-    "$_folder" "$_base/$_program" "$_base/${_runtime:-$_program}" "$_classes" 3>&-
+  "$_java" "$@" -cp "$_class_path" "-Dgleaner.session=$_session" $_agent "$_needs" \
+    "$_folder" "$_base/$_program" "$_base/${_runtime:-$_program}" "$_classes" <&4 >&3 3>&- 4<&-
+}
+
+remove_folder() {
+  [ -z "$_folder" ] || { cd / && chmod -R u+rwX "$_folder"; rm -rf "$_folder"; }
+} 2>/dev/null
+
+# Runs the agent, cleans up after it, and prints its exit code. All of that outlives the connection and the shell that called it.
+keep_agent() {
+  trap '' HUP PIPE
+  trap : TERM
+  run_agent
+  _code=$?
+  keep_class_list
+  remove_folder
+  echo "$_code"
 }
 
 # Exits with the agent's exit code $1, unless the reason is that the copied Java does not run here.
@@ -219,12 +225,10 @@ agent_failed() {
 }
 
 main() {
-  exec 3>&1
+  exec 4<&0
   _folder=
-  trap '[ -z "$_folder" ] || { cd /; chmod -R u+rwX "$_folder"; rm -rf "$_folder"; } 2>/dev/null' EXIT
+  trap remove_folder EXIT
   trap 'exit 1' HUP INT TERM PIPE
-  echo "$_step_mark" >&2
-  say started
   _has_timeout=$(timeout 60 echo yes 2>/dev/null)
   prepare_environment
   find_java
@@ -232,11 +236,16 @@ main() {
   [ -z "$_runtime" ] || _java=$_base/$_runtime/bin/java
   choose_working_folder "$@"
   say program "$_base/$_program"
+  say folder "$_folder"
+  say java "$_java"
   _class_path=
   for _name in $_entries; do
     _class_path=${_class_path:+$_class_path:}$_base/$_program/$_name
   done
   find_class_archive
-  run_agent || agent_failed $?
-  keep_class_list
+  trap - EXIT HUP INT TERM PIPE
+  # In the background, the agent is no descendant of this shell, which only waits for its output.
+  _code=$(keep_agent &)
+  [ "$_code" = 0 ] || agent_failed "${_code:-1}"
+  exit 0
 }
