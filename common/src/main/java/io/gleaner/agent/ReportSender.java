@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * channel can continue where the coordinator stopped receiving. It is thread-safe.
  */
 final class ReportSender {
-  static final int MAX_KEPT_BYTES = 256 * 1024;
+  private static final int MAX_KEPT_BYTES = 256 * 1024;
 
   private final Deque<byte[]> kept = new ArrayDeque<>();
   private int keptBytes;

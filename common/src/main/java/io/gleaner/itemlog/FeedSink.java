@@ -1,15 +1,21 @@
 package io.gleaner.itemlog;
 
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ByteStreams;
+import io.gleaner.transfer.StreamReplies;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends a worker's log records to the Job's {@link LogFeed}, without waiting for each reply.
- * Records are dropped while the ledger is unreachable or does not keep up.
+ * Sends a worker's log records to the Job's {@link LogFeed}, without waiting for each reply. While
+ * the ledger is unreachable it blocks, and afterwards it repeats what was not confirmed.
  */
 public final class FeedSink implements LogSink {
   /** The feed drops its oldest batches beyond this size. */
@@ -18,10 +24,13 @@ public final class FeedSink implements LogSink {
   /** Heartbeats share the connection, so they must never queue behind more than this. */
   private static final int MAX_UNCONFIRMED_BYTES = 4 << 20;
 
-  private static final long MAX_WAIT_MILLIS = 500;
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
   private final ByteStreams streams;
-  private final Semaphore room = new Semaphore(MAX_UNCONFIRMED_BYTES);
+  private final Queue<Sent> unconfirmed = new ArrayDeque<>();
+  private int unconfirmedBytes;
+
+  private record Sent(Bytes piece, CompletableFuture<ByteStreams.State> reply) {}
 
   /** Creates a sink that has sent nothing. */
   public FeedSink(ByteStreams streams) {
@@ -31,29 +40,48 @@ public final class FeedSink implements LogSink {
   @Override
   public void append(List<LogRecord> records) {
     for (byte[] batch : LogCodec.encode(records)) {
-      if (!acquire(batch.length)) {
-        return;
-      }
+      confirmDownTo(MAX_UNCONFIRMED_BYTES - batch.length);
       byte[] piece =
           ByteBuffer.allocate(Integer.BYTES + batch.length).putInt(batch.length).put(batch).array();
-      var unused =
-          streams
-              .feed(StreamFeed.NAME, Bytes.wrap(piece), CAPACITY)
-              .whenComplete((state, error) -> room.release(batch.length));
+      unconfirmed.add(send(Bytes.wrap(piece)));
+      unconfirmedBytes += piece.length;
     }
   }
 
-  /** Waits briefly for the last replies, because the connection is about to be closed. */
   @Override
-  public void close() {
-    boolean unused = acquire(MAX_UNCONFIRMED_BYTES);
+  public void repair() {
+    confirmDownTo(MAX_UNCONFIRMED_BYTES);
   }
 
-  private boolean acquire(int bytes) {
+  /** Waits for the last replies, because the connection is about to be closed. */
+  @Override
+  public void close() {
+    confirmDownTo(0);
+  }
+
+  private Sent send(Bytes piece) {
+    return new Sent(piece, streams.feed(StreamFeed.NAME, piece, CAPACITY).toCompletableFuture());
+  }
+
+  /** Handles the replies that have come, and waits for more while too many bytes lack one. */
+  private void confirmDownTo(int bytes) {
+    while (!unconfirmed.isEmpty()
+        && (unconfirmedBytes > bytes || unconfirmed.element().reply().isDone())) {
+      Sent oldest = unconfirmed.remove();
+      unconfirmedBytes -= oldest.piece().size();
+      if (mustRepeat(oldest)) {
+        while (mustRepeat(send(oldest.piece()))) {
+          LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+        }
+      }
+    }
+  }
+
+  /** Waits for a reply. A piece that Redis refuses for good is dropped. */
+  private static boolean mustRepeat(Sent sent) {
     try {
-      return room.tryAcquire(bytes, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      return StreamReplies.await(sent.reply(), () -> false) == null;
+    } catch (GleanerException | InterruptedIOException e) {
       return false;
     }
   }

@@ -4,15 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.gleaner.agent.WorkerProtocol.Report;
+import io.gleaner.agent.WorkerProtocol.Watch;
+import io.gleaner.item.Bytes;
 import io.gleaner.process.DaemonThreads;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
@@ -73,6 +79,36 @@ class TunnelTest {
     assertThat(channel.read()).isEqualTo(7);
     assertThatIOException().isThrownBy(channel::read).withMessage(Tunnel.CLOSED);
     assertThatIOException().isThrownBy(near.open()::read);
+  }
+
+  @Test
+  void reportsContinueWithoutGapOrRepetitionOnTheNextChannel() throws Exception {
+    ReportSender reports = new ReportSender();
+    try (Channel lost = far.open()) {
+      reports.continueOn(lost, Watch.NEW_WORKER);
+      reports.send(WorkerProtocol.ERROR, Bytes.utf8("received"));
+      reports.send(WorkerProtocol.ERROR, Bytes.utf8("lost on the way"));
+    }
+    accepted.take().close();
+    reports.send(WorkerProtocol.ERROR, Bytes.utf8("unsent"));
+    reports.send(WorkerProtocol.EXIT, Bytes.utf8("0"));
+
+    assertThat(replay(reports, Watch.UNSENT)).containsExactly("unsent", "0");
+    assertThat(replay(reports, 1)).containsExactly("lost on the way", "unsent", "0");
+    assertThat(replay(reports, Watch.UNSENT)).containsExactly("0");
+  }
+
+  private List<String> replay(ReportSender reports, long from) throws Exception {
+    try (Channel next = far.open()) {
+      reports.continueOn(next, from);
+    }
+    DataInputStream in =
+        new DataInputStream(new ByteArrayInputStream(accepted.take().readAllBytes()));
+    List<String> texts = new ArrayList<>();
+    while (in.available() > 0) {
+      texts.add(Report.read(in).content().text());
+    }
+    return texts;
   }
 
   @Test

@@ -98,6 +98,7 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
   }
 
   private void ship() {
+    sink.repair();
     CountDownLatch round = nextRound;
     nextRound = new CountDownLatch(1);
     long endings = recorder.endings();

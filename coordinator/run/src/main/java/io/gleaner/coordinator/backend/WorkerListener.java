@@ -32,7 +32,8 @@ public interface WorkerListener {
 
   /**
    * Reports that the backend can no longer see a worker. The worker may still be running, so its
-   * leases must expire by themselves, unless {@link #gone} follows.
+   * leases must expire by themselves, unless {@link #gone} follows. If the backend finds the worker
+   * again, its reports continue.
    *
    * @param reason a clause for the user, such as "its pod is gone"
    */

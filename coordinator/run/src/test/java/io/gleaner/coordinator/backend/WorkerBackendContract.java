@@ -42,7 +42,7 @@ public abstract class WorkerBackendContract {
   private final Queue<Report> pending = new ConcurrentLinkedQueue<>();
   private final List<Report> reports = new ArrayList<>();
   private WorkerBackend backend;
-  private WorkerPool pool;
+  protected WorkerPool pool;
 
   /** Returns a backend for {@link #WORKERS} workers. */
   protected abstract WorkerBackend backend() throws IOException;
@@ -155,7 +155,7 @@ public abstract class WorkerBackendContract {
     return running();
   }
 
-  private void tickUntil(boolean suspended, Callable<Boolean> condition) {
+  protected final void tickUntil(boolean suspended, Callable<Boolean> condition) {
     repeatUntil(() -> pool.tick(job(suspended), /* ready= */ true, Instant.now()), condition);
   }
 
@@ -181,7 +181,7 @@ public abstract class WorkerBackendContract {
             });
   }
 
-  private static JobSummary job(boolean suspended) {
+  protected static JobSummary job(boolean suspended) {
     JobView view = new JobView(Phase.ACTIVE, "", false, suspended, 1);
     return new JobSummary(
         JOB.value(),

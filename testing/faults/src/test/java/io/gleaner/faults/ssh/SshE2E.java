@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -43,11 +44,14 @@ class SshE2E {
           "two\nlines");
 
   /**
-   * This script waits until /tmp/go exists on its host, copies its input, and prints the item's
-   * number.
+   * This script notes its start once its lease is durable, waits until /tmp/go exists on its host,
+   * copies its input, and prints the item's number.
    */
   private static final String WAITING_COPY =
-      "#!/bin/sh\nuntil [ -e /tmp/go ]; do sleep 0.2; done; sleep 1; cat \"$1\" >\"$2\"; echo $3\n";
+      "#!/bin/sh\nsleep 2; echo $3 >>/tmp/starts\nuntil [ -e /tmp/go ]; do sleep 0.2; done; cat \"$1\" >\"$2\"; echo $3\n";
+
+  /** With this lease, an item that runs again within a test was proven to be dead. */
+  private static final String LONG_LEASE = "--lease 20m ";
 
   @TempDir Path folder;
 
@@ -123,6 +127,7 @@ class SshE2E {
       Process killed = here.begin(line);
       awaitItemOn(hosts, "host2", "sleep 600");
       killed.destroyForcibly();
+      // The item has only just started, so its lease is short.
       assertNothingIsLeft(hosts, List.of("host2"));
 
       hosts.asRoot("host2", "touch /tmp/go2");
@@ -178,7 +183,7 @@ class SshE2E {
   }
 
   @Test
-  void workersUseConfiguredServersDirectly() throws IOException {
+  void workersUseConfiguredServersDirectlyAndOutliveAKilledRun() throws IOException {
     String broker = System.getenv().getOrDefault("GLEANER_TEST_BROKER", "");
     String ledger = System.getenv().getOrDefault("GLEANER_TEST_LEDGER", "");
     assumeTrue(
@@ -195,11 +200,68 @@ class SshE2E {
         here.write(
             "ledger", ledger.replaceFirst("@[^/?]*", "@" + thisMachine + ":" + toLedger.port()));
         writeFiles(here, AWKWARD.size());
-        hosts.asRoot("host2", "touch /tmp/go");
+        String job = "ssh-" + UUID.randomUUID();
+        String servers = "--broker-file broker --ledger-file ledger";
 
-        here.run(0, "--ssh 10/host2 --broker-file broker --ledger-file ledger " + copying());
+        String line =
+            "--job %s --ssh 10/host2 %s %s".formatted(job, servers, LONG_LEASE + copying());
+        Process killed = here.begin(line);
+        awaitStarts(hosts, "host2", AWKWARD.size());
+        killed.destroyForcibly().onExit().join();
+        hosts.asRoot("host2", "touch /tmp/go");
+        here.run(0, line);
+        here.sh("gleaner delete %s %s".formatted(job, servers));
       }
       assertEveryFileCameBackOnce(here, AWKWARD.size());
+      assertThat(starts(hosts, "host2")).isEqualTo(AWKWARD.size());
+    }
+  }
+
+  @Test
+  void aCutHostKeepsItsWorkAndARebootedOneFreesItAtOnce() {
+    try (TestHosts hosts = TestHosts.start(4, folder)) {
+      Workspace here = hosts.here;
+      writeFiles(here, 2);
+      Process run = here.begin("--ssh 1/host2,1/host4 --max-attempts 1 " + LONG_LEASE + copying());
+      awaitStarts(hosts, "host2", 1);
+      awaitStarts(hosts, "host4", 1);
+
+      hosts.control("cut host2");
+      hosts.asRoot("host2", "touch /tmp/go");
+      hosts.control("crash host4");
+      hosts.control("heal host4");
+      awaitStarts(hosts, "host4", 2);
+      here.await(() -> here.text("err").contains("lost contact with worker host2-"));
+      hosts.asRoot("host4", "touch /tmp/go");
+      hosts.control("heal host2");
+      here.awaitExit(run, 0);
+
+      assertEveryFileCameBackOnce(here, 2);
+      assertThat(starts(hosts, "host2") + starts(hosts, "host4")).isEqualTo(3);
+      assertNothingIsLeft(hosts, List.of("host2", "host4"));
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void itemsSurviveASleepingRunAndThoseOfADeadHostMoveWhenTheirLeasesEnd() {
+    try (TestHosts hosts = TestHosts.start(4, folder)) {
+      Workspace here = hosts.here;
+      writeFiles(here, 2);
+      Process run = here.begin("--ssh 1/host2,1/host4 --lease 75s " + copying());
+      awaitStarts(hosts, "host2", 1);
+      awaitStarts(hosts, "host4", 1);
+
+      hosts.control("crash host4");
+      String family =
+          run.pid() + run.descendants().map(it -> " " + it.pid()).collect(Collectors.joining());
+      here.sh("kill -STOP %1$s; sleep 30; kill -CONT %1$s; true".formatted(family));
+      hosts.asRoot("host2", "touch /tmp/go");
+      here.awaitExit(run, 0);
+
+      assertEveryFileCameBackOnce(here, 2);
+      assertThat(starts(hosts, "host2")).isEqualTo(2);
+      assertNothingIsLeft(hosts, List.of("host2"));
     }
   }
 
@@ -210,7 +272,8 @@ class SshE2E {
       Workspace here = hosts.here;
       makeDifficult(hosts);
       writeFiles(here, 40);
-      Process run = here.begin("--ssh 2/host1,2/host2,1/host3 --max-attempts 1 " + copying());
+      Process run =
+          here.begin("--ssh 2/host1,2/host2,1/host3 --lease 15s --max-attempts 1 " + copying());
       THREE.forEach(host -> awaitItemOn(hosts, host, "sleep 0.2"));
 
       hosts.control("crash host1");
@@ -292,6 +355,14 @@ class SshE2E {
     assertThat(here.sh("find in -type f -printf x")).hasSize(2 * count);
   }
 
+  private static long starts(TestHosts hosts, String host) {
+    return hosts.asRoot(host, "cat /tmp/starts 2>/dev/null || true").lines().count();
+  }
+
+  private static void awaitStarts(TestHosts hosts, String host, int count) {
+    hosts.here.await(() -> starts(hosts, host) == count);
+  }
+
   private static void awaitItemOn(TestHosts hosts, String host, String process) {
     hosts.here.await(() -> hosts.processes(host).contains(process));
   }
@@ -299,7 +370,7 @@ class SshE2E {
   private static void assertNothingIsLeft(TestHosts hosts, List<String> names) {
     Awaitility.await()
         .pollInSameThread()
-        .atMost(Duration.ofSeconds(30))
+        .atMost(Duration.ofSeconds(50))
         .untilAsserted(
             () -> {
               for (String host : names) {

@@ -19,24 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class StandInSshIT {
-  /**
-   * The stand-in script. If a file HOST.error exists, the login fails with its text. A file HOST.rc
-   * acts as the host's .bashrc.
-   */
-  private static final String SSH =
-      """
-      #!/bin/sh
-      [ "$1" != -G ] || exit 0
-      for word; do THERE=$command; command=$word; done
-      here=${0%%/bin/ssh}
-      [ ! -e "$here/$THERE.error" ] || { cat "$here/$THERE.error" >&2; exit 255; }
-      export THERE HOME="$here/home" XDG_CACHE_HOME= JAVA_HOME='%s'
-      unset EXPORTED
-      cd "$HOME"
-      [ ! -e "$here/$THERE.rc" ] || . "$here/$THERE.rc"
-      exec sh -c "$command"
-      """
-          .formatted(System.getProperty("java.home"));
 
   private static final String REFUSED = "ssh: connect to host down port 22: Connection refused";
 
@@ -45,9 +27,7 @@ class StandInSshIT {
 
   @BeforeEach
   void writeTheStandIn() {
-    here = new Workspace(folder, folder.resolve("bin"));
-    here.write("bin/ssh", SSH);
-    here.write("home/.profile", "");
+    here = StandInSsh.in(folder);
   }
 
   @AfterEach

@@ -122,9 +122,9 @@ final class Workspace implements AutoCloseable {
     return IntStream.rangeClosed(1, count).mapToObj(Integer::toString).toList();
   }
 
-  /** Kills the runs that a failed test has left. */
+  /** Stops the runs that a failed test has left. Killing them would leave their workers. */
   @Override
   public void close() {
-    started.forEach(Process::destroyForcibly);
+    started.forEach(Process::destroy);
   }
 }

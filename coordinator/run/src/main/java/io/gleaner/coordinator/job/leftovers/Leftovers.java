@@ -6,18 +6,20 @@ import io.gleaner.coordinator.backend.ssh.SshLeftover;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Stops the workers that a Job's runs have left on other machines, and frees their items. The notes
@@ -71,23 +73,25 @@ public record Leftovers(List<Leftover> all) {
     if (isEmpty()) {
       return this;
     }
-    List<Future<Object>> stops =
-        all.stream().map(left -> Background.begin("stop", Executors.callable(left::stop))).toList();
-    List<Leftover> stopped = new ArrayList<>();
+    List<Future<Optional<GleanerException>>> stops =
+        all.stream().map(left -> Background.begin("stop", () -> tryToStop(left))).toList();
+    // The ledger is asked last, so that all workers are stopped even if it does not answer.
+    List<Optional<GleanerException>> errors = stops.stream().map(Background::result).toList();
     List<Leftover> remaining = new ArrayList<>();
     for (int at = 0; at < all.size(); at++) {
       Leftover left = all.get(at);
-      try {
-        Background.result(stops.get(at));
-        stopped.add(left);
-      } catch (GleanerException e) {
-        failures.accept(notStopped(left, e));
-        if (e.kind() == ErrorKind.TRANSIENT) {
+      GleanerException error = errors.get(at).orElse(null);
+      if (error == null) {
+        left.workers().forEach(id -> session.revoke(id, cause, /* refund= */ true));
+        session.tell("stopped the workers %s, because %s.".formatted(left.place(), cause));
+      } else {
+        failures.accept(notStopped(left, error, session.summary()));
+        if (error.kind() == ErrorKind.TRANSIENT) {
           remaining.add(left);
         }
       }
     }
-    new Leftovers(stopped).revoke(session, cause);
+    session.calls().discards().takeAll().forEach(session::tell);
     return new Leftovers(remaining);
   }
 
@@ -99,24 +103,27 @@ public record Leftovers(List<Leftover> all) {
     }
   }
 
-  private void revoke(JobSession session, String cause) {
-    for (Leftover left : all) {
-      for (String id : left.workers()) {
-        String reason = "its worker was stopped, because " + cause;
-        session.durably(
-            () ->
-                session.calls().send(new LedgerRequest.Revoke(0, id, reason, /* refund= */ true)));
-      }
+  private static Optional<GleanerException> tryToStop(Leftover left) {
+    try {
+      left.stop();
+      return Optional.empty();
+    } catch (GleanerException e) {
+      return Optional.of(e);
     }
   }
 
-  private static String notStopped(Leftover left, GleanerException error) {
-    return "the workers %s could not be stopped (%s). They end with their leases."
-        .formatted(left.place(), error.getMessage());
+  private static String notStopped(Leftover left, GleanerException error, JobSummary job) {
+    long millis = registered(left, job).mapToLong(it -> it.heldUntil() - job.now()).max().orElse(0);
+    return "the workers %s could not be stopped (%s). They end with their leases%s."
+        .formatted(
+            left.place(), error.getMessage(), millis > 0 ? ", in " + Texts.about(millis) : "");
   }
 
   private static boolean isLive(Leftover left, JobSummary job) {
-    return job.workers().stream()
-        .anyMatch(it -> job.isLive(it) && left.workers().contains(it.info().id()));
+    return registered(left, job).anyMatch(job::isLive);
+  }
+
+  private static Stream<RegisteredWorker> registered(Leftover left, JobSummary job) {
+    return job.workers().stream().filter(it -> left.workers().contains(it.info().id()));
   }
 }

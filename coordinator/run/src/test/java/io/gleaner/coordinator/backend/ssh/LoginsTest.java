@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -50,7 +49,7 @@ class LoginsTest {
     Path login = Files.writeString(folder.resolve("login"), script + delivery);
     SshHost host = SshHost.parseAll(List.of("sh " + login + " lab")).get(0);
     SshProcess ssh =
-        new Logins(setup, Duration.ofMinutes(1), Map.of(), line -> {}).login(host, started -> {});
+        new Logins(setup, /* hurried= */ false, Map.of(), line -> {}).login(host, started -> {});
     ssh.send(new byte[] {'\n'});
     assertThat(ssh.nextMessage()).isEmpty();
     return ssh.end().lastWords();

@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.backend.ssh;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.gleaner.agent.HostAgent;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.WorkerBackendContract;
@@ -20,11 +22,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two hosts that share a home, with the real script and agent behind a stand-in for ssh. */
@@ -51,6 +55,28 @@ class SshBackendTest extends WorkerBackendContract {
     try (InputStream code = StandInWorker.class.getResourceAsStream("/" + name)) {
       Files.copy(code, copy);
     }
+  }
+
+  @Test
+  void aHostThatIsLeftOutHandsItsSlotsOverAndKeepsItsWorkerRunning() throws IOException {
+    String worker =
+        startWorkers().stream().filter(id -> id.startsWith("one-")).findAny().orElseThrow();
+
+    pool.leaveOut("one", "its items fail");
+    tickUntil(false, () -> running().size() == WORKERS + 1);
+
+    assertThat(pool.slots()).isEqualTo(Map.of(worker, 0));
+    assertThat(running()).filteredOn(id -> id.startsWith("one-")).containsExactly(worker);
+  }
+
+  @Test
+  void hostsAreExpectedUnlessTheyAreLeftOut() {
+    pool.leaveOut("unknown", "its items fail");
+    pool.leaveOut("one", "its items fail");
+    assertThat(pool.expectsHosts(job(false))).isTrue();
+
+    pool.leaveOut("two", "its items fail");
+    assertThat(pool.expectsHosts(job(false))).isFalse();
   }
 
   @Override

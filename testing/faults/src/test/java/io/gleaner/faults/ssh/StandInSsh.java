@@ -1,0 +1,35 @@
+package io.gleaner.faults.ssh;
+
+import java.nio.file.Path;
+
+/** A stand-in for ssh, whose hosts are this machine with another home folder and name. */
+final class StandInSsh {
+  /**
+   * The stand-in script. If a file HOST.error exists, the login fails with its text. A file HOST.rc
+   * acts as the host's .bashrc.
+   */
+  private static final String SSH =
+      """
+      #!/bin/sh
+      [ "$1" != -G ] || exit 0
+      for word; do THERE=$command; command=$word; done
+      here=${0%%/bin/ssh}
+      [ ! -e "$here/$THERE.error" ] || { cat "$here/$THERE.error" >&2; exit 255; }
+      export THERE HOME="$here/home" XDG_CACHE_HOME= JAVA_HOME='%s'
+      unset EXPORTED
+      cd "$HOME"
+      [ ! -e "$here/$THERE.rc" ] || . "$here/$THERE.rc"
+      exec sh -c "$command"
+      """
+          .formatted(System.getProperty("java.home"));
+
+  private StandInSsh() {}
+
+  /** Returns a workspace whose lines use the stand-in. */
+  static Workspace in(Path folder) {
+    Workspace here = new Workspace(folder, folder.resolve("bin"));
+    here.write("bin/ssh", SSH);
+    here.write("home/.profile", "");
+    return here;
+  }
+}
