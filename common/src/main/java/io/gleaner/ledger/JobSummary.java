@@ -20,6 +20,8 @@ import java.util.List;
  * @param pausedMillis the time left of a pause that an exit code requested; 0 if there is none
  * @param leader the process that holds the lead; empty if there is none
  * @param cancelled how many of the {@code failed} items a user has cancelled
+ * @param continuations the number of attempts that were stopped at no cost after saving a
+ *     checkpoint
  */
 public record JobSummary(
     String job,
@@ -42,7 +44,8 @@ public record JobSummary(
     String leader,
     long now,
     List<RegisteredWorker> workers,
-    long cancelled) {
+    long cancelled,
+    long continuations) {
   /** Returns true if the worker may still be running an item, because a lease may be valid. */
   public boolean isLive(RegisteredWorker worker) {
     return !isSilent(worker) || worker.heldItems() > 0;

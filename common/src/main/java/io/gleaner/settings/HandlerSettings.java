@@ -1,6 +1,7 @@
 package io.gleaner.settings;
 
 import static io.gleaner.settings.JobSettings.AS_MANY_AS_FIT;
+import static io.gleaner.settings.JobSettings.ATTENDED_DRAIN;
 import static io.gleaner.settings.JobSettings.CHECKPOINTS;
 import static io.gleaner.settings.JobSettings.CHECKPOINT_DIR;
 import static io.gleaner.settings.JobSettings.CLASSPATH;
@@ -246,6 +247,15 @@ public record HandlerSettings(Settings values) {
     send().checkFirst(item, keys());
     // Placeholders are not expanded in a stream handler's command, so the warnings do not apply.
     return isStream() ? List.of() : warnings;
+  }
+
+  /**
+   * Returns a copy with the default drain time of a run, which gives a warned command its time to
+   * save.
+   */
+  public HandlerSettings withAttendedDrain() {
+    WarnSignal warning = warnSignal();
+    return with(DRAIN, warning == null ? ATTENDED_DRAIN : warning.lead());
   }
 
   /** Returns a copy that runs a different number of items at once. */

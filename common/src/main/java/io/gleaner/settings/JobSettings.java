@@ -204,7 +204,7 @@ public final class JobSettings {
               .help(
                   "How long running items may take to finish when the run is interrupted or the worker is asked to stop. Default: "
                       + SettingType.DURATION.describe(ATTENDED_DRAIN)
-                      + " for gleaner run, and ${DEFAULT-VALUE} for gleaner worker and manifests."));
+                      + " (or the duration of --warn-signal) for gleaner run, and ${DEFAULT-VALUE} for gleaner worker and manifests."));
 
   public static final Setting<Long> MAX_RESULT =
       declare(

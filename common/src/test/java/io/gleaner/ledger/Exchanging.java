@@ -75,6 +75,12 @@ final class Exchanging {
       JobEnd.endIfOver(draft);
       return found > 0 ? new CommitOutcome.Found(first) : new Committed();
     }
+    if (outcome.kind() == AttemptOutcome.Kind.CHECKPOINTED
+        && committing != null
+        && other == null
+        && Continuations.take(draft, index, committing)) {
+      return new RetryAfter(0);
+    }
     boolean cancelling = Cancelling.isAsked(draft, index);
     boolean stopped = outcome.kind() == AttemptOutcome.Kind.CANCELLED;
     boolean cancelled = cancelling && stopped;

@@ -100,6 +100,7 @@ final class LedgerDraft {
   void forgetHistory(long index) {
     state.histories = state.histories.minus(index);
     state.refunds = state.refunds.minus(index);
+    state.continued = state.continued.minus(index);
   }
 
   long newToken() {

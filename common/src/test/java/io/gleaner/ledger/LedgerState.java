@@ -119,6 +119,12 @@ public final class LedgerState implements Cloneable {
   /** How many attempts each unfinished item was given back. */
   public PSortedMap<Long, Integer> refunds = TreePMap.empty();
 
+  /** How often each unfinished item has continued from a checkpoint. */
+  public PSortedMap<Long, Integer> continued = TreePMap.empty();
+
+  /** How often all items together have continued from a checkpoint. */
+  public long continuations;
+
   /** The reason with which each worker was excused. */
   public PSortedMap<String, String> excused = TreePMap.empty();
 

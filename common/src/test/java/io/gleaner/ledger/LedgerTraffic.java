@@ -307,11 +307,12 @@ public final class LedgerTraffic {
   }
 
   private AttemptOutcome.Kind rareFailure() {
-    return switch (random.nextInt(12)) {
+    return switch (random.nextInt(15)) {
       case 8, 9, 10, 11 -> AttemptOutcome.Kind.CANCELLED;
       case 0 -> AttemptOutcome.Kind.FAILED_THE_JOB;
       case 1, 2 -> AttemptOutcome.Kind.IGNORED;
       case 3, 4 -> AttemptOutcome.Kind.REFUNDED;
+      case 12, 13, 14 -> AttemptOutcome.Kind.CHECKPOINTED;
       default -> AttemptOutcome.Kind.FAILED_FOR_GOOD;
     };
   }

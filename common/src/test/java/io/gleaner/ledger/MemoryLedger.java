@@ -104,7 +104,8 @@ public final class MemoryLedger implements Ledger, LedgerReading {
             draft.now < state.leader.until() ? state.leader.holder() : "",
             draft.now,
             state.workers.values().stream().map(it -> ExtendedLeases.summarize(draft, it)).toList(),
-            state.cancelled.size()));
+            state.cancelled.size(),
+            state.continuations));
   }
 
   @Override

@@ -100,6 +100,32 @@ abstract class RefundRules extends PaceRules {
     assertThat(((Granted) claimed(ledger, "a", claim(8))).outOfMemory()).isZero();
   }
 
+  @Test
+  void anItemContinuesFromCheckpointsALimitedNumberOfTimes() {
+    Ledger ledger = withOneAttempt();
+    for (int i = 0; i < LedgerSpec.MAX_CONTINUATIONS; i++) {
+      assertThat(stopWithCheckpoint(ledger)).isEqualTo(new CommitOutcome.RetryAfter(0));
+    }
+
+    assertThat(stopWithCheckpoint(ledger)).isEqualTo(new CommitOutcome.Committed());
+    assertThat(reading(ledger).deadLetters(0, 1).get(0).letter().attempts()).isEqualTo(1);
+    assertThat(reading(ledger).summary().orElseThrow().continuations())
+        .isEqualTo(LedgerSpec.MAX_CONTINUATIONS);
+  }
+
+  @Test
+  void continuingFromACheckpointUsesNoRefund() {
+    Ledger ledger = withOneAttempt();
+    assertThat(stopWithCheckpoint(ledger)).isEqualTo(new CommitOutcome.RetryAfter(0));
+    useAllRefunds(ledger, grant -> ask(ledger, new LedgerRequest.Revoke(0, "a", REASON, true)));
+    assertFailsWithTheReason(ledger);
+  }
+
+  private static CommitOutcome stopWithCheckpoint(Ledger ledger) {
+    return committed(
+        ledger, "a", failed(granted(ledger, "a", 7), 1, AttemptOutcome.Kind.CHECKPOINTED));
+  }
+
   /** Ends attempts at item 7 until one has counted. All of them must be its first attempt. */
   private static void useAllRefunds(Ledger ledger, Consumer<Grant> end) {
     for (int i = 0; i <= LedgerSpec.MAX_REFUNDS; i++) {

@@ -146,6 +146,7 @@ public final class RedisLedger implements Ledger, LedgerReading {
                 .flatMap(Optional::stream)
                 .sorted(Comparator.comparing(record -> record.info().id()))
                 .toList(),
+            in.number(),
             in.number()));
   }
 

@@ -12,6 +12,22 @@ local OUTRUN = 'another attempt was done first'
 
 local worker = text()
 
+-- continue frees an item whose attempt was stopped after it had saved a checkpoint, at no cost. It returns false if the
+-- item has continued too often, so that every item ends (model: Continuations.take).
+local MAX_CONTINUATIONS = 100 -- LedgerSpec.MAX_CONTINUATIONS
+local function continue(index, lease)
+  local used = tonumber(redis.call('HGET', REFUNDS, 'continued ' .. index)) or 0
+  if used >= MAX_CONTINUATIONS then
+    return false
+  end
+  redis.call('HSET', REFUNDS, 'continued ' .. index, digits(used + 1))
+  put('continuations', job.continuations + 1)
+  unlease(index)
+  local before = historyOf(index)
+  putHistory(index, before, {attempts = lease.attempt - 1, releases = 0, token = newest(lease.token, before.token)})
+  return true
+end
+
 -- Records a failed attempt. The item is scheduled for a retry, left to its concurrent attempt, or made a dead letter.
 local function failed(index, token, kind, result, attempt, jitter, errorTail, lease, backup)
   local mine = backup and backup.token == token and backup or lease
@@ -108,7 +124,9 @@ local function commit(index, token, kind, result, attempt, jitter, pause, errorT
   if pause > 0 then
     put('pausedUntil', math.max(job.pausedUntil, micros + pause * 1000))
   end
-  if kind ~= 'DONE' then
+  if kind == 'CHECKPOINTED' and not backup and continue(index, lease) then
+    return {'retryAfter', 0}
+  elseif kind ~= 'DONE' then
     return failed(index, token, kind, result, attempt, jitter, errorTail, lease, backup)
   elseif #found > 0 and job.total < 0 then
     return {'notSealed'}

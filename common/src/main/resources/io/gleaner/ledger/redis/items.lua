@@ -105,7 +105,7 @@ end
 -- Deletes what is remembered about an item that has become terminal.
 local function forgetHistory(index)
   redis.call('HDEL', HISTORIES, index)
-  redis.call('HDEL', REFUNDS, index)
+  redis.call('HDEL', REFUNDS, index, 'continued ' .. index)
 end
 
 -- failuresAnd appends one failed attempt to a packed list (see LedgerBlobs), and drops the oldest if the list is full.

@@ -26,7 +26,8 @@
 --   15 cancelling hash: index -> 1 for each item that a user has cancelled and that is not a dead letter yet
 --   16 cancelled  hash: index -> 1 for each dead letter that is one because it was cancelled
 --   17 streams, 18 pieces  belong to streams.lua, and are listed here so that they are deleted with the Job
---   19 refunds    hash: index -> how many attempts an unfinished item was given back; and "worker ID" -> the reason
+--   19 refunds    hash: index -> how many attempts an unfinished item was given back; "continued INDEX" -> how often
+--                 it has continued from a checkpoint; and "worker ID" -> the reason
 --                 with which a worker was excused (see LedgerRequest.Excuse)
 -- ARGV  1 is the uid of the Job that the caller means, or empty if the caller does not know it yet. The other arguments
 --       belong to each script, which reads them in order with text() and number().
@@ -53,7 +54,7 @@ local FIELDS = {
   'generation', 'epoch', 'leaseMillis', 'maxAttempts', 'initialDelay', 'maxDelay', 'maxFailed', 'tolerateFailed',
   'deadline', 'maxResultBytes', 'speculate', 'chunk', 'step', 'openedAt', 'mark', 'total', 'suspended', 'lastToken',
   'settlingUntil', 'lastStart', 'nextTurn', 'pausedUntil', 'leaderToken', 'leaderUntil', 'doneCount', 'resultsFrom',
-  'resultsAdded', 'resultValues', 'resultBytes', 'retries', 'clockAhead', 'clock', 'told', 'draining'}
+  'resultsAdded', 'resultValues', 'resultBytes', 'retries', 'clockAhead', 'clock', 'told', 'draining', 'continuations'}
 
 local job = {}
 local values = redis.call('HMGET', JOB, unpack(FIELDS))
@@ -61,6 +62,7 @@ for i, field in ipairs(FIELDS) do
   job[field] = i > TEXTS and tonumber(values[i]) or values[i]
 end
 job.draining = job.draining or 0 -- Jobs of earlier releases lack this field
+job.continuations = job.continuations or 0 -- the field is missing until an item has continued from a checkpoint
 if job.uid and job.layout ~= LAYOUT then
   return redis.error_reply('OTHERVERSION the Job was opened by another version of Gleaner')
 end

@@ -5,8 +5,8 @@
 -- Returns: the time and 'none' if there is no Job. Otherwise the time, 'summary', uid, generation, spec, the view, 1 if
 --          the --on-end notification was delivered, openedAt, mark, total, done, failed, leased, retries, the number of
 --          uncollected results, the position of the first one, their bytes, the milliseconds left of a pause, the
---          leader, an array with each worker's id, record, number of extended leases and their end, and the number of
---          cancelled dead letters (see JobSummary).
+--          leader, an array with each worker's id, record, number of extended leases and their end, the number of
+--          cancelled dead letters, and that of continuations (see JobSummary).
 if not job.uid then
   return {micros, 'none'}
 end
@@ -26,4 +26,4 @@ return {
   micros, 'summary', job.uid, job.generation, redis.call('HGET', JOB, 'spec'), view(), job.told == job.generation and 1 or 0, job.openedAt, job.mark, job.total,
   job.doneCount, dead(), redis.call('HLEN', LEASES), job.retries, job.resultsAdded - job.resultsFrom, job.resultsFrom,
   job.resultBytes, math.max(0, math.ceil((job.pausedUntil - micros) / 1000)),
-  now < job.leaderUntil and job.leaderHolder or '', workers, redis.call('HLEN', CANCELLED)}
+  now < job.leaderUntil and job.leaderHolder or '', workers, redis.call('HLEN', CANCELLED), job.continuations}

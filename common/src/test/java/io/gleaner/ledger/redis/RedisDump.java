@@ -55,6 +55,7 @@ final class RedisDump {
     state.told = number("told");
     state.suspended = number("suspended") == 1;
     state.draining = number("draining") == 1;
+    state.continuations = number("continuations");
     state.cancelling = TreePSet.from(byIndex("cancelling", Bytes::wrap).keySet());
     state.cancelled = TreePSet.from(byIndex("cancelled", Bytes::wrap).keySet());
     state.clockAhead = number("clockAhead");
@@ -206,7 +207,9 @@ final class RedisDump {
     for (Map.Entry<String, byte[]> entry : hash("refunds").entrySet()) {
       String[] field = entry.getKey().split(" ", 2);
       String value = utf8(entry.getValue());
-      if (field.length == 2) {
+      if (field[0].equals("continued")) {
+        state.continued = state.continued.plus(Long.valueOf(field[1]), Integer.valueOf(value));
+      } else if (field.length == 2) {
         state.excused = state.excused.plus(field[1], value);
       } else {
         state.refunds = state.refunds.plus(Long.valueOf(field[0]), Integer.valueOf(value));

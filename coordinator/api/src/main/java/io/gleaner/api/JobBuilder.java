@@ -335,13 +335,14 @@ public final class JobBuilder {
    * preemption. A command gets the signal, and a handler sees the warning in its context.
    *
    * @param signal the name of a signal, such as {@code USR1}
-   * @param lead how long before the limit the warning comes
+   * @param lead how long before the limit the warning comes, and how long running items get when
+   *     the Job is stopped
    * @return this builder
    * @throws IllegalArgumentException if that signal cannot be a warning
    */
   public JobBuilder warnSignal(String signal, Duration lead) {
     try {
-      return set(JobSettings.WARN_SIGNAL, WarnSignal.of(signal, lead));
+      return set(JobSettings.WARN_SIGNAL, WarnSignal.of(signal, lead)).set(JobSettings.DRAIN, lead);
     } catch (GleanerException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }

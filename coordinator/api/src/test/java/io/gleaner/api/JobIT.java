@@ -306,6 +306,40 @@ public class JobIT {
     }
   }
 
+  @Test
+  void aHandlerThatSavesWhenItIsWarnedContinuesAtNoCost() {
+    Path saved = home.resolve("saved");
+    try (Job job =
+        on(Gleaner.job())
+            .items(List.of("a"))
+            .handler(Saving.class)
+            .parallelism(1)
+            .checkpoints(saved)
+            .itemTimeout(Duration.ofSeconds(61))
+            .warnSignal("USR1", Duration.ofMinutes(1))
+            .maxAttempts(1)
+            .start()) {
+      assertThat(job.resultsInOrder().map(Result::outputBytes)).containsExactly(new byte[] {'a'});
+    }
+    assertThat(saved).isEmptyDirectory();
+  }
+
+  /** Saves its item when it is warned, and returns it in the next attempt. */
+  public static final class Saving implements WorkHandler {
+    @Override
+    public Bytes handle(WorkContext context, Bytes item) throws IOException {
+      Path state = context.checkpoint().resolve("state");
+      if (Files.exists(state)) {
+        return Bytes.wrap(Files.readAllBytes(state));
+      }
+      while (!context.warned()) {
+        Thread.onSpinWait();
+      }
+      Files.write(state, item.array());
+      throw new IOException("not finished");
+    }
+  }
+
   /** Squares a number. */
   public static final class Square implements WorkHandler {
     @Override

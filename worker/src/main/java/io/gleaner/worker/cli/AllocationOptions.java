@@ -3,6 +3,7 @@ package io.gleaner.worker.cli;
 import static io.gleaner.failure.GleanerException.refuseIf;
 
 import io.gleaner.settings.Converters;
+import io.gleaner.settings.WarnSignal;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.AllocationLimits;
 import java.time.Duration;
@@ -52,16 +53,17 @@ final class AllocationOptions {
   }
 
   /** Gives the worker its limits, if there are any. The time spent on connecting counts. */
-  void applyTo(Worker worker) {
+  void applyTo(Worker worker, @Nullable WarnSignal warning) {
     if (timeLimit != null || idleTimeout != null || preemptible) {
-      worker.limit(
+      AllocationLimits limits =
           new AllocationLimits(
               timeLimit == null
                   ? AllocationLimits.NONE
                   : Math.max(0, timeLimit.minusNanos(System.nanoTime() - createdNanos).toMillis()),
               idleTimeout == null ? AllocationLimits.NONE : idleTimeout.toMillis(),
               preemptible,
-              failsOverlongItems));
+              failsOverlongItems);
+      worker.limit(warning == null ? limits : limits.warning(warning.lead()));
     }
   }
 }

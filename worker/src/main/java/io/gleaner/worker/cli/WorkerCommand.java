@@ -221,6 +221,7 @@ final class WorkerCommand implements Callable<Integer> {
             worker,
             endpoints,
             handling,
+            command,
             checkScript ? ScriptCheck.after(choice, handling, command) : choice,
             share.maxItems(),
             batch,
@@ -259,7 +260,7 @@ final class WorkerCommand implements Callable<Integer> {
       Optional<OrphanDetector> detector)
       throws InterruptedException {
     CompletableFuture<ExitCode> ended = new CompletableFuture<>();
-    allocation.applyTo(running);
+    allocation.applyTo(running, handling.warnSignal());
     StopSignals signals = new StopSignals(running, handler, handling, terminationLog, ended);
     signals.listen(launched);
     // An outage must not count towards the back-off limit of a run's workers.

@@ -35,6 +35,7 @@ import io.gleaner.worker.handler.posix.HandlerGuard;
 import io.gleaner.worker.handler.posix.SystemLimits;
 import io.gleaner.worker.itemlog.LogShipper;
 import io.gleaner.worker.runtime.Worker;
+import io.gleaner.worker.state.AllocationLimits;
 import io.gleaner.worker.state.LeaseTerms;
 import io.gleaner.worker.state.WorkerSettings;
 import java.io.PrintStream;
@@ -62,6 +63,7 @@ public record WorkerRun(
     String id,
     Endpoints endpoints,
     HandlerSettings handling,
+    List<Bytes> command,
     HandlerChoice handler,
     long maxItems,
     long batchMillis,
@@ -103,6 +105,7 @@ public record WorkerRun(
         id,
         endpoints,
         handling,
+        command,
         choice,
         all,
         batch,
@@ -153,6 +156,12 @@ public record WorkerRun(
               guard::deadlineIn);
       worker.limitSlots(limit);
       worker.replenish(memory);
+      if (handling.get(JobSettings.CHECKPOINTS)) {
+        worker.tell(new CheckpointSetup(this, opened, err::println));
+      }
+      if (handling.warnSignal() != null) {
+        worker.limit(AllocationLimits.UNLIMITED.warning(handling.warnSignal().lead()));
+      }
       try {
         return work.with(worker, opened, ledger);
       } catch (GleanerException e) {

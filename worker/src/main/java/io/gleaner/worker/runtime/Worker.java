@@ -56,6 +56,7 @@ public final class Worker {
   private volatile WorkerState state = WorkerState.START;
 
   private ResultMemory memory = new ResultMemory();
+  private JobListener listener = JobListener.NONE;
   private long wakeAt = Mailbox.now();
 
   /**
@@ -109,6 +110,11 @@ public final class Worker {
     slotLimit = limit;
   }
 
+  /** Sets who is told when the worker joins and leaves its Job. Call it before {@link #run}. */
+  public void tell(JobListener told) {
+    listener = told;
+  }
+
   /** Makes the worker keep the limits of its allocation. Call it before {@link #run}. */
   public void limit(AllocationLimits limits) {
     mailbox.post(new WorkerEvent.Limited(limits));
@@ -152,6 +158,7 @@ public final class Worker {
       if (consumer != null) {
         consumer.close();
       }
+      listener.leaving();
     }
   }
 
@@ -211,6 +218,7 @@ public final class Worker {
     LedgerSpec spec = state.spec();
     if (spec != null) {
       if (consumer == null) {
+        listener.joined(state.uid(), spec);
         consumer = queue.apply(spec);
         consumer.start(mailbox);
       }
@@ -253,6 +261,8 @@ public final class Worker {
           start.item(), start.grant(), start.attempt(), start.startBy(), start.outOfMemory());
     } else if (effect instanceof WorkerEffect.WithdrawHandlers) {
       slots.withdraw();
+    } else if (effect instanceof WorkerEffect.WarnHandlers) {
+      slots.warn();
     } else if (effect instanceof WorkerEffect.Resize resize) {
       slots.resize(resize.slots());
     } else if (effect instanceof WorkerEffect.SplitChunk split) {

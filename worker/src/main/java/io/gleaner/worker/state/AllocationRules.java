@@ -2,7 +2,9 @@ package io.gleaner.worker.state;
 
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.AttemptOutcome.Checkpoint;
 import io.gleaner.ledger.FailedAttempt;
+import io.gleaner.retry.FailureAction;
 import io.gleaner.worker.state.AllocationState.Departure;
 import io.gleaner.worker.state.InFlightItem.Step;
 import io.gleaner.worker.state.InFlightItem.Stop;
@@ -34,8 +36,8 @@ final class AllocationRules {
     if (allocation == null) {
       return;
     }
-    if (allocation.limits().preemptible()) {
-      holdFailures(draft, allocation.departure() == Departure.SIGNAL);
+    if (allocation.limits().preemptible() || allocation.warned()) {
+      holdFailures(draft, allocation.warned() || allocation.departure() == Departure.SIGNAL);
     }
     // A worker whose items wait for a retry delay or a rate limit is not idle, nor is one that
     // waits for its run.
@@ -46,12 +48,28 @@ final class AllocationRules {
     draft.state.allocation = allocation.idleSince(idleSince);
     long idleMillis = allocation.limits().idleMillis();
     if (allocation.stopAt() != WorkerState.NEVER
-        && draft.due(allocation.stopAt() - allocation.expectedMillis())) {
+        && draft.due(
+            Math.min(allocation.endsAt(), allocation.stopAt() - allocation.expectedMillis()))) {
       leave(draft, Departure.TIME_LIMIT, allocation.stopAt());
     } else if (idleMillis != AllocationLimits.NONE
         && idleSince != WorkerState.NEVER
         && draft.due(idleSince + idleMillis)) {
       leave(draft, Departure.IDLE, draft.now);
+    }
+  }
+
+  /**
+   * Warns the running items once. Called in every step, after the worker has withdrawn the items
+   * that have not started.
+   */
+  static void warn(WorkerDraft draft) {
+    AllocationState allocation = draft.state.allocation;
+    if (allocation != null
+        && allocation.limits().warnMillis() != AllocationLimits.NONE
+        && !allocation.warned()
+        && (allocation.departure() == Departure.SIGNAL || draft.due(allocation.endsAt()))) {
+      draft.state.allocation = allocation.afterWarning();
+      draft.effect(new WorkerEffect.WarnHandlers());
     }
   }
 
@@ -69,7 +87,13 @@ final class AllocationRules {
         continue;
       }
       if (signalled) {
-        Shutdown.release(draft, item, true);
+        InFlightItem stopped =
+            item.copyWith(
+                each -> {
+                  each.stop = Stop.LEAVING;
+                  each.terminatedAt = draft.now;
+                });
+        Shutdown.handlerEnded(draft, stopped, outcome);
       } else if (item.due == 0) {
         boolean terminated = outcome.exitCode() == ExitCode.TERMINATED.code();
         long delay = terminated ? SIGTERM_DELAY_MILLIS : FAILURE_DELAY_MILLIS;
@@ -93,31 +117,49 @@ final class AllocationRules {
   }
 
   /**
-   * Returns the final outcome of an item that was stopped although it has had the whole allocation.
-   * Returns null for any other stopped item, which may still fit into another allocation.
+   * Returns the outcome to commit for an attempt that was stopped, or null if its item is to be
+   * released. An item that has had the whole allocation fails for good, unless it can continue
+   * where it was.
    */
-  static @Nullable AttemptOutcome failIfOverlong(
+  static @Nullable AttemptOutcome outcomeOfStopped(
       WorkerDraft draft, InFlightItem item, AttemptOutcome stopped) {
-    AllocationState allocation = draft.state.allocation;
-    if (allocation == null
-        || !allocation.limits().failsOverlongItems()
-        || item.stop != Stop.LEAVING
-        || item.terminatedAt < allocation.stopAt()) {
+    if (item.stop != Stop.LEAVING) {
       return null;
     }
-    long usable = allocation.stopAt() - allocation.startedAt();
+    if (stopped.checkpoint() == Checkpoint.CHANGED) {
+      return stopped.as(AttemptOutcome.Kind.CHECKPOINTED);
+    }
+    AllocationState allocation = draft.state.allocation;
+    if (allocation == null || item.terminatedAt < allocation.endsAt()) {
+      return null;
+    }
+    if (stopped.checkpoint() == Checkpoint.NONE
+        && draft.spec().retry().failures().of(stopped.exitCode()) == FailureAction.IGNORE) {
+      return stopped.as(AttemptOutcome.Kind.IGNORED);
+    }
+    return allocation.limits().failsOverlongItems()
+        ? failIfOverlong(draft, allocation, stopped)
+        : null;
+  }
+
+  private static @Nullable AttemptOutcome failIfOverlong(
+      WorkerDraft draft, AllocationState allocation, AttemptOutcome stopped) {
+    long usable = allocation.endsAt() - allocation.startedAt();
     long lateBy = draft.now - stopped.durationMillis() - allocation.startedAt();
     return lateBy > Math.min(Math.max(STARTUP_MILLIS, usable / 100), usable / 2)
         ? null
         : stopped.failedForGood(
-            "does not fit into %s (stopped after %s s)"
-                .formatted(FailedAttempt.TIME_LIMIT, stopped.durationMillis() / 1000));
+            "does not fit into %s (stopped after %s s%s)"
+                .formatted(
+                    FailedAttempt.TIME_LIMIT,
+                    stopped.durationMillis() / 1000,
+                    stopped.checkpoint() == Checkpoint.NONE ? "" : ", without a new checkpoint"));
   }
 
   /** Returns why the items that the worker releases now are not to blame, or an empty text. */
   static String excuse(WorkerDraft draft) {
     AllocationState allocation = draft.state.allocation;
-    return allocation != null && draft.now >= allocation.stopAt()
+    return allocation != null && draft.now >= allocation.endsAt()
         ? "stopped at " + FailedAttempt.TIME_LIMIT
         : "";
   }

@@ -79,16 +79,17 @@ final class Shutdown {
 
   /**
    * Prepares a finished handler's outcome for the next commit. If the Job has ended, or the handler
-   * failed after it was asked to stop, the item is released instead. A cancelled item is committed
-   * as such, however its handler ended.
+   * failed after it was asked to stop, the item is usually released instead. A cancelled item is
+   * committed as such, however its handler ended.
    */
   static void handlerEnded(WorkerDraft draft, InFlightItem item, AttemptOutcome outcome) {
     boolean stopped = item.stop != Stop.NO && outcome.kind() != AttemptOutcome.Kind.DONE;
-    AttemptOutcome overlong = stopped ? AllocationRules.failIfOverlong(draft, item, outcome) : null;
+    AttemptOutcome toCommit =
+        stopped ? AllocationRules.outcomeOfStopped(draft, item, outcome) : null;
     if (item.stop == Stop.CANCELLED && !draft.ended()) {
       draft.items.put(item.ended(outcome.cancelled()));
-    } else if (overlong != null && !draft.ended()) {
-      draft.items.put(item.ended(overlong));
+    } else if (toCommit != null && !draft.ended()) {
+      draft.items.put(item.ended(toCommit));
     } else if (draft.ended() || stopped) {
       release(draft, item, true);
     } else {

@@ -53,6 +53,7 @@ public record WorkerMachine(WorkerSettings settings) {
     Resizing.settle(draft);
     AllocationRules.enforce(draft);
     Shutdown.windDown(draft);
+    AllocationRules.warn(draft);
     Cancellation.killAfterGrace(draft);
     WaitingItems.holdBackWhileDraining(draft);
     WaitingItems.withdrawStalled(draft);

@@ -174,6 +174,10 @@ public final class WorkerState implements Cloneable {
   }
 
   /** Returns how many items this worker has committed as dead letters. */
+  public String uid() {
+    return uid;
+  }
+
   public long dead() {
     return dead;
   }

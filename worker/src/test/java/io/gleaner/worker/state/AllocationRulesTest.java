@@ -7,16 +7,22 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.AttemptOutcome.Checkpoint;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.ledger.CommitOutcome;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.Specs;
+import io.gleaner.retry.FailurePolicy;
+import io.gleaner.retry.RetryPolicy;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A worker with one slot and a grace period of 2 s, in an allocation of a batch system. */
 class AllocationRulesTest extends MachineCase {
@@ -136,6 +142,83 @@ class AllocationRulesTest extends MachineCase {
     assertThat(exchange().commits().get(0).outcome().kind()).isEqualTo(Kind.FAILED);
   }
 
+  @Test
+  void anItemThatSavedACheckpointContinuesAfterAWholeAllocation() {
+    begin(new AllocationLimits(LIMIT, NONE, true, true));
+    assertThat(stoppedAtTheLimit(143, Checkpoint.CHANGED)).isEqualTo(Kind.CHECKPOINTED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "99=Ignore, NONE, IGNORED",
+    "98=Ignore, NONE, FAILED_FOR_GOOD",
+    "99=Wait:1s, NONE, FAILED_FOR_GOOD",
+    "99=FailJob, NONE, FAILED_FOR_GOOD",
+    "99=Ignore, UNCHANGED, FAILED_FOR_GOOD"
+  })
+  void atTheLimitOnlyIgnoreAppliesAndOnlyWithoutCheckpoints(
+      String rule, Checkpoint checkpoint, Kind expected) {
+    RetryPolicy retry = new RetryPolicy(1, 0, 0, FailurePolicy.parse(rule));
+    register(Specs.of("{}", 15_000, retry, -1, -1, -1, -1, false));
+    step(new WorkerEvent.Limited(new AllocationLimits(LIMIT, NONE, true, true)));
+
+    assertThat(stoppedAtTheLimit(99, checkpoint)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20000, 93001, CHANGED, CHECKPOINTED", "600000, 56501, UNCHANGED, FAILED_FOR_GOOD"})
+  void anItemThatEndsOnTheWarningWasStoppedByTheLimit(
+      long lead, long warnedAt, Checkpoint checkpoint, Kind expected) {
+    begin(new AllocationLimits(LIMIT, NONE, false, true, lead));
+    start(0);
+    passUntil(this::isWarning);
+    assertThat(now).isEqualTo(warnedAt);
+    assertThat(isStoppingHandler()).isFalse();
+
+    end(0, Kind.FAILED, 138, now - 1, checkpoint);
+
+    assertThat(isWarning()).isFalse();
+    assertThat(committedKind()).isEqualTo(expected);
+  }
+
+  @Test
+  void preemptionWarnsAtOnceAndAnItemThatDiesOfThatIsReleased() {
+    begin(new AllocationLimits(LIMIT, NONE, true, true, 20_000));
+    start(0);
+
+    step(new WorkerEvent.StopAsked(5_000));
+    assertThat(isWarning()).isTrue();
+    end(0, Kind.FAILED, 138, 5, Checkpoint.UNCHANGED);
+
+    assertThat(only(LedgerRequest.Release.class).grants()).containsExactly(grant(0));
+  }
+
+  @Test
+  void aCommandThatSavesAndExitsJustBeforeItsWorkerIsSignalledContinues() {
+    begin(new AllocationLimits(NONE, NONE, true, false));
+    start(0);
+    end(0, Kind.FAILED, 99, 5, Checkpoint.CHANGED);
+
+    step(new WorkerEvent.StopAsked(5_000));
+
+    assertThat(committedKind()).isEqualTo(Kind.CHECKPOINTED);
+  }
+
+  private Kind stoppedAtTheLimit(int exitCode, Checkpoint checkpoint) {
+    start(0);
+    passUntil(this::isStoppingHandler);
+    end(0, Kind.FAILED, exitCode, now - 1, checkpoint);
+    return committedKind();
+  }
+
+  private Kind committedKind() {
+    return exchange().commits().get(0).outcome().kind();
+  }
+
+  private boolean isWarning() {
+    return effects().contains(new WorkerEffect.WarnHandlers());
+  }
+
   private void begin(AllocationLimits limits) {
     register();
     step(new WorkerEvent.Limited(limits));
@@ -165,9 +248,14 @@ class AllocationRulesTest extends MachineCase {
   }
 
   private void end(int index, Kind kind, int exitCode, long millis) {
+    end(index, kind, exitCode, millis, Checkpoint.NONE);
+  }
+
+  private void end(int index, Kind kind, int exitCode, long millis, Checkpoint checkpoint) {
     AttemptOutcome outcome =
         new AttemptOutcome(
-            kind, exitCode, Bytes.EMPTY, "", "", 0, millis, List.of(), OutputFile.NONE);
+                kind, exitCode, Bytes.EMPTY, "", "", 0, millis, List.of(), OutputFile.NONE)
+            .leaving(checkpoint);
     advance(new WorkerEvent.HandlerEnded(grant(index), outcome, millis * 1_000));
   }
 

@@ -1,6 +1,7 @@
 package io.gleaner.worker.state;
 
 import io.gleaner.item.Chunk;
+import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Claim;
 import io.gleaner.ledger.ClaimOutcome;
 import io.gleaner.ledger.Commit;
@@ -23,6 +24,15 @@ final class Attempts {
       if (!(exchanged.commits().get(i) instanceof CommitOutcome.Refused)) {
         returned(model, world, commit.grant());
         count(world, commit.grant().index());
+      }
+      if (commit.outcome().kind() == AttemptOutcome.Kind.CHECKPOINTED
+          && exchanged.commits().get(i) instanceof CommitOutcome.Committed) {
+        // No setup has enough faults to reach the limit on continuations.
+        world.violated(
+            ProtocolInvariants.ATTEMPTS
+                + ": item "
+                + commit.grant().index()
+                + " failed although it had saved a checkpoint");
       }
     }
     for (int i = 0; i < exchange.claims().size(); i++) {

@@ -50,6 +50,7 @@ final class LedgerPrint extends Print {
       }
       add(state.cancelling.contains((long) index));
       add(state.refunds.getOrDefault((long) index, 0));
+      add(state.continued.getOrDefault((long) index, 0));
       add(state.republish.containsKey((long) index));
       add(state.loose.contains((long) index));
       Backup backup = state.backups.get((long) index);

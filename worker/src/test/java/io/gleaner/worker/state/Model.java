@@ -6,6 +6,7 @@ import io.gleaner.item.Chunk;
 import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.AttemptOutcome.Checkpoint;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -350,6 +351,8 @@ final class Model {
       AttemptOutcome outcome =
           new AttemptOutcome(kind, 0, Bytes.EMPTY, "", "", 0, 0, List.of(), OutputFile.NONE)
               .finding(found)
+              .leaving(
+                  kind == AttemptOutcome.Kind.CHECKPOINTED ? Checkpoint.CHANGED : Checkpoint.NONE)
               .withOutput(
                   Bytes.EMPTY, output(new Grant(items(grant.index()).get(0), grant.token())));
       if (worker.running()) {

@@ -48,6 +48,8 @@ enum ModelFault {
   FAILURE,
   /** A handler fails through no fault of its item, and its worker asks for a refund. */
   REFUND,
+  /** A handler runs out of time after it has saved a checkpoint. */
+  CHECKPOINT,
   /** A coordinator excuses a worker, so that what it releases or loses is refunded. */
   EXCUSE,
   /** Somebody asks for the dead letters to be retried. */

@@ -338,6 +338,10 @@ final class Moves {
           ModelFault.REFUND,
           () -> worker.id() + " handler fails blamelessly " + grant,
           world -> model.endHandler(world, w, grant, AttemptOutcome.Kind.REFUNDED));
+      fault(
+          ModelFault.CHECKPOINT,
+          () -> worker.id() + " handler saves and stops " + grant,
+          world -> model.endHandler(world, w, grant, AttemptOutcome.Kind.CHECKPOINTED));
     }
     fault(
         ModelFault.EXCUSE,

@@ -2,6 +2,7 @@ package io.gleaner.worker.state;
 
 import static io.gleaner.worker.state.ModelFault.BURY;
 import static io.gleaner.worker.state.ModelFault.CANCEL;
+import static io.gleaner.worker.state.ModelFault.CHECKPOINT;
 import static io.gleaner.worker.state.ModelFault.CRASH;
 import static io.gleaner.worker.state.ModelFault.CUT;
 import static io.gleaner.worker.state.ModelFault.DRAIN;
@@ -55,6 +56,10 @@ class ProtocolModelTest {
         Setup.of(2, REFUND).workers(1).inChunksOf(2).attempts(1),
         Setup.of(1, EXCUSE, CRASH, STOP).attempts(1).relaunching(),
         Setup.of(1, EXCUSE, RUN_KILLED).workers(1).attempts(1),
+        // An item continues from checkpoints without using an attempt.
+        Setup.of(1, CHECKPOINT, CHECKPOINT, STOP).attempts(1),
+        Setup.of(1, CHECKPOINT, ROLLBACK, CUT).workers(1).attempts(1),
+        Setup.of(2, CHECKPOINT).workers(1).inChunksOf(2).attempts(1),
         // Dead letters are put back, and the ended Job reopens.
         Setup.of(1, FAILURE, RETRY, EARLY_EXPIRY, REDELIVERY).attempts(1).relaunching(),
         Setup.of(1, FAILURE, RETRY, FILLER_CRASH, LEAD_LOST).attempts(1).relaunching(),

@@ -204,6 +204,7 @@ public abstract class WorkerBackendContract {
         "run",
         0,
         List.of(),
+        0,
         0);
   }
 

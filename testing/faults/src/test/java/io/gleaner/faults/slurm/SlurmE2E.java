@@ -102,6 +102,38 @@ class SlurmE2E {
   }
 
   @Test
+  void anItemIsWarnedWhenTheGraceTimeOfAPreemptionBeginsAndContinuesFromItsCheckpoint() {
+    cluster.sh(
+        """
+        cat >save <<'END'
+        test -e "$GLEANER_CHECKPOINT/state" && exec cat "$GLEANER_CHECKPOINT/state"
+        trap 'squeue -h -j $SLURM_JOB_ID -o %T >"$GLEANER_CHECKPOINT/state"; exit 1' USR1
+        sleep 600 & echo $SLURM_JOB_ID >>started; wait
+        END
+        """);
+    cluster.begin(
+        1, "--slurm '-p spot' --checkpoints --warn-signal USR1@30s --max-attempts 1 -- sh save");
+    awaitStarts(1);
+
+    cluster.sh("sbatch -p long -w node1 -c 4 --wrap true");
+
+    cluster.awaitExit(0);
+    assertThat(cluster.lines("out")).containsExactly("RUNNING");
+    assertThat(cluster.sh("ls -A")).doesNotContain("checkpoints");
+  }
+
+  @Test
+  @Tag("soak")
+  void anItemWithCheckpointsOutlastsSeveralAllocationsInOneAttempt() {
+    cluster.begin(
+        1,
+        "--slurm --time=1 --checkpoints --max-attempts 1 -- sh -c 'cd $GLEANER_CHECKPOINT; for i in $(seq 150); do test -e $i || { sleep 1 && touch $i; }; done; ls | wc -l'");
+
+    cluster.awaitExit(0);
+    assertThat(cluster.lines("out")).containsExactly("150");
+  }
+
+  @Test
   @Tag("soak")
   void aTimeLimitThatThePartitionRefusesEndsTheRun() {
     cluster.begin(2, "--slurm '-p short --time=10' -- echo");

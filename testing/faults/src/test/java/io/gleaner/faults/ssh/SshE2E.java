@@ -86,6 +86,38 @@ class SshE2E {
     }
   }
 
+  @Test
+  void aCheckpointOnAHostsOwnDiskSurvivesTheRunAndDrawsItsItemBack() {
+    try (TestHosts hosts = TestHosts.start(2, folder)) {
+      Workspace here = hosts.here;
+      here.write(
+          "save",
+          """
+          #!/bin/sh
+          test -e "$GLEANER_CHECKPOINT/state" && exec cat "$GLEANER_CHECKPOINT/state"
+          test "$(hostname)" = host2 || exec echo restarted
+          trap 'echo "$1" >"$GLEANER_CHECKPOINT/state"; exit 1' USR1
+          sleep 600 & echo running >&2; wait
+          """);
+      String line =
+          " --job j -j 3 -k --checkpoints --warn-signal USR1@1m --max-attempts 1 --send save -- ./save ::: 1 2 3";
+      Process first = here.begin("--ssh host2" + line);
+      here.await(
+          () -> here.lines("err").stream().filter(it -> it.endsWith("] running")).count() == 3);
+      here.sh("kill -TERM " + first.pid());
+      here.await(() -> !first.isAlive());
+      String base = "cd /home/tester/.cache/gleaner; ";
+      here.sh(
+          "ssh host2 '%s mkdir .gleaner-checkpoints-old; touch -d \"31 days ago\" .*-old'"
+              .formatted(base));
+
+      here.run(0, "--ssh :,host1,host2" + line);
+
+      assertThat(here.lines("out")).containsExactly("1", "2", "3");
+      assertThat(hosts.asRoot("host2", base + "ls -A")).doesNotContain("checkpoints");
+    }
+  }
+
   private static List<String> examples() throws IOException {
     String pages =
         Files.readString(Path.of("../../README.md"))

@@ -55,7 +55,7 @@ final class PipedProgram implements AutoCloseable {
 
   private PipedProgram(ProcessGuard guard, Pipes pipes, int[] childEnds, Child process) {
     this.guard = guard;
-    this.clock = System::nanoTime;
+    this.clock = () -> System.nanoTime() - guard.pausedNanos();
     this.pipes = pipes;
     this.childEnds = childEnds;
     this.process = process;

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli.options;
 
-import static io.gleaner.settings.JobSettings.ATTENDED_DRAIN;
 import static io.gleaner.settings.JobSettings.COLUMNS;
 import static io.gleaner.settings.JobSettings.DRAIN;
 import static io.gleaner.settings.JobSettings.ITEM_USE;
@@ -114,7 +113,7 @@ public final class WorkOptions extends HandlerOptions {
 
   @Override
   public HandlerSettings settings() {
-    return values().has(DRAIN) ? super.settings() : super.settings().with(DRAIN, ATTENDED_DRAIN);
+    return values().has(DRAIN) ? super.settings() : super.settings().withAttendedDrain();
   }
 
   /**

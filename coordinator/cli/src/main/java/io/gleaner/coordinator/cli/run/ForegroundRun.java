@@ -137,7 +137,7 @@ final class ForegroundRun extends Foreground {
       return false;
     }
     JobSummary job = session.summary();
-    return job.done() + job.failed() == 0;
+    return job.done() + job.failed() + job.continuations() == 0;
   }
 
   /** Returns whether the Job is deleted when the run ends, so that nothing is left to resume. */

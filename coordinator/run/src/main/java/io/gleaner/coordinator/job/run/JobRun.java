@@ -12,6 +12,7 @@ import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.leftovers.Leftovers;
 import io.gleaner.coordinator.job.notify.EndNotice;
 import io.gleaner.coordinator.job.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.job.session.CheckpointPlaces;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
@@ -142,9 +143,14 @@ public final class JobRun implements AutoCloseable {
     resources.add(() -> leave(owner));
     pipeline.send(description.handler().send());
     backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand));
+    boolean checkpoints = CheckpointPlaces.record(files(), description.handler(), owner::notice);
     Optional<String> notice =
         ResultSources.compare(
-            files(), session().summary(), CommandSources.of(description, env), newCommand);
+            files(),
+            session().summary(),
+            CommandSources.of(description, env),
+            newCommand,
+            checkpoints);
     LastSeen.remove(files().folder());
     adopted = description;
     this.env = env;

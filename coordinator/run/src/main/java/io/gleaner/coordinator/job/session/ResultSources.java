@@ -31,11 +31,16 @@ public final class ResultSources {
    *
    * @param now the digest of each source, by the name under which the user knows it
    * @param accept whether the user has accepted a change, so that later runs need not mention it
+   * @param checkpoints whether items may continue from the checkpoints of an earlier run
    * @return a notice for the user, if something has changed
    */
   public static Optional<String> compare(
-      JobFiles files, JobSummary job, Map<String, String> now, boolean accept) {
-    boolean hasResults = job.done() > 0 || files.haveEarlier();
+      JobFiles files,
+      JobSummary job,
+      Map<String, String> now,
+      boolean accept,
+      boolean checkpoints) {
+    boolean hasResults = job.done() > 0 || files.haveEarlier() || checkpoints;
     Optional<String> stored = files.sources().filter(text -> hasResults);
     Map<String, Set<String>> seen = stored.map(ResultSources::parse).orElseGet(TreeMap::new);
     Map<String, String> current = new TreeMap<>(now);
@@ -59,18 +64,24 @@ public final class ResultSources {
           .forEach((name, digest) -> seen.computeIfAbsent(name, n -> new TreeSet<>()).add(digest));
       files.keepSources(format(seen));
     }
-    return changed.isEmpty() ? Optional.empty() : Optional.of(notice(job.job(), changed, accept));
+    return changed.isEmpty()
+        ? Optional.empty()
+        : Optional.of(notice(job.job(), changed, accept, checkpoints));
   }
 
-  private static String notice(String job, List<String> changed, boolean accept) {
+  private static String notice(
+      String job, List<String> changed, boolean accept, boolean checkpoints) {
     String names = changed.stream().limit(MAX_NAMES_SHOWN).collect(Collectors.joining(", "));
     int more = changed.size() - MAX_NAMES_SHOWN;
-    return "%s%s %s changed since job %s recorded results, and finished items do not run again. To start anew, run gleaner delete %s, or use another --job.%s"
+    return "%s%s %s changed since job %s %s. To start anew, run gleaner delete %s, or use another --job.%s"
         .formatted(
             names,
             more > 0 ? " and " + more + " more" : "",
             changed.size() == 1 ? "has" : "have",
             job,
+            checkpoints
+                ? "last ran: finished items do not run again, and the others continue from their checkpoints"
+                : "recorded results, and finished items do not run again",
             job,
             accept ? "" : " To accept the change, add --new-command once.");
   }

@@ -99,6 +99,12 @@ if [[ $mode == step ]]; then
   { read -r; kill -TERM $$; } <&0 &
   watcher=$!
   disown "$watcher"
+elif [[ ${words[*]} == *" --warn-signal="* ]]; then
+  # When the grace time of a preemption begins, Slurm signals only the job's steps. This idle step passes that on.
+  exec 9> >(
+    srun --overlap --job-name=preemption --ntasks=1 --mem=0 --gres=none cat &>/dev/null
+    (($? != 143)) || kill -TERM $$ 2>/dev/null
+  )
 fi
 
 # A signal interrupts the wait, so wait until the worker is really gone.

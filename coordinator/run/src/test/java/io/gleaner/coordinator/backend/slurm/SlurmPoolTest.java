@@ -611,6 +611,7 @@ class SlurmPoolTest implements WorkerListener {
         "run",
         0,
         List.copyOf(registered.values()),
+        0,
         0);
   }
 

@@ -133,6 +133,7 @@ class FillingPolicyTest {
           "filler",
           now,
           workers,
+          0,
           0);
     }
 

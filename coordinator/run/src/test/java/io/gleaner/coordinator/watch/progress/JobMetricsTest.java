@@ -153,6 +153,7 @@ class JobMetricsTest {
         "run",
         now,
         List.of(worker),
+        0,
         0);
   }
 }

@@ -123,6 +123,7 @@ class JobScreenTest {
             "run",
             60_000,
             workers,
+            0,
             0);
     FailedItem failed = new FailedItem(7, "x", 1, 1, "exited with 1", "a\nno such file\n", 0);
     return JobOverview.of(

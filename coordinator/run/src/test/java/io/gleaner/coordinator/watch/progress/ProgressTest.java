@@ -302,6 +302,7 @@ class ProgressTest {
         "",
         0,
         List.of(new RegisteredWorker(worker, 0, 0)),
+        0,
         0);
   }
 

@@ -168,6 +168,7 @@ class JobOverviewTest {
                         "w", "h", 1, "running", done, 2, 2, Collections.emptySortedMap()),
                     0,
                     NOW)),
+            0,
             0);
     return JobOverview.of(
         job, OptionalLong.empty(), leasedItems, FailedItems.NONE, OptionalDouble.of(0), history);

@@ -67,6 +67,7 @@ final class Jobs {
         "run",
         0,
         List.of(),
+        0,
         0);
   }
 

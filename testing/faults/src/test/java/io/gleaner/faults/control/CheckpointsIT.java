@@ -1,0 +1,130 @@
+package io.gleaner.faults.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests --checkpoints and --warn-signal in local runs. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class CheckpointsIT {
+  private final String job = "saving-" + UUID.randomUUID().toString().substring(0, 8);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  private Coordination here;
+
+  Map<String, String> servers() {
+    return Map.of();
+  }
+
+  @BeforeEach
+  void enterFolder() {
+    here = new Coordination(folder, servers());
+  }
+
+  @Test
+  void onlyAnAttemptThatSavedAndRanOutOfTimeIsFree() {
+    here.write(
+        "program",
+        """
+        cd "$GLEANER_CHECKPOINT" || exit
+        [ ! -e saved ] || exec echo "$1 continued in attempt $GLEANER_ATTEMPT"
+        case $1 in
+          exits) trap ': >saved; exit 1' USR1 ;;
+          dies) : >saved ;;
+          stays) trap '' USR1; : >saved ;;
+          fails) : >saved; exit 1 ;;
+        esac
+        sleep 600 & wait
+        """);
+
+    assertThat(
+            run(
+                3,
+                "-p5 --item-timeout=3s --warn-signal=USR1@1s -- sh program ::: exits dies stays fails stuck"))
+        .contains(
+            "exits continued in attempt 1",
+            "dies continued in attempt 1",
+            "stays continued in attempt 1")
+        .doesNotContain("fails continued", "stuck continued");
+    assertThat(folder.resolve(jobFolders().get(0)).toFile().list()).containsOnly("3", "4");
+
+    here.gleaner("delete", job);
+    assertThat(jobFolders()).isEmpty();
+  }
+
+  @Test
+  void onlyTheSameCommandOfTheSameJobContinues() {
+    String program =
+        "echo >>$GLEANER_CHECKPOINT/n; wc -l <$GLEANER_CHECKPOINT/n >>seen; test -e go";
+    here.write("program.sh", program);
+    run(3, "-- sh program.sh ::: a");
+
+    here.write("program.sh", program + " # edited");
+    here.gleaner("retry", job);
+    assertThat(run(3, "-- sh program.sh ::: a"))
+        .contains("program.sh has changed", "continue from their checkpoints");
+
+    here.gleaner("retry", job);
+    assertThat(run(3, "--new-command -- sh program.sh x ::: a"))
+        .contains("saved by another command");
+
+    here.write("go", "");
+    assertThat(run(0, "--update -- sh program.sh x ::: b"))
+        .contains("checkpoints of 1 item were discarded");
+    assertThat(here.lines("seen")).containsExactly("1", "2", "1", "1");
+    assertThat(jobFolders()).isEmpty();
+    here.gleaner("delete", job);
+  }
+
+  @Test
+  void aStreamHandlerSavesWhenTheRunIsStoppedAndContinuesWhenItResumes()
+      throws InterruptedException {
+    here.write(
+        "program",
+        """
+        read -r line
+        folder=${line#*checkpoint???} folder=${folder%%?,*}
+        [ ! -e "$folder/saved" ] || exec echo '{"index":0,"ok":true,"result":"continued"}'
+        trap ': >"$folder/saved"; exit 1' USR2
+        sleep 600 & echo >started; wait
+        """);
+    String line = "--handler=stream --warn-signal=USR2@1m --drain=1m -- sh program ::: a";
+    Process first = here.begin("first.log", words(line));
+    here.awaitLines("started", 1);
+
+    first.destroy();
+    first.waitFor();
+
+    assertThat(run(0, line)).contains("continued");
+    here.gleaner("delete", job);
+  }
+
+  private String run(int exitCode, String line) {
+    int code = here.exitOf(words(line));
+    String said = String.join("\n", here.lines("command.log"));
+    assertThat(code).as(said).isEqualTo(exitCode);
+    return said;
+  }
+
+  private String[] words(String line) {
+    return "run --job=%s --checkpoints --max-attempts=1 %s".formatted(job, line).split(" ", -1);
+  }
+
+  private List<String> jobFolders() {
+    return Stream.of(folder.toFile().list())
+        .filter(it -> it.startsWith(".gleaner-checkpoints-"))
+        .toList();
+  }
+}
