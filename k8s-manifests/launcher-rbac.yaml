@@ -22,6 +22,10 @@ rules:
 - apiGroups: [""]
   resources: [pods, events]
   verbs: [list]
+# With this optional rule, Gleaner sees that a deleted pod has terminated, and frees its items at once.
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [watch]
 # With this optional rule, Gleaner fits the pods' requests and limits to the namespace.
 - apiGroups: [""]
   resources: [limitranges, resourcequotas]

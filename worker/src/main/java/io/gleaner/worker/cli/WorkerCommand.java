@@ -3,6 +3,8 @@ package io.gleaner.worker.cli;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.LocalWorkers;
+import io.gleaner.config.PodEnvironment;
+import io.gleaner.config.Quantities;
 import io.gleaner.config.StateFolder;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.ExitCode;
@@ -189,6 +191,10 @@ final class WorkerCommand implements Callable<Integer> {
     String worker =
         id != null ? id : ThisHost.name() + "-" + UUID.randomUUID().toString().substring(0, 8);
     HandlerSettings given = handlerOptions.settings();
+    Optional<String> maxLease = PodEnvironment.read(PodEnvironment.MAX_LEASE, worker, env);
+    if (maxLease.isPresent()) {
+      given = given.with(JobSettings.MAX_LEASE, Quantities.duration(maxLease.get()));
+    }
     GleanerException.refuseIf(
         id == null && !given.send().isEmpty(),
         "--send and --send-input are options of gleaner run, for the workers that it starts on other machines.");
@@ -228,7 +234,9 @@ final class WorkerCommand implements Callable<Integer> {
             firstSlot,
             launched,
             attempts == null ? null : new AttemptFolder(attempts),
-            host == null ? ThisHost.name() : host,
+            host != null
+                ? host
+                : PodEnvironment.read(PodEnvironment.NODE, worker, env).orElseGet(ThisHost::name),
             localWorkers == null ? null : new LocalWorkers(localWorkers));
     ServerWait wait =
         new ServerWait(

@@ -19,6 +19,7 @@ public final class WorkersElsewhere implements WorkerPool {
   private final Function<JobSummary, Optional<String>> failureReason;
   private final Consumer<String> notices;
   private final Runnable closing;
+  private Consumer<JobSummary> observer = job -> {};
 
   /**
    * When items began waiting without any live worker, or null if they are not. It is set to the far
@@ -44,8 +45,15 @@ public final class WorkersElsewhere implements WorkerPool {
     this.closing = closing;
   }
 
+  /** Passes the Job's state to a consumer at every tick, also after the Job has ended. */
+  public WorkersElsewhere observedBy(Consumer<JobSummary> consumer) {
+    observer = consumer;
+    return this;
+  }
+
   @Override
   public void tick(JobSummary job, boolean ready, Instant now) {
+    observer.accept(job);
     boolean ended = job.ended();
     status =
         new Status(0, job.view().isOver(), ended ? Optional.empty() : failureReason.apply(job));

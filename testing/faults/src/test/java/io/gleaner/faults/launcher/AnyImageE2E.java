@@ -90,6 +90,59 @@ class AnyImageE2E {
     awaitNothingLeft();
   }
 
+  @Test
+  @Tag("soak")
+  void longItemsSurviveAServerThatIsAwayFor90SecondsAndAnotherMaxLease() throws Exception {
+    Launch run = runLongItems("");
+    String pod = awaitGrownLeases();
+
+    scaleServer(0);
+    await().atMost(Duration.ofMinutes(1)).until(() -> pods("run-server").isEmpty());
+    await()
+        .during(Duration.ofSeconds(90))
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofSeconds(5))
+        .until(() -> pods("run-server").isEmpty());
+    scaleServer(1);
+    namespace.tryInPod(pod, "touch /tmp/finish-1");
+    await().atMost(Duration.ofMinutes(2)).until(() -> run.printed().contains("item 1"));
+    run.kill();
+    run.await();
+    Launch next = runLongItems("--max-lease 2h ");
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () ->
+                namespace
+                    .kubectl(
+                        "get",
+                        "secret/long-gleaner-uris",
+                        "--template={{index .data \"max-lease\" | base64decode}}")
+                    .equals("7200s"));
+
+    assertThat(linesIn(pod, "started")).containsExactlyInAnyOrder("1", "2");
+    namespace.tryInPod(pod, "touch /tmp/finish-2");
+    assertThat(next.await()).as("%s", next.said()).isZero();
+    assertThat(next.printed()).containsOnlyOnce("item 2");
+    assertThat(run.said()).noneMatch(line -> line.contains("discarded"));
+  }
+
+  @Test
+  @Tag("soak")
+  void theLongItemsOfAKilledPodAreFreedAtOnce() throws Exception {
+    Launch run = runLongItems("");
+    String pod = awaitGrownLeases();
+
+    // The worker is killed while it drains, so it cannot return its items.
+    namespace.kubectl("delete", pod, "--grace-period=1");
+
+    finishLongItemsInAnotherPod(run, pod);
+    assertThat(run.said())
+        .anyMatch(line -> line.contains("discarded") && line.contains("their pod was deleted"))
+        .noneMatch(line -> line.contains("lost contact"));
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -235,6 +288,56 @@ class AnyImageE2E {
 
     assertThat(printed).containsSubsequence(numbered(3));
     awaitNothingLeft();
+  }
+
+  /** Starts two items in one pod, each of which runs until the pod has its file /tmp/finish-N. */
+  private Launch runLongItems(String options) throws IOException {
+    Files.writeString(
+        folder.resolve("long.sh"),
+        """
+        echo $1 >>/tmp/started
+        for second in $(seq 900); do
+          [ ! -e /tmp/finish-$1 ] || exec echo item $1
+          [ $second != 35 ] || echo $1 >>/tmp/grown
+          sleep 1
+        done
+        """);
+    return run(2, options + "--job long -p 1 -c 2 --send long.sh -- sh long.sh");
+  }
+
+  /** Waits until both long items have leases of three minutes, and returns their pod. */
+  private String awaitGrownLeases() {
+    return awaitBothItemsIn("grown", Duration.ofMinutes(5));
+  }
+
+  /** Allows for the cluster's back-off and the start of a pod, but not for a grown lease. */
+  private void finishLongItemsInAnotherPod(Launch run, String dead) throws Exception {
+    String pod = awaitBothItemsIn("started", Duration.ofSeconds(90));
+    assertThat(pod).isNotEqualTo(dead);
+    namespace.tryInPod(pod, "touch /tmp/finish-1 /tmp/finish-2");
+    assertThat(run.await()).as("%s", run.said()).isZero();
+    assertThat(run.printed()).containsExactlyInAnyOrderElementsOf(numbered(2));
+  }
+
+  private String awaitBothItemsIn(String file, Duration timeout) {
+    return await()
+        .atMost(timeout)
+        .pollInterval(Duration.ofSeconds(2))
+        .until(
+            () -> pods("worker", "--field-selector=status.phase=Running"),
+            running -> running.size() == 1 && linesIn(running.get(0), file).size() == 2)
+        .get(0);
+  }
+
+  private List<String> linesIn(String pod, String file) {
+    return namespace
+        .kubectl("exec", pod, "--", "sh", "-c", "cat /tmp/" + file + " || true")
+        .lines()
+        .toList();
+  }
+
+  private void scaleServer(int pods) {
+    namespace.kubectl("scale", "statefulset/gleaner-server-long", "--replicas=" + pods);
   }
 
   private List<String> jdk(String tool, String... arguments) throws Exception {

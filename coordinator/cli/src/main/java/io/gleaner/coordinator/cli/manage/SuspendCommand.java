@@ -110,6 +110,7 @@ public final class SuspendCommand extends Suspension implements Runnable {
           "waiting to suspend the Kubernetes Job. If you stop this command, run it again later.");
     }
     while (job.view().draining()) {
+      applied.freeItemsOfDeadPods(session, job);
       new StopSignal().goOnOrThrow(POLL_INTERVAL);
       job = session.summary();
     }

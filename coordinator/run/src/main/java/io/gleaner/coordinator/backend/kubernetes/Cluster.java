@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,9 +58,22 @@ public interface Cluster extends AutoCloseable {
 
   List<ClusterWorker> workers();
 
+  /**
+   * Starts reporting the terminated pods that Gleaner has created for the Job with this uid. The
+   * listener may be called from any thread, and more than once for a pod. Errors are retried in the
+   * background.
+   */
+  Subscription watchTerminations(String uid, Consumer<TerminatedPod> listener);
+
   /** Closes the connections. The workers keep running. */
   @Override
   void close();
+
+  /** Delivers reports until it is closed. */
+  interface Subscription extends AutoCloseable {
+    @Override
+    void close();
+  }
 
   /**
    * Identifies a cluster as kubectl's options do.

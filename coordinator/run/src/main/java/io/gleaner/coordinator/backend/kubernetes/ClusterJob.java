@@ -4,6 +4,9 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
+import io.gleaner.settings.Setting;
+import io.gleaner.settings.Setting.Applier;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -63,6 +66,7 @@ public record ClusterJob(
    * @param applied whether the template and the command come from a manifest
    * @param entryPoint the program that starts the worker, or empty for the image's entry point
    * @param variables the environment variables to pass on from this machine; they may be secret
+   * @param maxLease the limit up to which leases grow, or null if they do not
    */
   public record WorkerPod(
       String image,
@@ -76,7 +80,8 @@ public record ClusterJob(
       @Nullable String template,
       boolean applied,
       List<String> entryPoint,
-      Map<String, String> variables) {
+      Map<String, String> variables,
+      @Nullable Duration maxLease) {
 
     /** Extra time for a stopping pod to return its items after the drain period has ended. */
     private static final Duration RELEASE_TIME = Duration.ofSeconds(45);
@@ -103,13 +108,21 @@ public record ClusterJob(
           container.cpu(),
           container.memory(),
           // Pods share no folder with this process, so they send their output files back.
-          handler.sendingOutput().keepingCheckpointsIn("/tmp").workerOptions(),
+          handler
+              .sendingOutput()
+              .keepingCheckpointsIn("/tmp")
+              .workerOptions(WorkerPod::isPassedAsOption),
           command,
           handler.drain().plus(RELEASE_TIME),
           manifest,
           /* applied= */ manifest != null,
           /* entryPoint= */ List.of(),
-          Map.copyOf(exported));
+          Map.copyOf(exported),
+          handler.values().getOrNull(JobSettings.MAX_LEASE));
+    }
+
+    private static boolean isPassedAsOption(Setting<?> setting) {
+      return setting.applier() == Applier.WORKERS && !setting.equals(JobSettings.MAX_LEASE);
     }
   }
 

@@ -185,6 +185,10 @@ public final class PollingLoop implements WorkerListener {
         session.asLeader(token -> new LedgerRequest.Fail(token, reason));
       }
       if (status.atWork() == 0 && (stopping || status.finished())) {
+        if (stopping) {
+          // The end of the last worker may have been reported just now, and frees its items.
+          boolean unused = awaitEvent(Duration.ZERO);
+        }
         if (failure != null) {
           throw failure;
         }

@@ -4,9 +4,12 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterJobState;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.WorkerProblem;
+import io.gleaner.coordinator.backend.kubernetes.DeadPods;
 import io.gleaner.coordinator.backend.kubernetes.ProgressDeadline;
 import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -14,6 +17,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster that runs the workers of a Job from {@code apply --on kubernetes}. Later commands
@@ -36,6 +40,7 @@ public final class AppliedCluster implements AutoCloseable {
   private final ProgressDeadline absence = new ProgressDeadline(ABSENT);
   private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
   private Instant next = Instant.MIN;
+  private @Nullable DeadPods deadPods;
 
   /** Creates the view of one Job's workers. The clock must be monotonic. */
   AppliedCluster(
@@ -49,6 +54,14 @@ public final class AppliedCluster implements AutoCloseable {
 
   public ClusterJobState look() {
     return cluster.look(job, uid);
+  }
+
+  /** Frees the items of the pods that have terminated. The first call starts watching the pods. */
+  public void freeItemsOfDeadPods(JobSession session, JobSummary summary) {
+    if (deadPods == null) {
+      deadPods = new DeadPods(cluster, session);
+    }
+    deadPods.freeItems(summary);
   }
 
   public void suspend(boolean suspended) {
@@ -99,6 +112,9 @@ public final class AppliedCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    if (deadPods != null) {
+      deadPods.close();
+    }
     cluster.close();
   }
 }

@@ -7,6 +7,7 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
+import io.gleaner.coordinator.backend.kubernetes.DeadPods;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.controller.job.JobSpec;
@@ -136,8 +137,12 @@ public final class ClusterApplier {
       spec.items().cut().cleaning().notices().deliverTo(common.context::say);
       run.startFilling(items(spec), common.context::say).fill(true);
       there.address().noteIn(run.files());
-      boolean made = there.submit(wanted.job().withUid(session.uid()));
-      return !made ? "unchanged" : session.opened().created() ? "created" : "configured";
+      // Replacing the Kubernetes Job deletes its pods, and with them the proof of their end.
+      try (DeadPods deadPods = new DeadPods(there, session)) {
+        boolean made = there.submit(wanted.job().withUid(session.uid()));
+        deadPods.freeItems(session.summary());
+        return !made ? "unchanged" : session.opened().created() ? "created" : "configured";
+      }
     }
   }
 

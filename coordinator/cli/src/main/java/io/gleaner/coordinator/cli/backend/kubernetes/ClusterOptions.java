@@ -82,14 +82,21 @@ public final class ClusterOptions {
       JobServers servers, JobSession session, Function<JobSummary, Optional<String>> lost) {
     Optional<AppliedCluster> applied = applied(servers, session.uid());
     return new WorkersElsewhere(
-        job -> {
-          Optional<String> reason = lost.apply(job);
-          return reason.isPresent() || session.isLedByAnother(job)
-              ? reason
-              : applied.flatMap(AppliedCluster::givenUp);
-        },
-        servers.caller()::say,
-        () -> applied.ifPresent(AppliedCluster::close));
+            job -> {
+              Optional<String> reason = lost.apply(job);
+              return reason.isPresent() || session.isLedByAnother(job)
+                  ? reason
+                  : applied.flatMap(AppliedCluster::givenUp);
+            },
+            servers.caller()::say,
+            () -> applied.ifPresent(AppliedCluster::close))
+        .observedBy(
+            job -> {
+              // A run must revoke its workers itself, to learn which items may have killed them.
+              if (!session.isLedByAnother(job)) {
+                applied.ifPresent(it -> it.freeItemsOfDeadPods(session, job));
+              }
+            });
   }
 
   private enum WorkerPlace {

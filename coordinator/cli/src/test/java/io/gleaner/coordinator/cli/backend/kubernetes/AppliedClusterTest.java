@@ -11,6 +11,7 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterWorker;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.WorkerProblem;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterRuns;
+import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** What whoever waits for a Job makes of the workers that it was left to. */
@@ -124,6 +126,11 @@ class AppliedClusterTest {
 
     @Override
     public ClusterAddress address() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Subscription watchTerminations(String uid, Consumer<TerminatedPod> listener) {
       throw new UnsupportedOperationException();
     }
 

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster.WorkerProblem;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.backend.kubernetes.ProgressDeadline;
+import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.time.Instant;
@@ -24,6 +25,7 @@ final class AnyImagePool implements WorkerPool {
   private final KubernetesCluster cluster;
   private final WorkerListener listener;
   private final ImageProbe probe;
+  private final TerminationWatch terminations;
   private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
   private volatile RunPods pods;
   private volatile @Nullable KubernetesWorkerPool workers;
@@ -37,6 +39,15 @@ final class AnyImagePool implements WorkerPool {
     this.pods = pods;
     this.listener = listener;
     this.probe = new ImageProbe(cluster, pods, this::say);
+    // This starts before an earlier run's pods are replaced, which removes the proof of their end.
+    this.terminations =
+        cluster.watchTerminations(
+            pods.job().uid(),
+            pod -> {
+              if (pod.deleted()) {
+                listener.gone(pod.name(), TerminatedPod.DELETED);
+              }
+            });
   }
 
   @Override
@@ -86,7 +97,9 @@ final class AnyImagePool implements WorkerPool {
         facts.hasWorker() && pods.settings().program().handler() == null
             ? pods.forImage(facts.user() == 0 ? ImageFacts.OWN_WORKER : facts)
             : sendingProgram(facts);
-    workers = new KubernetesWorkerPool(cluster, job, listener, KubernetesWorkerPool.PATIENCE);
+    workers =
+        new KubernetesWorkerPool(
+            cluster, job, listener, terminations::sawDeletionOf, KubernetesWorkerPool.PATIENCE);
   }
 
   private ClusterJob sendingProgram(ImageFacts facts) {
@@ -188,6 +201,7 @@ final class AnyImagePool implements WorkerPool {
 
   @Override
   public void close() {
+    terminations.close();
     probe.close();
     if (uploader != null) {
       uploader.close();

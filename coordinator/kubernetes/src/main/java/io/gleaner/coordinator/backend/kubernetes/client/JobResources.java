@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
@@ -26,8 +27,10 @@ import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicy;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
+import io.gleaner.config.PodEnvironment;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob.WorkerPod;
+import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.controller.job.spec.GoJson;
 import io.gleaner.coordinator.items.input.ItemDigest;
 import io.gleaner.item.Bytes;
@@ -57,6 +60,9 @@ final class JobResources {
 
   /** The prefix of the keys in the Job's Secret that hold environment variables. */
   private static final String VARIABLE_KEY = "env.";
+
+  private static final String MAX_LEASE_KEY = "max-lease";
+  private static final String AWAIT_SERVERS = "--await-servers";
 
   private static final Pattern DOLLAR = Pattern.compile("\\$\\$\\(|\\$\\([-.\\w]+\\)|\\$");
 
@@ -96,7 +102,37 @@ final class JobResources {
       liftMetadata(result);
     }
     result.getMetadata().getAnnotations().put(Labels.DIGEST, digest(result));
+    addSettingsForNewPods(job, result.getSpec().getTemplate().getSpec().getContainers().get(0));
     return result;
+  }
+
+  /**
+   * Adds the settings that are left out of the digest, because they must not replace running pods.
+   */
+  private static void addSettingsForNewPods(ClusterJob job, Container worker) {
+    worker
+        .getEnv()
+        .add(
+            new EnvVarBuilder()
+                .withName(PodEnvironment.NODE)
+                .withNewValueFrom()
+                .withNewFieldRef("v1", "spec.nodeName")
+                .endValueFrom()
+                .build());
+    // A Job's pod template cannot be changed, but its Secret can.
+    worker
+        .getEnv()
+        .add(
+            new EnvVarBuilder()
+                .withName(PodEnvironment.MAX_LEASE)
+                .withNewValueFrom()
+                .withNewSecretKeyRef(MAX_LEASE_KEY, secretName(job.name()), /* optional= */ true)
+                .endValueFrom()
+                .build());
+    if (ClusterServer.name(job.name()).equals(job.endpoints().ledger().getHost())) {
+      // The run's own server may be moving to another node. fetch-program.sh waits just as long.
+      worker.getArgs().set(worker.getArgs().indexOf(AWAIT_SERVERS) + 1, "10m");
+    }
   }
 
   /**
@@ -203,7 +239,7 @@ final class JobResources {
     }
     // Let workers wait for the servers, so that a brief network problem does not fail a pod and
     // count towards the backoffLimit.
-    arguments.addAll(0, List.of("--id", "$(GLEANER_POD)", "--await-servers", "1m"));
+    arguments.addAll(0, List.of("--id", "$(GLEANER_POD)", AWAIT_SERVERS, "1m"));
     arguments.addAll(0, List.of("--job", job.name().value(), "--uid", job.uid()));
     return arguments;
   }
@@ -264,6 +300,7 @@ final class JobResources {
     job.pod()
         .variables()
         .forEach((name, value) -> variables.put(VARIABLE_KEY + name, encoded(value)));
+    Duration maxLease = job.pod().maxLease();
     return new SecretBuilder()
         .withNewMetadata()
         .withName(secretName(job.name()))
@@ -278,6 +315,7 @@ final class JobResources {
         .withType("Opaque")
         .addToData("broker", encoded(job.endpoints().broker().toString()))
         .addToData("ledger", encoded(job.endpoints().ledger().toString()))
+        .addToData(MAX_LEASE_KEY, encoded(maxLease == null ? "" : seconds(maxLease) + "s"))
         .addToData(variables)
         .build();
   }

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.kubernetes.client;
 
 import io.gleaner.coordinator.backend.WorkerListener;
+import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
@@ -8,6 +9,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -17,6 +19,7 @@ import java.util.stream.Collectors;
  */
 final class JobWatcher implements AutoCloseable {
   private final Supplier<JobSnapshot> look;
+  private final Predicate<String> knownDead;
   private final WorkerListener listener;
   private final Thread thread = DaemonThreads.named("gleaner-cluster").newThread(this::looking);
   private final Set<String> ended = new HashSet<>();
@@ -26,7 +29,9 @@ final class JobWatcher implements AutoCloseable {
   private volatile boolean seen;
   private volatile boolean closed;
 
-  JobWatcher(Supplier<JobSnapshot> look, WorkerListener listener) {
+  /** Creates a watcher. {@code knownDead} accepts the pods whose death was reported otherwise. */
+  JobWatcher(Supplier<JobSnapshot> look, Predicate<String> knownDead, WorkerListener listener) {
+    this.knownDead = knownDead;
     this.look = look;
     this.listener = listener;
   }
@@ -95,7 +100,9 @@ final class JobWatcher implements AutoCloseable {
   }
 
   private void reportEnd(PodState pod, int exitCode) {
-    if (pod.killedForMemory()) {
+    if (pod.deleted()) {
+      listener.gone(pod.name(), TerminatedPod.DELETED);
+    } else if (pod.killedForMemory()) {
       listener.ranOutOfMemory(pod.name(), exitCode);
     } else {
       listener.exited(pod.name(), exitCode);
@@ -107,13 +114,16 @@ final class JobWatcher implements AutoCloseable {
    * a lost node.
    */
   private void reportLostPods(JobSnapshot now) {
-    Set<String> alive =
+    Set<String> accountedFor =
         now.pods().stream()
-            .filter(pod -> !pod.ended())
+            .filter(pod -> !pod.ended() || pod.terminated().isPresent())
             .map(PodState::name)
             .collect(Collectors.toSet());
     for (PodState pod : snapshot.pods()) {
-      if (pod.running() && !alive.contains(pod.name()) && ended.add(pod.name())) {
+      if (pod.running()
+          && !pod.ended()
+          && !accountedFor.contains(pod.name())
+          && !knownDead.test(pod.name())) {
         listener.contactLost(pod.name(), "its pod was removed before an exit code was seen");
       }
     }

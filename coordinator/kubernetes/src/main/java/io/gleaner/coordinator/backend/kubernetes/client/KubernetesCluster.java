@@ -17,6 +17,7 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterJobState;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterWorker;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterRuns;
+import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
 import java.time.Instant;
@@ -270,6 +271,11 @@ record KubernetesCluster(
         .map(KubernetesCluster::worker)
         .sorted(Comparator.comparing(ClusterWorker::name))
         .toList();
+  }
+
+  @Override
+  public TerminationWatch watchTerminations(String uid, Consumer<TerminatedPod> listener) {
+    return TerminationWatch.start(this, uid, listener);
   }
 
   private static ClusterWorker worker(Pod pod) {

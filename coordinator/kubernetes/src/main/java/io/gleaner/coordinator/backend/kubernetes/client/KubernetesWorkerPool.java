@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ final class KubernetesWorkerPool implements WorkerPool {
   private final KubernetesCluster cluster;
   private final ClusterJob job;
   private final WorkerListener listener;
+  private final Predicate<String> knownDead;
   private final Duration patience;
   private JobWatcher watcher;
   private PodReplacements replacements;
@@ -60,12 +62,17 @@ final class KubernetesWorkerPool implements WorkerPool {
   private volatile boolean deleted;
 
   KubernetesWorkerPool(
-      KubernetesCluster cluster, ClusterJob job, WorkerListener listener, Duration patience) {
+      KubernetesCluster cluster,
+      ClusterJob job,
+      WorkerListener listener,
+      Predicate<String> knownDead,
+      Duration patience) {
     this.cluster = cluster;
     this.job = job;
     this.listener = listener;
+    this.knownDead = knownDead;
     this.patience = patience;
-    this.watcher = new JobWatcher(() -> cluster.look(job), listener);
+    this.watcher = new JobWatcher(() -> cluster.look(job), knownDead, listener);
     this.replacements = newReplacements();
   }
 
@@ -109,7 +116,7 @@ final class KubernetesWorkerPool implements WorkerPool {
         "", "the Kubernetes Job counted a pod that an item may have killed: creating it again.");
     watcher.close();
     cluster.api().insist(() -> cluster.delete(job, DeletionPropagation.FOREGROUND));
-    watcher = new JobWatcher(() -> cluster.look(job), listener);
+    watcher = new JobWatcher(() -> cluster.look(job), knownDead, listener);
     replacements = newReplacements();
     cluster.submit(job);
     watcher.start();
@@ -206,12 +213,27 @@ final class KubernetesWorkerPool implements WorkerPool {
 
   @Override
   public void close() {
-    watcher.close();
-    boolean ended = over || watcher.snapshot().finished();
-    if (begun && !deleted && !(ended && job.after().keep())) {
-      delete(DeletionPropagation.BACKGROUND);
-    } else if (begun && !deleted) {
-      replacements.forget();
+    try (JobWatcher closing = watcher) {
+      boolean ended = over || watcher.snapshot().finished();
+      if (begun && !deleted && !(ended && job.after().keep())) {
+        if (delete(DeletionPropagation.BACKGROUND) && !ended) {
+          awaitStoppedPods();
+        }
+      } else if (begun && !deleted) {
+        replacements.forget();
+      }
+    }
+  }
+
+  /**
+   * Lets the pods of a run that ends with an error return their items before its server stops.
+   * Otherwise the next run would have to wait for their leases.
+   */
+  private void awaitStoppedPods() {
+    StopSignal timeout = new StopSignal(job.pod().grace());
+    boolean waiting = true;
+    while (waiting && watcher.snapshot().running() > 0) {
+      waiting = timeout.pause(Duration.ofMillis(200));
     }
   }
 

@@ -30,6 +30,9 @@ final class Permissions {
       List.of(
           new Permission("", "limitranges", "list"), new Permission("", "resourcequotas", "list"));
 
+  /** The optional permission with which {@link TerminationWatch} sees how deleted pods end. */
+  static final List<Permission> FOR_WATCH = List.of(new Permission("", "pods", "watch"));
+
   /** The further permissions for a Redis in the namespace that this machine can reach. */
   static final List<Permission> FOR_SERVER =
       List.of(

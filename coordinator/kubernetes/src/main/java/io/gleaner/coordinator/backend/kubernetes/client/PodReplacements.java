@@ -120,7 +120,8 @@ final class PodReplacements {
    */
   boolean isUndecided(List<PodState> pods) {
     return pods.stream()
-        .anyMatch(pod -> pod.terminated().isPresent() && !handled.contains(pod.name()));
+        .anyMatch(
+            pod -> pod.terminated().isPresent() && !pod.deleted() && !handled.contains(pod.name()));
   }
 
   /** Makes a pod that was excused count towards the main Job's backoffLimit after all. */

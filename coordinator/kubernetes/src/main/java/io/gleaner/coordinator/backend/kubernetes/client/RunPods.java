@@ -194,7 +194,8 @@ record RunPods(ClusterJob job, RunSettings settings) {
             Serialization.asJson(template),
             /* applied= */ false,
             entryPoint,
-            pod.variables()));
+            pod.variables(),
+            pod.maxLease()));
   }
 
   private static Container worker(PodTemplateSpec template) {

@@ -46,6 +46,7 @@ final class FakeApiServer implements AutoCloseable {
   private List<String> events = List.of();
   private List<String> others = List.of();
   private List<String> quotas = List.of();
+  private @Nullable List<String> podChanges;
   private boolean openShift;
   private int made;
   private String busy = "";
@@ -152,6 +153,11 @@ final class FakeApiServer implements AutoCloseable {
     quotas = List.of("{\"spec\": {\"hard\": %s}}".formatted(hard));
   }
 
+  /** Allows watching pods, and answers each watch with these events, as JSON. */
+  synchronized void showToWatchers(List<String> changes) {
+    podChanges = List.copyOf(changes);
+  }
+
   synchronized void beOpenShift() {
     openShift = true;
   }
@@ -166,7 +172,8 @@ final class FakeApiServer implements AutoCloseable {
       headers = exchange.getRequestHeaders();
       String path = exchange.getRequestURI().getPath();
       String what = path.replace(JOBS, "jobs").replace(CORE, "").replace(REVIEWS, "reviews");
-      String request = exchange.getRequestMethod() + " " + what;
+      boolean watch = String.valueOf(exchange.getRequestURI().getQuery()).contains("watch=true");
+      String request = (watch ? "WATCH" : exchange.getRequestMethod()) + " " + what;
       boolean dry = String.valueOf(exchange.getRequestURI().getQuery()).contains("dryRun");
       requests.add(dry ? request + " (dry)" : request);
       String text = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
@@ -196,6 +203,10 @@ final class FakeApiServer implements AutoCloseable {
     return switch (request) {
       case "POST reviews" -> new Answer(201, "{\"status\":{\"allowed\":true}}");
       case "GET pods" -> list("PodList", pods);
+      case "WATCH pods" ->
+          podChanges == null
+              ? status(403, "Forbidden", "pods may not be watched")
+              : new Answer(200, String.join("\n", podChanges) + "\n");
       case "GET events" -> list("EventList", events);
       case "GET limitranges" -> list("LimitRangeList", List.of());
       case "GET resourcequotas" -> list("ResourceQuotaList", quotas);

@@ -8,6 +8,8 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyRule;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -96,6 +98,15 @@ class JobResourcesTest {
     Job same = JobResources.of(Jobs.of(COMMAND));
     Job other = JobResources.of(Jobs.of(List.of("true")));
     assertThat(digest(job)).isEqualTo(digest(same)).isNotEqualTo(digest(other));
+  }
+
+  @Test
+  void anotherMaxLeaseChangesOnlyTheSecret() {
+    ClusterJob longer = Jobs.of(COMMAND, null, Duration.ofHours(8));
+
+    assertThat(JobResources.of(longer)).isEqualTo(job);
+    assertThat(JobResources.secret(longer, job).getData())
+        .containsEntry("max-lease", JobResources.encoded("28800s"));
   }
 
   @Test

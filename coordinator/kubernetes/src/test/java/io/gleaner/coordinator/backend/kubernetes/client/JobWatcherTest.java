@@ -36,7 +36,8 @@ class JobWatcherTest {
 
   @Test
   void whoAsksDuringALookGetsAnotherOneAtOnce() throws InterruptedException {
-    try (JobWatcher watcher = new JobWatcher(this::look, new Told(new ArrayList<>()))) {
+    try (JobWatcher watcher =
+        new JobWatcher(this::look, pod -> false, new Told(new ArrayList<>()))) {
       watcher.start();
       begun.acquire();
       watcher.lookAgain();
@@ -57,6 +58,7 @@ class JobWatcherTest {
               answered.acquireUninterruptibly();
               throw GleanerException.unreachable("It cannot be reached.", null);
             },
+            pod -> false,
             told);
     watcher.start();
     Thread thread = looking.join();

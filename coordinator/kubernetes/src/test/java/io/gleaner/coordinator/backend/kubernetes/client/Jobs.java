@@ -80,6 +80,11 @@ final class Jobs {
   }
 
   static ClusterJob of(List<String> command, @Nullable String template) {
+    return of(command, template, /* maxLease= */ null);
+  }
+
+  static ClusterJob of(
+      List<String> command, @Nullable String template, @Nullable Duration maxLease) {
     return new ClusterJob(
         new JobName("thumbs"),
         "u1",
@@ -99,7 +104,8 @@ final class Jobs {
             template,
             /* applied= */ template != null,
             /* entryPoint= */ List.of(),
-            /* variables= */ Map.of()),
+            /* variables= */ Map.of(),
+            maxLease),
         new ClusterJob.After(false, null));
   }
 }

@@ -234,7 +234,8 @@ class KubernetesWorkerPoolTest {
   @Test
   void aJobThatStaysAfterCtrlCIsToldOf() {
     try (WorkerPool pool =
-        new KubernetesWorkerPool((KubernetesCluster) cluster, JOB, heard, Duration.ZERO)) {
+        new KubernetesWorkerPool(
+            (KubernetesCluster) cluster, JOB, heard, pod -> false, Duration.ZERO)) {
       pool.tick(ACTIVE, true, Instant.EPOCH);
       server.close();
       pool.dismiss(Instant.EPOCH);
@@ -252,7 +253,7 @@ class KubernetesWorkerPoolTest {
 
   private WorkerPool newPool(ClusterJob job) {
     return new KubernetesWorkerPool(
-        (KubernetesCluster) cluster, job, heard, KubernetesWorkerPool.PATIENCE);
+        (KubernetesCluster) cluster, job, heard, pod -> false, KubernetesWorkerPool.PATIENCE);
   }
 
   private WorkerPool begun(ClusterJob job) {

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class PermissionsTest {
   private static final List<String> NEEDED =
-      Stream.concat(Permissions.NEEDED.stream(), Permissions.FOR_LIMITS.stream())
+      Stream.of(Permissions.NEEDED, Permissions.FOR_WATCH, Permissions.FOR_LIMITS)
+          .flatMap(List::stream)
           .map(Permissions.Permission::toString)
           .toList();
 
@@ -29,6 +30,7 @@ class PermissionsTest {
         Stream.of(
                 Permissions.NEEDED,
                 Permissions.FOR_LIMITS,
+                Permissions.FOR_WATCH,
                 Permissions.FOR_SERVER,
                 Permissions.FOR_VOLUME)
             .flatMap(List::stream)

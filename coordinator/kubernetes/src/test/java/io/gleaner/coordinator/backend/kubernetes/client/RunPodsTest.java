@@ -164,7 +164,7 @@ class RunPodsTest {
 
     assertThat(Serialization.asJson(built)).contains("env.TOKEN").doesNotContain("t0ps3cret");
     assertThat(JobResources.secret(job, built).getData())
-        .containsOnlyKeys("broker", "ledger", "env.TOKEN")
+        .containsOnlyKeys("broker", "ledger", "max-lease", "env.TOKEN")
         .containsEntry("env.TOKEN", JobResources.encoded("t0ps3cret"));
   }
 

@@ -210,6 +210,7 @@ public final class ClusterServers implements PrivateServers {
     }
     try {
       start.accept(servers);
+      // A pod that was deleted by force may still run, so LedgerCalls also asks the ledger.
       servers.alone = servers.server.workers() == Workers.NONE;
       folder.write(Endpoints.EMBEDDED_FILE, servers.uri().toString());
       Background.repeat("cluster-server", WATCH_INTERVAL, servers.closed, servers::watch);

@@ -20,6 +20,7 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterServer.Login;
 import io.gleaner.coordinator.backend.kubernetes.KubernetesBackend;
 import io.gleaner.coordinator.backend.kubernetes.PodProgram;
 import io.gleaner.coordinator.backend.kubernetes.RunSettings;
+import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.controller.cronjob.CronJob.ObservedJob.State;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
@@ -313,6 +314,11 @@ class ClusterServersTest {
 
     @Override
     public boolean suspend(JobName job, String uid, boolean suspended) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Subscription watchTerminations(String uid, Consumer<TerminatedPod> listener) {
       throw new UnsupportedOperationException();
     }
 
