@@ -114,7 +114,10 @@ public record RedisOptions(
   /** Returns these options with a host moved to the front, if it is among the nodes. */
   RedisOptions preferring(String host) {
     List<Authority.Host> ordered =
-        nodes.stream().sorted(Comparator.comparing(node -> !node.name().equals(host))).toList();
+        nodes.stream()
+            .distinct()
+            .sorted(Comparator.comparing(node -> !node.name().equals(host)))
+            .toList();
     return new RedisOptions(
         tls,
         sentinels,

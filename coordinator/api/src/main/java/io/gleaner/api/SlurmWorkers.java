@@ -48,7 +48,8 @@ public final class SlurmWorkers extends Workers {
                 GatewayAddress.ANY,
                 /* folder= */ null,
                 SlurmSettings.IDLE_TIMEOUT,
-                SlurmSettings.MAX_PENDING));
+                SlurmSettings.MAX_PENDING,
+                /* requeue= */ false));
   }
 
   /**
@@ -66,7 +67,8 @@ public final class SlurmWorkers extends Workers {
                 GatewayAddress.parse(address),
                 settings.folder(),
                 settings.idleTimeout(),
-                settings.maxPending()));
+                settings.maxPending(),
+                settings.requeue()));
   }
 
   /**
@@ -84,7 +86,8 @@ public final class SlurmWorkers extends Workers {
                 settings.address(),
                 Objects.requireNonNull(folder),
                 settings.idleTimeout(),
-                settings.maxPending()));
+                settings.maxPending(),
+                settings.requeue()));
   }
 
   /**
@@ -102,7 +105,8 @@ public final class SlurmWorkers extends Workers {
                 settings.address(),
                 settings.folder(),
                 timeout,
-                settings.maxPending()));
+                settings.maxPending(),
+                settings.requeue()));
   }
 
   /**
@@ -120,7 +124,26 @@ public final class SlurmWorkers extends Workers {
                 settings.address(),
                 settings.folder(),
                 settings.idleTimeout(),
-                count));
+                count,
+                settings.requeue()));
+  }
+
+  /**
+   * Makes a program that is itself a batch job requeue that job at its time limit, until the Job
+   * has ended. Waiting for the Job then throws a {@link JobException}, and closing it makes Slurm
+   * end the program and later start its script again.
+   *
+   * @return a copy that requeues
+   */
+  public SlurmWorkers requeue() {
+    return new SlurmWorkers(
+        new SlurmSettings(
+            settings.options(),
+            settings.address(),
+            settings.folder(),
+            settings.idleTimeout(),
+            settings.maxPending(),
+            /* requeue= */ true));
   }
 
   private static SlurmWorkers checked(Supplier<SlurmSettings> settings) {

@@ -205,6 +205,9 @@ final class WorkerCommand implements Callable<Integer> {
         (given.get(JobSettings.SEND_OUTPUT) ? given.sendingOutput() : given)
             .fittedToThisMachine(
                 env, sentence -> System.err.println("gleaner worker: " + sentence));
+    ServerWait wait =
+        new ServerWait(
+            servers.awaitServers(), sentence -> System.err.println("gleaner worker: " + sentence));
     // A worker that writes to the coordinator's disk sees all its files.
     HandlerChoice choice =
         handling.send().isEmpty() || attempts != null
@@ -213,8 +216,12 @@ final class WorkerCommand implements Callable<Integer> {
                 handling,
                 command,
                 () ->
-                    RedisLedgers.connect(
-                        endpoints(name).ledger(), name.value(), "gleaner-files-" + worker));
+                    wait.connect(
+                        () ->
+                            RedisLedgers.connect(
+                                endpoints(name).ledger(),
+                                name.value(),
+                                "gleaner-files-" + worker)));
     long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();
     Endpoints endpoints = endpoints(name);
     StateFolder joined = servers.endpoints(env).isEmpty() ? StateFolder.of(name, env) : null;
@@ -238,9 +245,7 @@ final class WorkerCommand implements Callable<Integer> {
                 ? host
                 : PodEnvironment.read(PodEnvironment.NODE, worker, env).orElseGet(ThisHost::name),
             localWorkers == null ? null : new LocalWorkers(localWorkers));
-    ServerWait wait =
-        new ServerWait(
-            servers.awaitServers(), sentence -> System.err.println("gleaner worker: " + sentence));
+
     return run.run(
             wait,
             System.err,

@@ -33,7 +33,7 @@ public record FileFetcher(SendSettings settings, Path folder, Path temporary) {
   private static final Duration LATE_FILE_WAIT = Duration.ofSeconds(75);
 
   /** How long a starting worker waits for a coordinator that sends nothing. */
-  private static final Duration START_PATIENCE = Duration.ofMinutes(2);
+  private static final Duration START_PATIENCE = Duration.ofMinutes(3);
 
   /**
    * Fetches the files of {@code --send}, and returns a function that makes a word of the command
@@ -60,7 +60,7 @@ public record FileFetcher(SendSettings settings, Path folder, Path temporary) {
             "--send %s cannot be read: %s.".formatted(path, e.getMessage()), e);
       } catch (InterruptedIOException e) {
         throw GleanerException.permanent(
-            "--send %s did not arrive: the run has sent nothing for two minutes.".formatted(path),
+            "--send %s did not arrive: the run has sent nothing for three minutes.".formatted(path),
             e);
       } catch (IOException e) {
         throw GleanerException.permanent(

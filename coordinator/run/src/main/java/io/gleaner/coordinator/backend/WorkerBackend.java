@@ -39,6 +39,11 @@ public interface WorkerBackend extends AutoCloseable {
     return false;
   }
 
+  /** Returns true if the closed pool has left its workers for a run that follows by itself. */
+  default boolean handsWorkersOn() {
+    return false;
+  }
+
   /** Returns the folder on this machine in which commands run, or nothing if they run elsewhere. */
   default Optional<Path> workingFolder() {
     return Optional.empty();

@@ -37,6 +37,8 @@ class SlurmE2E {
   private static final String WAITING =
       " -- sh -c 'echo $SLURM_JOB_ID $SLURMD_NODENAME >>started; until [ -e go ]; do sleep 0.2; done; echo $0'";
 
+  private static final String ONE_RUNNING_ONE_PENDING = "-p 8 --slurm '-p long -w node1'";
+
   private static Path program;
   private TestCluster cluster;
 
@@ -261,27 +263,76 @@ class SlurmE2E {
   }
 
   @Test
-  @Tag("soak")
-  void afterKill9AllocationsEndByThemselvesOrAreStoppedByTheResumedRun() {
-    String arguments = "--job killed -p 4 --slurm '-p long'" + WAITING;
-    cluster.begin(4, arguments);
-    String first = awaitStarts(4)[0];
-    cluster.sh("kill -9 $(cat pid)");
-    assertThat(timed(() -> cluster.until(() -> cluster.queue().isEmpty())))
-        .isLessThan(Duration.ofSeconds(100));
+  void aResumedRunAdoptsARunningAndAPendingAllocation() {
+    String arguments = "--job killed --lease 2m " + ONE_RUNNING_ONE_PENDING + WAITING;
+    cluster.begin(8, arguments);
+    String running = awaitStarts(4)[0];
+    cluster.until(() -> cluster.read("err").contains("is pending"));
+    List<String> allocations = cluster.queue();
 
-    cluster.begin(4, arguments);
-    String second = awaitStarts(8)[0];
-    cluster.sh("kill -9 $(cat pid)");
-    cluster.until(() -> !cluster.read("code").isEmpty());
-    cluster.begin(4, arguments);
-    cluster.until(() -> !cluster.queue().contains(second));
+    cluster.kill();
+    cluster.begin(8, arguments);
+    cluster.until(() -> cluster.read("err").contains("adopted Slurm job " + running));
+    assertThat(cluster.queue()).containsExactlyInAnyOrderElementsOf(allocations);
     cluster.sh("touch go");
 
     cluster.awaitExit(0);
-    assertThat(second).isNotEqualTo(first);
-    assertThat(cluster.read("err")).contains("stopping Slurm job " + second);
-    assertThat(cluster.lines("out")).containsExactlyInAnyOrderElementsOf(numbers(4));
+    assertEachRanOnce(8);
+  }
+
+  @Test
+  @Tag("soak")
+  void aPausedRunLosesNeitherItemsNorAnAllocationThatStartsMeanwhile() {
+    cluster.begin(8, "-p 8 --slurm '-p long --hold'" + WAITING);
+    cluster.until(() -> cluster.queue().size() == 2);
+    List<String> allocations = cluster.queue();
+    cluster.sh("scontrol release " + allocations.get(0));
+    assertThat(awaitStarts(4)[0]).isEqualTo(allocations.get(0));
+
+    // The leases grow once the items have run for half a minute.
+    cluster.sh(
+        "sleep 35; all=$(cat pid state/gleaner/jobs/*/redis.pid); kill -STOP $all; scontrol release %s; sleep 70; kill -CONT $all"
+            .formatted(allocations.get(1)));
+    assertThat(awaitStarts(8)[0]).isEqualTo(allocations.get(1));
+    cluster.sh("touch go");
+
+    cluster.awaitExit(0);
+    assertEachRanOnce(8);
+  }
+
+  @Test
+  @Tag("soak")
+  void whatAKilledRunLeftIsStoppedByAnotherCommandAndByDelete() {
+    String options = "--job killed --lease 1h --max-attempts 1 " + ONE_RUNNING_ONE_PENDING;
+    cluster.begin(8, options + WAITING);
+    String first = awaitStarts(4)[0];
+
+    cluster.kill();
+    cluster.begin(8, options + " --new-command" + WAITING + " {} changed");
+    assertThat(awaitStarts(8)[0]).isNotEqualTo(first);
+    assertThat(cluster.queue()).doesNotContain(first);
+
+    cluster.kill();
+    cluster.sh("gleaner delete killed");
+    assertThat(cluster.queue()).isEmpty();
+  }
+
+  @Test
+  @Tag("soak")
+  void aRunThatIsABatchJobRequeuesItselfUntilTheJobHasEnded() {
+    cluster.sh(
+        """
+        seq 2 >items
+        printf '#!/bin/sh\\n[ $1 = 1 ] || [ -e go ] || sleep 600; echo $1\\n' >item
+        chmod +x item
+        sbatch --time=1 --open-mode=append -o err --wrap 'gleaner run --on slurm --slurm-requeue --job again --max-attempts 1 -a items -- ./item >>out'
+        """);
+    cluster.until(() -> cluster.read("err").contains("requeuing") || cluster.queue().isEmpty());
+    cluster.sh("touch go");
+    cluster.until(() -> cluster.queue().isEmpty());
+
+    assertThat(cluster.read("err")).containsOnlyOnce("requeuing Slurm job");
+    assertThat(cluster.lines("out")).isEqualTo(numbers(2));
   }
 
   @Test
@@ -310,6 +361,11 @@ class SlurmE2E {
         () -> cluster.lines("started").size() >= count || !cluster.read("code").isEmpty());
     assertThat(cluster.lines("started")).as(cluster.read("err")).hasSizeGreaterThanOrEqualTo(count);
     return cluster.lines("started").get(count - 1).split(" ", -1);
+  }
+
+  private void assertEachRanOnce(int items) {
+    assertThat(cluster.lines("out")).containsExactlyInAnyOrderElementsOf(numbers(items));
+    assertThat(cluster.lines("started")).as(cluster.read("err")).hasSize(items);
   }
 
   private String finalState(String job) {

@@ -90,6 +90,12 @@ final class TestCluster {
                 .formatted(items, arguments));
   }
 
+  /** Kills the run with SIGKILL, and waits until it is gone. */
+  void kill() {
+    String unused = sh("kill -9 $(cat pid)");
+    until(() -> !read("code").isEmpty());
+  }
+
   /** Waits for the run, which must exit with this code and leave nothing in Slurm's queue. */
   void awaitExit(int code) {
     until(() -> !read("code").isEmpty());

@@ -45,6 +45,7 @@ class RunCommandTest {
         "run --on slurm --slurm -- cat|--slurm needs options for sbatch",
         "run --on slurm --slurm --array=1-9 -- cat|--array cannot be used",
         "run --on slurm --slurm-address a/b -- cat|is not an address",
+        "run --slurm-requeue -- cat|add --on slurm",
         "run --on slurm --slurm-pending 0 -- cat|must be at least 1",
         "run --on slurm -j 50% -- cat|give a number",
         "run -- cat :::|Behind ::: there is nothing",

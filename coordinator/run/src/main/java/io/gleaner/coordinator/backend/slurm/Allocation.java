@@ -48,11 +48,23 @@ final class Allocation {
 
   @Nullable Instant stopSentAt;
 
-  /** When the worker's heartbeats were first missed, or null if they arrive. */
+  /** Since when the worker has had neither heartbeats nor leases, or null. */
   @Nullable Instant silentSince;
 
   /** Whether the ledger has ever listed the worker. */
   boolean registered;
+
+  /** Whether an earlier run has submitted the allocation. */
+  boolean adopted;
+
+  /** When the script was first seen to get no answer from the run, or null if it has had one. */
+  @Nullable Instant unreachableSince;
+
+  /** Whether the leases of the silent worker were revoked early, as {@code declare-dead} does. */
+  boolean declaredDead;
+
+  /** When the last lease of a worker that has fallen silent ends, or 0 for any other worker. */
+  private long heldUntil;
 
   private boolean leaving;
   private int running;
@@ -71,6 +83,8 @@ final class Allocation {
   void observe(JobSummary job, Optional<JobSummary.RegisteredWorker> record, Instant now) {
     Optional<WorkerInfo> live = record.filter(job::isLive).map(JobSummary.RegisteredWorker::info);
     registered |= record.isPresent();
+    declaredDead |= record.isEmpty() && job.now() < heldUntil;
+    heldUntil = record.filter(job::isSilent).map(JobSummary.RegisteredWorker::heldUntil).orElse(0L);
     leaving = live.filter(info -> info.state().equals(WorkerInfo.STOPPING)).isPresent();
     running = live.map(WorkerInfo::running).orElse(0);
     if (live.isPresent() || !registered) {
@@ -98,6 +112,15 @@ final class Allocation {
   /** Returns how many items the worker is finishing without taking new ones in their place. */
   int lastItems() {
     return usableSlots() == 0 ? running : 0;
+  }
+
+  /** Returns true if the worker is silent, and no request to stop has reached its script. */
+  boolean isOutOfReach() {
+    return (heldUntil > 0 || silentSince != null) && !report.signalled();
+  }
+
+  boolean runsItems() {
+    return running > 0;
   }
 
   boolean isPending() {

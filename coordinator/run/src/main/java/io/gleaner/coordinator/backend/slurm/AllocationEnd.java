@@ -16,8 +16,13 @@ sealed interface AllocationEnd {
   /** The script never ran. It is {@code blameless} if Slurm or a person withdrew the job. */
   record NotStarted(String state, boolean blameless) implements AllocationEnd {}
 
-  /** The worker did not get to exit. It is {@code blameless} if Slurm or a person ended the job. */
+  /**
+   * The worker may still be running. It is {@code blameless} if Slurm or a person ended the job.
+   */
   record Lost(String state, boolean blameless) implements AllocationEnd {}
+
+  /** The worker and its commands were ended with their job, and are certainly gone. */
+  record Killed(String state, boolean blameless) implements AllocationEnd {}
 
   /** Returns the end that the script's report proves without Slurm's word, if there is one. */
   static Optional<AllocationEnd> reported(ScriptReport report, boolean registered) {
@@ -36,8 +41,10 @@ sealed interface AllocationEnd {
    * Returns the end of an allocation that Slurm reports as ended.
    *
    * @param job Slurm's report, or null if Slurm has already forgotten the job
+   * @param dead whether Slurm has confirmed that the processes are gone
    */
-  static AllocationEnd of(ScriptReport report, boolean registered, @Nullable SlurmJob job) {
+  static AllocationEnd of(
+      ScriptReport report, boolean registered, @Nullable SlurmJob job, boolean dead) {
     Optional<AllocationEnd> reported = reported(report, registered);
     if (reported.isPresent()) {
       return reported.get();
@@ -47,8 +54,10 @@ sealed interface AllocationEnd {
     if (!report.hasStarted() && !registered) {
       return new NotStarted(state, takenAway);
     }
-    return report.exitCode().isPresent() && !takenAway
-        ? new Exited(report.exitCode().getAsInt())
-        : new Lost(state, takenAway || job == null);
+    if (report.exitCode().isPresent()) {
+      return takenAway ? new Killed(state, true) : new Exited(report.exitCode().getAsInt());
+    }
+    boolean blameless = takenAway || job == null;
+    return dead ? new Killed(state, blameless) : new Lost(state, blameless);
   }
 }

@@ -1,14 +1,15 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import io.gleaner.config.JobName;
-import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ final class BatchScheduler implements Scheduler {
       Pattern.compile("AssocMaxSubmitJobLimit|MaxSubmitJobPerUser");
 
   private final SlurmCommands slurm;
+  private final BatchQueue queue;
   private final JobName job;
   private final AllocationSize size;
   private final RunFolder folder;
@@ -43,6 +45,7 @@ final class BatchScheduler implements Scheduler {
       boolean mayShrink,
       RunFolder folder) {
     this.slurm = slurm;
+    this.queue = new BatchQueue(slurm);
     this.job = job;
     this.size = size;
     this.maxSlots = maxSlots;
@@ -101,56 +104,49 @@ final class BatchScheduler implements Scheduler {
             "--output=" + log,
             "--error=" + log));
     command.addAll(size.request(slots));
-    if (!avoided.isEmpty() && !size.options().has("nodelist")) {
-      List<String> nodes =
-          Stream.concat(size.options().value("exclude").stream(), avoided.stream()).toList();
-      command.add("--exclude=" + String.join(",", nodes));
-    }
+    excludedNodes().ifPresent(nodes -> command.add("--exclude=" + nodes));
     command.addAll(folder.scriptCall(worker));
     return command;
   }
 
+  private Optional<String> excludedNodes() {
+    return avoided.isEmpty() || size.options().has("nodelist")
+        ? Optional.empty()
+        : Optional.of(
+            Stream.concat(size.options().value("exclude").stream(), avoided.stream())
+                .collect(Collectors.joining(",")));
+  }
+
+  @Override
+  public void keepOffAvoidedNodes(List<String> ids) {
+    excludedNodes()
+        .ifPresent(
+            nodes -> {
+              for (String id : ids) {
+                SlurmCommands.Output output =
+                    slurm.run(List.of("scontrol", "update", "JobId=" + id, "ExcNodeList=" + nodes));
+                LOG.debug("Excluding {} for job {}: {}", nodes, id, output);
+              }
+            });
+  }
+
   @Override
   public List<SlurmJob> list() {
-    return SlurmJob.parse(
-        slurm.ask(
-            List.of(
-                "squeue",
-                "--noheader",
-                "--all",
-                "--federation",
-                "--me",
-                "--states=all",
-                "--format=" + SlurmJob.FORMAT)));
+    return queue.list();
+  }
+
+  @Override
+  public Set<String> confirmDead(Map<String, String> nodes) {
+    return new DeathCheck(slurm).confirm(nodes);
   }
 
   @Override
   public void stop(List<String> ids) {
-    // In this order, a job that starts between the two commands is not missed. A signal for the
-    // batch script alone spares the running items, and the job ends as COMPLETED. For SIGTERM,
-    // Slurm would log the job as cancelled.
-    for (List<String> options :
-        List.of(
-            List.of("--state=PENDING"), List.of("--state=RUNNING", "--batch", "--signal=USR1"))) {
-      SlurmCommands.Output output = slurm.run(scancel(options, ids));
-      LOG.debug("scancel {} {}: {}", options, ids, output);
-    }
+    queue.stop(ids);
   }
 
   @Override
   public void cancel(List<String> ids) {
-    try {
-      slurm
-          .prepare(scancel(List.of(), ids))
-          .redirectOutput(Redirect.DISCARD)
-          .redirectError(Redirect.DISCARD)
-          .start();
-    } catch (IOException e) {
-      LOG.warn("Slurm jobs {} could not be cancelled: {}", ids, e.getMessage());
-    }
-  }
-
-  private static List<String> scancel(List<String> options, List<String> ids) {
-    return Stream.of(List.of("scancel", "--quiet"), options, ids).flatMap(List::stream).toList();
+    queue.cancel(ids);
   }
 }

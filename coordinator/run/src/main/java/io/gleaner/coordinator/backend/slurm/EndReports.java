@@ -5,14 +5,26 @@ import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.FailedAttempt;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** Tells the run and the user how allocations have ended, and decides which ends are failures. */
 final class EndReports {
+  /** The error of an attempt that was cut short because its allocation ended. */
+  static final String EXCUSE = "its Slurm allocation ended, or its node failed";
+
+  /** A script tries the run's addresses at least once within this time. */
+  private static final Duration PROBE_TIME = Duration.ofSeconds(20);
+
+  /** Within this time, a run that was away has learnt which allocations ended meanwhile. */
+  private static final Duration CATCH_UP_TIME = Duration.ofSeconds(30);
+
   private final Scheduler scheduler;
   private final RunSetup setup;
   private final SubmissionPace pace;
@@ -22,8 +34,10 @@ final class EndReports {
   private final Map<String, Boolean> unsettled = new HashMap<>();
 
   // Until one allocation has got this far, a problem is more likely the setup's than one node's.
-  private boolean anyStarted;
+  private final Set<String> usedNodes = new HashSet<>();
   private boolean anyConnected;
+
+  private Instant caughtUpAt = Instant.MIN;
 
   EndReports(Scheduler scheduler, RunSetup setup, SubmissionPace pace, WorkerListener listener) {
     this.scheduler = scheduler;
@@ -34,20 +48,52 @@ final class EndReports {
 
   /** Takes note of how far an allocation has got. */
   void observe(Allocation allocation) {
-    anyStarted |= allocation.report.hasStarted();
+    if (allocation.report.hasStarted()) {
+      usedNodes.add(allocation.report.node());
+    }
     anyConnected |= allocation.registered;
   }
 
   /** Returns true once the script of any allocation has run. */
   boolean anyStarted() {
-    return anyStarted;
+    return !usedNodes.isEmpty();
+  }
+
+  boolean hasRunOn(String node) {
+    return usedNodes.contains(node);
+  }
+
+  /** Notes that the run is back after it was paused or killed. */
+  void runReturned(Instant now) {
+    caughtUpAt = now.plus(CATCH_UP_TIME);
+  }
+
+  /**
+   * Returns the error that ends the run if no worker has ever reached it and this one cannot
+   * either. The script cannot tell a firewall from a run that is away, so it would go on trying.
+   */
+  Optional<GleanerException> checkConnection(Allocation allocation, Instant now) {
+    Instant since = allocation.unreachableSince;
+    if (!allocation.report.unreachable()) {
+      allocation.unreachableSince = null;
+    } else if (since == null) {
+      allocation.unreachableSince = now;
+    } else if (!anyConnected && now.isAfter(since.plus(PROBE_TIME))) {
+      return notConnected(allocation, now);
+    }
+    return Optional.empty();
   }
 
   /** Reports an end, and returns the error with which the run must end because of it, if any. */
   Optional<GleanerException> report(Allocation allocation, AllocationEnd end, Instant now) {
     observe(allocation);
     boolean needed = allocation.stopAt == null;
-    if (end instanceof AllocationEnd.Exited exit) {
+    if (end instanceof AllocationEnd.NotConnected && now.isBefore(caughtUpAt)) {
+      tell("%s has given up waiting for the run.".formatted(allocation.describe()));
+      listener.gone(allocation.worker, EXCUSE);
+    } else if (end instanceof AllocationEnd.Killed killed) {
+      killed(allocation, killed, needed, now);
+    } else if (end instanceof AllocationEnd.Exited exit) {
       return exited(allocation, exit.code(), needed);
     } else if (end instanceof AllocationEnd.Lost lost) {
       lost(allocation, lost, needed);
@@ -57,6 +103,20 @@ final class EndReports {
           : notConnected(allocation, now);
     }
     return Optional.empty();
+  }
+
+  private void killed(
+      Allocation allocation, AllocationEnd.Killed end, boolean needed, Instant now) {
+    listener.gone(allocation.worker, EXCUSE);
+    if (needed) {
+      tell(
+          "%s is %s. Its items go back to the queue."
+              .formatted(allocation.describe(), end.state()));
+      giveUpFixedNode(allocation);
+      if (!end.blameless() && scheduler.isElastic()) {
+        pace.workerFailed(now);
+      }
+    }
   }
 
   private Optional<GleanerException> exited(Allocation allocation, int code, boolean needed) {
@@ -111,11 +171,13 @@ final class EndReports {
       Allocation allocation, AllocationEnd.NotStarted end, Instant now) {
     String what =
         "%s is %s, and did not start its worker.".formatted(allocation.describe(), end.state());
-    if (!end.blameless() && !anyStarted) {
+    // While the run was away, Slurm may have forgotten that the job was cancelled.
+    boolean failed = !end.blameless() && !now.isBefore(caughtUpAt);
+    if (failed && !anyStarted()) {
       return refusal(what + " " + setup.adviceOnFolder());
     }
     tell(what);
-    if (!end.blameless()) {
+    if (failed) {
       pace.workerFailed(now);
     }
     return Optional.empty();

@@ -29,6 +29,8 @@ final class LogFollower {
     this.file = file;
     this.copy = copy;
     this.lines = lines;
+    // An earlier run has already passed on what is in the copy.
+    this.offset = copy.toFile().length();
   }
 
   /** Passes on some of the new lines. Returns true if there may be more. */

@@ -8,12 +8,18 @@ import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.redis.UriFile;
 import io.gleaner.process.RawArguments;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,30 +28,85 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The private folder that one run shares with its allocations. {@code allocation.sh} describes its
- * files.
+ * The private folder that a run shares with its allocations. A run that adopts them takes the
+ * folder over. {@code allocation.sh} describes its files.
  *
- * @param parent the folder that holds the folders of all runs of the Job
- * @param token tells this run from the Job's others
+ * @param state the Job's state folder, in which a note tells later processes where this folder is
  * @param followsUnfinishedRun whether an earlier run may have left allocations behind
  */
-record RunFolder(
-    StateFolder parent, StateFolder files, String token, boolean followsUnfinishedRun) {
+record RunFolder(StateFolder state, StateFolder files, boolean followsUnfinishedRun) {
   private static final Logger LOG = LoggerFactory.getLogger(RunFolder.class);
   private static final String SCRIPT = "allocation.sh";
+  private static final String NOTE_PREFIX = "slurm-run-";
+  private static final String WORK = "work";
+  private static final String REQUEST = ".request";
 
   /** The folders that each machine of a cluster usually has for itself. */
   private static final List<String> LOCAL_FOLDERS = List.of("/tmp", "/run", "/dev/shm");
 
-  /** Creates the folder, and removes those of the Job's earlier runs, which hold old secrets. */
-  static RunFolder create(OpenJob job, @Nullable Path chosen, Map<String, String> env) {
+  /**
+   * Returns the folder of the allocations that an earlier run has left for the same work, or else a
+   * new one. Folders without workers are removed, because they hold old secrets.
+   *
+   * @param work identifies what the workers do
+   */
+  static RunFolder open(OpenJob job, String work, @Nullable Path chosen, Map<String, String> env) {
+    StateFolder state = job.files().folder();
     StateFolder parent = new StateFolder(job.name(), location(job, chosen, env));
     boolean existed = parent.exists();
-    parent.remove();
-    String token = UUID.randomUUID().toString().substring(0, 8);
+    for (RunFolder earlier : notedIn(state)) {
+      if (earlier.workers().isEmpty()) {
+        earlier.close(/* clean= */ false);
+      } else if (earlier.isFor(work)) {
+        return earlier;
+      }
+    }
+    if (notedIn(state).isEmpty()) {
+      parent.remove();
+    }
+    String token = newToken();
     StateFolder files = new StateFolder(job.name(), parent.create().createFolder(token));
     files.write(SCRIPT, PackagedFile.text(RunFolder.class, SCRIPT));
-    return new RunFolder(parent, files, token, existed);
+    files.write(WORK, work);
+    state.write(NOTE_PREFIX + token, files.path().toString());
+    return new RunFolder(state, files, existed);
+  }
+
+  /** Returns a random word that tells one run from the Job's others. */
+  static String newToken() {
+    return UUID.randomUUID().toString().substring(0, 8);
+  }
+
+  /** Returns the folders that the Job's runs have not removed. */
+  static List<RunFolder> notedIn(StateFolder state) {
+    List<RunFolder> folders = new ArrayList<>();
+    for (String name : names(state).filter(it -> it.startsWith(NOTE_PREFIX)).toList()) {
+      String path = state.note(name).orElse("");
+      // A damaged note must not lead to the removal of some other folder.
+      if (path.endsWith("/" + name.substring(NOTE_PREFIX.length()))) {
+        folders.add(new RunFolder(state, new StateFolder(state.job(), Path.of(path)), true));
+      }
+    }
+    return folders;
+  }
+
+  private static Stream<String> names(StateFolder folder) {
+    return Stream.ofNullable(folder.path().toFile().list()).flatMap(Stream::of).sorted();
+  }
+
+  /** Returns the folder that holds the folders of all runs of the Job. */
+  StateFolder parent() {
+    return new StateFolder(files.job(), Objects.requireNonNull(files.path().getParent()));
+  }
+
+  /** Returns true if a run that does this work may adopt the folder's workers. */
+  boolean isFor(String work) {
+    return files.note(WORK).filter(work::equals).isPresent();
+  }
+
+  /** Keeps any later run from adopting the folder's workers. */
+  void retire() {
+    files.delete(WORK);
   }
 
   private static Path location(OpenJob job, @Nullable Path chosen, Map<String, String> env) {
@@ -61,38 +122,74 @@ record RunFolder(
         : state.resolve("slurm");
   }
 
-  /**
-   * Writes how workers reach their servers.
-   *
-   * @param addresses the addresses of the run's gateway, or none for configured servers
-   */
-  void writeServers(Endpoints servers, List<Authority.Host> addresses) {
+  /** Writes how workers reach their servers. */
+  void writeServers(Endpoints servers) {
     files.write("broker", servers.broker().toString());
     files.write("ledger", servers.ledger().toString());
-    if (!addresses.isEmpty()) {
-      files.write(
-          "addresses",
-          addresses.stream()
-              .map(it -> it.name() + " " + it.port() + "\n")
-              .collect(Collectors.joining()));
-    }
+  }
+
+  /** Writes how workers reach the run's gateway. Adopted workers read that when they reconnect. */
+  void writeGateway(URI uri, List<Authority.Host> addresses) {
+    files.write("ledger", new UriFile(files.file("ledger")).attachTo(uri).toString());
+    files.write(
+        "addresses",
+        addresses.stream()
+            .map(it -> it.name() + " " + it.port() + "\n")
+            .collect(Collectors.joining()));
+  }
+
+  /** Makes workers leave by this time instead of their Slurm job's time limit. */
+  void writeDeadline(Instant time) {
+    files.write("deadline", Long.toString(time.getEpochSecond()));
   }
 
   /** Writes the command for each item, and returns its file, or null for a Java handler. */
   @Nullable Path writeItemCommand(List<Bytes> words) {
-    return words.isEmpty() ? null : writeWords("command", words);
+    if (words.isEmpty()) {
+      return null;
+    }
+    // Adopted workers have the same command, and one of them may be reading it.
+    return workers().isEmpty() ? writeWords("command", words) : files.file("command");
   }
 
   /** Writes the files of a worker that runs this command line in this folder. */
-  void writeWorker(String worker, Path workingFolder, List<String> command) {
+  void writeWorker(String worker, WorkerRequest request, Path workingFolder, List<String> command) {
     // NFS remembers for a while that a file is missing, so those that nodes write are created here.
-    Stream.of(".status", ".message", ".log").forEach(suffix -> files.write(worker + suffix, ""));
+    Stream.of(".status", ".message", ".log", ".job")
+        .forEach(suffix -> files.write(worker + suffix, ""));
     Path unused =
         writeWords(
             worker + ".command",
             Stream.concat(Stream.of(workingFolder.toString()), command.stream())
                 .map(Bytes::utf8)
                 .toList());
+    files.write(worker + REQUEST, request.text());
+  }
+
+  /** Returns the workers that are not known to have ended. */
+  List<String> workers() {
+    return names(files)
+        .filter(name -> name.endsWith(REQUEST))
+        .map(name -> name.replace(REQUEST, ""))
+        .toList();
+  }
+
+  Optional<WorkerRequest> requestOf(String worker) {
+    return files.note(worker + REQUEST).flatMap(WorkerRequest::parse);
+  }
+
+  void writeJob(String worker, String id) {
+    files.write(worker + ".job", id);
+  }
+
+  /** Returns the id of the worker's batch job, if it has one. */
+  Optional<String> jobOf(String worker) {
+    return files.note(worker + ".job").filter(id -> id.matches("[0-9]+"));
+  }
+
+  /** Keeps a worker from starting, but leaves the files that say what has become of it. */
+  void withdraw(String worker) {
+    files.delete(worker + ".command");
   }
 
   private Path writeWords(String name, List<Bytes> words) {
@@ -106,13 +203,13 @@ record RunFolder(
 
   /** Removes a worker's files. An allocation that starts afterwards ends at once. */
   void removeWorker(String worker) {
-    Stream.of(".command", ".status", ".message", ".log")
+    Stream.of(".command", REQUEST, ".job", ".status", ".message", ".log")
         .forEach(suffix -> files.delete(worker + suffix));
   }
 
-  /** Returns true until the worker's files are removed. */
-  boolean hasWorker(String worker) {
-    return Files.exists(log(worker));
+  /** Returns true until the worker is withdrawn or removed. */
+  boolean isWanted(String worker) {
+    return Files.exists(files.file(worker + ".command"));
   }
 
   /** Returns the batch script and its arguments. */
@@ -122,7 +219,12 @@ record RunFolder(
 
   /** Returns true if this or an earlier run of the Job has submitted the Slurm job. */
   boolean isOriginOf(SlurmJob job) {
-    return job.command().startsWith(parent.path() + "/");
+    return job.command().startsWith(parent().path() + "/");
+  }
+
+  /** Returns true if the Slurm job runs one of this folder's workers. */
+  boolean holdsScriptOf(SlurmJob job) {
+    return job.command().startsWith(files.path() + "/");
   }
 
   Path log(String worker) {
@@ -145,11 +247,17 @@ record RunFolder(
   }
 
   /**
-   * Removes this run's files.
+   * Removes the folder, unless it has workers that are not known to have ended.
    *
    * @param clean whether all allocations are gone; if not, the next run is left a sign of that
    */
-  void remove(boolean clean) {
-    (clean ? parent : files).remove();
+  void close(boolean clean) {
+    if (workers().isEmpty()) {
+      files.remove();
+      state.delete(NOTE_PREFIX + files.path().getFileName());
+      if (clean && names(parent()).findAny().isEmpty()) {
+        parent().remove();
+      }
+    }
   }
 }

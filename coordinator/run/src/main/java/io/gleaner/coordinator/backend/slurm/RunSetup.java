@@ -9,21 +9,29 @@ import io.gleaner.coordinator.backend.WorkerOrder;
 import io.gleaner.coordinator.backend.slurm.gateway.TlsGateway;
 import io.gleaner.coordinator.job.description.JobDescription;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the workers of one run need from this machine: their files, and a way to the embedded Redis.
  */
 final class RunSetup {
+  /** How long an allocation without a lease waits for its run. The batch script waits as long. */
+  static final Duration ORPHAN_TIMEOUT = Duration.ofMinutes(3);
+
   private final OpenJob job;
   private final Worker worker;
   private final RunFolder folder;
   private final @Nullable TlsGateway gateway;
   private final @Nullable Path itemCommand;
   private final Path logs;
+  private final long optionsHash;
+  private final String token = RunFolder.newToken();
   private int workers;
 
   /**
@@ -31,53 +39,94 @@ final class RunSetup {
    *
    * @param program the command line before the worker's own arguments
    * @param options the worker's options beyond those of the Job's handler
+   * @param work identifies what the worker does; a run adopts only workers that do the same
    */
-  record Worker(JobDescription job, List<String> program, List<String> options) {}
+  record Worker(JobDescription job, List<String> program, List<String> options, String work) {}
 
-  private RunSetup(OpenJob job, Worker worker, RunFolder folder, @Nullable TlsGateway gateway) {
+  private RunSetup(
+      OpenJob job,
+      Worker worker,
+      RunFolder folder,
+      @Nullable TlsGateway gateway,
+      SbatchOptions options) {
     this.job = job;
     this.worker = worker;
     this.folder = folder;
     this.gateway = gateway;
+    this.optionsHash = options.words().hashCode();
     this.itemCommand = folder.writeItemCommand(worker.job().command());
     this.logs = job.files().folder().createFolder("logs");
   }
 
-  /** Creates the run's folder, and opens a gateway unless the user has configured servers. */
+  /** Opens the run's folder, and a gateway unless the user has configured servers. */
   static RunSetup open(
       OpenJob job, Worker worker, SlurmSettings settings, Map<String, String> env) {
-    RunFolder folder = RunFolder.create(job, settings.folder(), env);
+    RunFolder folder = RunFolder.open(job, worker.work(), settings.folder(), env);
     TlsGateway gateway = null;
     try {
-      if (Endpoints.embedded(job.files().folder()).filter(job.endpoints()::equals).isPresent()) {
+      if (usesEmbeddedRedis(job)) {
         gateway = TlsGateway.open(job.endpoints().ledger(), settings.address(), folder.files());
-        folder.writeServers(new Endpoints(gateway.uri(), gateway.uri()), gateway.addresses());
+        folder.writeGateway(gateway.uri(), gateway.addresses());
       } else {
-        folder.writeServers(job.endpoints(), List.of());
+        folder.writeServers(job.endpoints());
       }
-      return new RunSetup(job, worker, folder, gateway);
+      return new RunSetup(job, worker, folder, gateway, settings.options());
     } catch (RuntimeException e) {
       try (TlsGateway opened = gateway) {
-        folder.remove(!folder.followsUnfinishedRun());
+        folder.close(!folder.followsUnfinishedRun());
       }
       throw e;
     }
+  }
+
+  static boolean usesEmbeddedRedis(OpenJob job) {
+    return Endpoints.embedded(job.files().folder()).filter(job.endpoints()::equals).isPresent();
   }
 
   RunFolder folder() {
     return folder;
   }
 
+  /** Returns the allocations that an earlier run has left in the folder. */
+  List<Allocation> adopt(WorkerListener listener, Instant now) {
+    List<Allocation> adopted = new ArrayList<>();
+    for (String id : folder.workers()) {
+      Optional<WorkerRequest> request = folder.requestOf(id);
+      Optional<String> slurmJob = folder.jobOf(id);
+      if (request.isEmpty() || slurmJob.isEmpty()) {
+        // The run was killed while it submitted this worker.
+        folder.removeWorker(id);
+        continue;
+      }
+      Allocation allocation =
+          new Allocation(id, slurmJob.get(), request.get().range(), follow(id, listener), now);
+      allocation.adopted = true;
+      allocation.report = folder.report(id);
+      if (allocation.isPending() && request.get().optionsHash() != optionsHash) {
+        allocation.stopBy(now);
+      }
+      adopted.add(allocation);
+    }
+    return adopted;
+  }
+
   /** Writes the files of a new worker with these slots, and returns its id. */
   String prepareWorker(SlotRange range) {
     workers++;
-    String id = "slurm-%s-%s".formatted(folder.token(), workers);
+    String id = "slurm-%s-%s".formatted(token, workers);
     List<String> options = new ArrayList<>(range.workerOptions(worker.job().handler()));
     options.addAll(worker.options());
+    options.add("--orphan-timeout=" + ORPHAN_TIMEOUT.toSeconds() + "s");
+    if (gateway != null) {
+      options.add("--await-servers=" + ORPHAN_TIMEOUT.toSeconds() + "s");
+    }
     WorkerOrder order =
         new WorkerOrder(job.name(), job.uid(), job.endpoints(), options, itemCommand);
     folder.writeWorker(
-        id, Path.of("").toAbsolutePath(), order.command(worker.program(), id, /* tied= */ false));
+        id,
+        new WorkerRequest(range, optionsHash),
+        Path.of("").toAbsolutePath(),
+        order.command(worker.program(), id, /* tied= */ false));
     return id;
   }
 
@@ -107,13 +156,13 @@ final class RunSetup {
   }
 
   /**
-   * Closes the gateway and removes the run's files.
+   * Closes the gateway and the run's folder.
    *
    * @param clean whether all allocations are known to be gone
    */
   void close(boolean clean) {
     try (gateway) {
-      folder.remove(clean);
+      folder.close(clean);
     }
   }
 }

@@ -1,11 +1,13 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * The way in which workers get onto nodes: as batch jobs of their own, or as steps of the job that
- * this run is part of. Implementations are thread-safe. {@link #submit}, {@link #list} and {@link
- * #stop} may block.
+ * this run is part of. Implementations are thread-safe. The methods that call Slurm may block,
+ * except for {@link #cancel}.
  */
 interface Scheduler {
   /** Returns the most slots that the next worker can have, or 0 if there is no room for one. */
@@ -17,6 +19,9 @@ interface Scheduler {
   /** Places no more workers on this node. */
   void avoid(String node);
 
+  /** Makes these pending jobs avoid the same nodes as new ones, if Slurm still allows that. */
+  void keepOffAvoidedNodes(List<String> ids);
+
   /** Submits a worker whose files have been written. */
   Submission submit(String worker, int slots);
 
@@ -25,6 +30,12 @@ interface Scheduler {
    * does not answer.
    */
   List<SlurmJob> list();
+
+  /**
+   * Returns those workers of ended jobs that are certainly gone, as {@link DeathCheck#confirm}
+   * does.
+   */
+  Set<String> confirmDead(Map<String, String> nodes);
 
   /** Withdraws those of the jobs that are pending, and asks the workers of the others to stop. */
   void stop(List<String> ids);

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
  * What the script of an allocation has written to its status file.
  *
  * @param node the node on which the script has started, or empty if it has not
- * @param unreachable whether none of the coordinator's addresses answered
+ * @param unreachable whether none of the coordinator's addresses has answered so far
  * @param signalled whether the script was asked to stop, by Slurm or by the run
  * @param exitCode the worker's exit code, once it has exited
  */
@@ -20,7 +20,7 @@ record ScriptReport(String node, boolean unreachable, boolean signalled, Optiona
     List<String> lines = text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
     return new ScriptReport(
         value(lines, "started ").orElse(""),
-        lines.contains("unreachable"),
+        lines.contains("unreachable") && !lines.contains("reached"),
         lines.contains("signalled"),
         value(lines, "exit ").filter(code -> code.matches("[0-9]{1,3}")).stream()
             .mapToInt(Integer::parseInt)

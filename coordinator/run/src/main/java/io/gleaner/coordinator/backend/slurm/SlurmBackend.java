@@ -1,24 +1,32 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.WorkDigest;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.settings.HandlerSettings;
+import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * Each worker gets an allocation of its own, unless the run is itself inside one.
  */
 public final class SlurmBackend implements WorkerBackend {
-  /** A worker whose run has been gone for this long gives its allocation back. */
-  private static final String ORPHAN_TIMEOUT = "--orphan-timeout=45s";
 
   private static final Duration STOP_OVERHEAD = Duration.ofSeconds(15);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -38,6 +44,9 @@ public final class SlurmBackend implements WorkerBackend {
   private final SbatchOptions options;
   private final Resources item;
   private @Nullable SurroundingJob surrounding;
+  private @Nullable Requeue requeue;
+  private @Nullable String work;
+  private Consumer<String> notices = sentence -> {};
   private Partitions partitions = new Partitions(List.of(), false);
 
   /**
@@ -65,7 +74,7 @@ public final class SlurmBackend implements WorkerBackend {
 
   @Override
   public void prepare(JobName job, StopToken stop) {
-    Future<Partitions> survey = Background.begin("slurm", this::survey);
+    Future<Partitions> survey = Background.begin("slurm", () -> survey(job));
     try {
       while (!survey.isDone()) {
         stop.goOnOrThrow(POLL_INTERVAL);
@@ -82,7 +91,8 @@ public final class SlurmBackend implements WorkerBackend {
   }
 
   /** Finds out whether the run is inside a job, and returns the nodes that it can use. */
-  private Partitions survey() {
+  private Partitions survey(JobName job) {
+    requeue = settings.requeue() ? Requeue.ofOwnJob(slurm, job, Instant.now()) : null;
     // Options for sbatch say that the user wants new allocations, even from inside one.
     surrounding = options.isEmpty() ? SurroundingJob.find(slurm).orElse(null) : null;
     if (surrounding != null) {
@@ -103,12 +113,51 @@ public final class SlurmBackend implements WorkerBackend {
   }
 
   @Override
+  public boolean adopts(OpenJob job, Leftover workers) {
+    return workers instanceof LeftRun.Worker left && left.run().folder().isFor(work(job));
+  }
+
+  /** Returns a text that is equal for two runs if one may adopt the other's workers. */
+  private String work(OpenJob job) {
+    if (work == null) {
+      // Steps end with the run that has started them, so they are never adopted.
+      work =
+          surrounding != null
+              ? RunFolder.newToken()
+              : WorkDigest.of(request.job(), slurm.env(), workTerms(job));
+    }
+    return work;
+  }
+
+  private List<String> workTerms(OpenJob job) {
+    // Folders on the class path are left out, because one of them may hold all the Job's data.
+    List<Path> jars =
+        request.program().stream()
+            .dropWhile(word -> !word.equals("-cp"))
+            .skip(1)
+            .limit(1)
+            .flatMap(classPath -> Stream.of(classPath.split(File.pathSeparator, -1)))
+            .map(Path::of)
+            .filter(Files::isRegularFile)
+            .toList();
+    return List.of(
+        job.uid(),
+        ProgramBundle.of(jars).files().hash(),
+        Integer.toString(workerSlots()),
+        String.valueOf(settings.folder()),
+        RunSetup.usesEmbeddedRedis(job)
+            ? ""
+            : job.endpoints().broker() + " " + job.endpoints().ledger());
+  }
+
+  @Override
   public WorkerPool start(OpenJob job, WorkerListener listener) {
+    notices = sentence -> listener.line("", sentence);
     HandlerSettings handler = request.job().handler();
     RunSetup setup =
         RunSetup.open(
             job,
-            new RunSetup.Worker(request.job(), request.program(), workerOptions()),
+            new RunSetup.Worker(request.job(), request.program(), workerOptions(), work(job)),
             settings,
             slurm.env());
     Scheduler scheduler;
@@ -116,6 +165,9 @@ public final class SlurmBackend implements WorkerBackend {
     if (surrounding != null) {
       parallelism = request.parallelism().orElse(fittingInside());
       listener.line("", usingSentence(surrounding, parallelism));
+      if (requeue != null) {
+        requeue.deadline().ifPresent(setup.folder()::writeDeadline);
+      }
       scheduler =
           new StepScheduler(
               slurm, surrounding, item, mostThatAWorkerHolds(Integer.MAX_VALUE), setup.folder());
@@ -143,7 +195,8 @@ public final class SlurmBackend implements WorkerBackend {
         new SlurmPool.Limits(
             surrounding == null ? settings.maxPending() : Integer.MAX_VALUE,
             request.backoffLimit(),
-            handler.maxStopTime()),
+            handler.maxStopTime(),
+            requeue),
         listener,
         call -> DaemonThreads.start("slurm", call));
   }
@@ -167,7 +220,7 @@ public final class SlurmBackend implements WorkerBackend {
   }
 
   private List<String> workerOptions() {
-    List<String> words = new ArrayList<>(List.of("--preemptible", ORPHAN_TIMEOUT));
+    List<String> words = new ArrayList<>(List.of("--preemptible"));
     if (surrounding == null) {
       words.add("--idle-timeout=" + settings.idleTimeout().toMillis() + "ms");
       if (!options.has("time-min", "deadline")) {
@@ -186,5 +239,17 @@ public final class SlurmBackend implements WorkerBackend {
   @Override
   public Duration stopOverhead() {
     return STOP_OVERHEAD;
+  }
+
+  @Override
+  public boolean handsWorkersOn() {
+    return requeue != null && requeue.isDecided();
+  }
+
+  @Override
+  public void close() {
+    if (requeue != null) {
+      requeue.carryOut(notices);
+    }
   }
 }

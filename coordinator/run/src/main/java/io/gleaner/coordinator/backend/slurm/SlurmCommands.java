@@ -74,6 +74,10 @@ record SlurmCommands(Map<String, String> env) {
     variables
         .keySet()
         .removeIf(name -> Endpoints.VARIABLES.contains(name) || DISTURBING.matcher(name).matches());
+    if (command.get(0).equals("scontrol")) {
+      // Print times as seconds since the epoch.
+      variables.put("SLURM_TIME_FORMAT", "%s");
+    }
     return builder;
   }
 

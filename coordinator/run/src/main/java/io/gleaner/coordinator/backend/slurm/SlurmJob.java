@@ -60,6 +60,11 @@ record SlurmJob(String id, String state, String reason, String partitions, Strin
     return wasTakenAway() || ENDED_BY_ITSELF.contains(state);
   }
 
+  /** Returns true if the job has ended, and not because Slurm has lost contact with its node. */
+  boolean hasLeftItsNode() {
+    return hasEnded() && !state.equals("NODE_FAIL");
+  }
+
   boolean wasTakenAway() {
     return TAKEN_AWAY.contains(state);
   }

@@ -33,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  * run in the background, one at a time, and a later tick applies their answer.
  */
 final class SlurmPool implements WorkerPool {
-  /** The error of an attempt that was cut short because its allocation ended. */
-  private static final String EXCUSE = "its Slurm allocation ended, or its node failed";
 
   /** How long workers get to exit by themselves once the Job is over or suspended. */
   private static final Duration TIME_TO_LEAVE = Duration.ofSeconds(3);
@@ -42,8 +40,11 @@ final class SlurmPool implements WorkerPool {
   /** How long a request to stop may take to reach a worker, and its report to come back. */
   private static final Duration STOP_LATENCY = Duration.ofSeconds(5);
 
-  /** A worker that sends no heartbeat for this long is replaced, whatever Slurm says. */
-  private static final Duration MAX_SILENCE = Duration.ofMinutes(2);
+  /** A worker whose leases ended this long ago is replaced, whatever Slurm says. */
+  private static final Duration MAX_SILENCE = RunSetup.ORPHAN_TIMEOUT;
+
+  /** A longer time between two ticks shows that the run was paused. */
+  private static final Duration MAX_TICK_GAP = Duration.ofSeconds(30);
 
   /** The files of each allocation add this to the time between two readings of all files. */
   private static final Duration READ_INTERVAL_PER_ALLOCATION = Duration.ofMillis(20);
@@ -54,8 +55,10 @@ final class SlurmPool implements WorkerPool {
    * The limits of a pool.
    *
    * @param maxStopTime how long a worker may take to stop
+   * @param requeue ends the run before the time limit of its own batch job, or null
    */
-  record Limits(int maxPending, int backoffLimit, Duration maxStopTime) {}
+  record Limits(
+      int maxPending, int backoffLimit, Duration maxStopTime, @Nullable Requeue requeue) {}
 
   private final Scheduler scheduler;
   private final RunSetup setup;
@@ -74,6 +77,7 @@ final class SlurmPool implements WorkerPool {
   private final Set<String> known = new HashSet<>();
 
   private final Set<String> strays = new HashSet<>();
+  private final Set<String> leftOut = new HashSet<>();
   private Demand demand;
   private @Nullable Future<Consumer<Instant>> call;
   private @Nullable GleanerException fatal;
@@ -83,7 +87,11 @@ final class SlurmPool implements WorkerPool {
   /** Whether Slurm may have jobs of this Job, or of this user, that the pool does not know. */
   private boolean mustList;
 
+  /** Whether a node was left out that the pending allocations do not avoid yet. */
+  private boolean mustExclude;
+
   private boolean userHasJobs = true;
+  private boolean begun;
   private boolean finished;
   private boolean closed;
 
@@ -109,6 +117,7 @@ final class SlurmPool implements WorkerPool {
 
   @Override
   public void tick(JobSummary job, boolean ready, Instant now) {
+    catchUp(now);
     finished = job.view().isOver();
     Map<String, JobSummary.RegisteredWorker> records = new HashMap<>();
     job.workers().forEach(record -> records.put(record.info().id(), record));
@@ -131,6 +140,10 @@ final class SlurmPool implements WorkerPool {
       }
     }
     advance(now);
+    Requeue requeue = limits.requeue();
+    if (requeue != null && requeue.isDue(now) && fatal == null && !job.ended()) {
+      throw outOfTime(job);
+    }
     if (wanted && ready && fatal == null) {
       submitIfNeeded(job, now);
     }
@@ -139,8 +152,32 @@ final class SlurmPool implements WorkerPool {
     }
   }
 
+  /**
+   * Adopts the allocations of an earlier run at the first call, and notices a pause of this one.
+   */
+  private void catchUp(Instant now) {
+    if (!begun) {
+      begun = true;
+      setup.adopt(listener, now).forEach(each -> add(each, now));
+    }
+    if (isOlder(latest, MAX_TICK_GAP, now) && !allocations.isEmpty()) {
+      ends.runReturned(now);
+      allocations.forEach(each -> each.silentSince = null);
+    }
+  }
+
+  private NoWorkersLeftException outOfTime(JobSummary job) {
+    Requeue requeue = limits.requeue();
+    boolean workContinues = allocations.stream().anyMatch(it -> it.adopted && it.runsItems());
+    return requeue != null
+        ? requeue.decide(job, workContinues, setup.folder().state())
+        : new NoWorkersLeftException(
+            "The allocation has too little time left for another item, or none of its nodes is left.");
+  }
+
   @Override
   public void dismiss(Instant now) {
+    catchUp(now);
     allocations.forEach(each -> each.stopBy(now));
     advance(now);
   }
@@ -164,6 +201,7 @@ final class SlurmPool implements WorkerPool {
     abandonUnresponsive(now);
     if (call == null
         && !sendStops(now)
+        && !sendExclusions()
         && (mustList || queue.isDue(allocations, now))
         && queue.mayAsk(now)) {
       list(now);
@@ -180,6 +218,7 @@ final class SlurmPool implements WorkerPool {
     allocation.report = report.hasStarted() ? report : before;
     if (report.hasStarted() && !before.hasStarted()) {
       allocation.uncertainSince = null;
+      resize(allocation, now);
       int slots = allocation.range.size();
       if (allocation.stopAt == null) {
         tell(
@@ -188,6 +227,7 @@ final class SlurmPool implements WorkerPool {
       }
     }
     boolean unused = allocation.log.read();
+    ends.checkConnection(allocation, now).ifPresent(this::fail);
     Optional<AllocationEnd> end = AllocationEnd.reported(report, allocation.registered);
     if (end.isPresent()) {
       ended(allocation, end.get(), now);
@@ -197,19 +237,19 @@ final class SlurmPool implements WorkerPool {
   }
 
   private void abandonUnresponsive(Instant now) {
-    Duration patience =
-        (finished ? Duration.ZERO : limits.maxStopTime()).plus(STOP_LATENCY).plus(readInterval());
-    List<Allocation> overdue =
-        allocations.stream()
-            .filter(
-                it ->
-                    isOlder(it.stopSentAt, patience, now)
-                        || isOlder(it.silentSince, MAX_SILENCE, now))
-            .toList();
+    List<Allocation> overdue = allocations.stream().filter(it -> isUnresponsive(it, now)).toList();
     if (!overdue.isEmpty()) {
       scheduler.cancel(ids(overdue));
       overdue.forEach(each -> ended(each, new AllocationEnd.Lost("not responding", true), now));
     }
+  }
+
+  private boolean isUnresponsive(Allocation allocation, Instant now) {
+    Duration stopTime =
+        finished || allocation.isOutOfReach() ? Duration.ZERO : limits.maxStopTime();
+    return allocation.declaredDead
+        || isOlder(allocation.stopSentAt, stopTime.plus(STOP_LATENCY).plus(readInterval()), now)
+        || isOlder(allocation.silentSince, MAX_SILENCE, now);
   }
 
   private static boolean isOlder(@Nullable Instant time, Duration age, Instant now) {
@@ -236,6 +276,21 @@ final class SlurmPool implements WorkerPool {
     return true;
   }
 
+  /** Tells Slurm which nodes the pending allocations must avoid. Returns false if it knows. */
+  private boolean sendExclusions() {
+    if (!mustExclude) {
+      return false;
+    }
+    mustExclude = false;
+    List<String> pending = ids(allocations.stream().filter(Allocation::isPending).toList());
+    inBackground(
+        () -> {
+          scheduler.keepOffAvoidedNodes(pending);
+          return time -> {};
+        });
+    return true;
+  }
+
   private void stopSent(Allocation allocation, Instant now) {
     allocation.stopSentAt = now;
     // Only Slurm can confirm that a pending job is gone.
@@ -247,15 +302,16 @@ final class SlurmPool implements WorkerPool {
     inBackground(
         () -> {
           try {
-            List<SlurmJob> jobs = scheduler.list();
-            return time -> listed(jobs, time);
+            QueueListing listing = QueueListing.read(scheduler, setup.folder(), allocations);
+            return time -> listed(listing, time);
           } catch (GleanerException e) {
             return time -> queue.failed(e);
           }
         });
   }
 
-  private void listed(List<SlurmJob> jobs, Instant now) {
+  private void listed(QueueListing listing, Instant now) {
+    List<SlurmJob> jobs = listing.jobs();
     queue.answered(jobs, now);
     mustList = false;
     userHasJobs = jobs.stream().anyMatch(job -> !job.hasEnded());
@@ -272,8 +328,13 @@ final class SlurmPool implements WorkerPool {
       SlurmJob job = byId.get(each.id);
       if (job == null || job.hasEnded()) {
         each.report = setup.folder().report(each.worker);
-        ended(each, AllocationEnd.of(each.report, each.registered, job), now);
+        boolean dead = listing.dead().contains(each.worker);
+        ended(each, AllocationEnd.of(each.report, each.registered, job, dead), now);
       } else if (each.stopAt == null) {
+        if (each.adopted && each.listed == null) {
+          pace.accepted();
+          tell("adopted %s from the earlier run.".formatted(each.describe()));
+        }
         queue.update(each, job, now);
         if (cap.lowerForPending(each, job, now)) {
           each.stopBy(now);
@@ -307,9 +368,7 @@ final class SlurmPool implements WorkerPool {
     Optional<SlotRange> next = demand.next(job, allocations, cap.slots(), scheduler.isElastic());
     if (next.isEmpty()) {
       if (allocations.isEmpty() && demand.shortage(job, allocations) > 0) {
-        fail(
-            new NoWorkersLeftException(
-                "The allocation has too little time left for another item, or none of its nodes is left."));
+        fail(outOfTime(job));
       }
       return;
     }
@@ -329,12 +388,8 @@ final class SlurmPool implements WorkerPool {
   private void submitted(String worker, SlotRange range, Submission answer, Instant now) {
     if (answer instanceof Submission.Accepted accepted) {
       pace.accepted();
-      known.add(accepted.id());
-      listener.mayVanish(worker, EXCUSE);
-      Allocation allocation =
-          new Allocation(worker, accepted.id(), range, setup.follow(worker, listener), now);
-      allocations.add(allocation);
-      resize(allocation, now);
+      add(new Allocation(worker, accepted.id(), range, setup.follow(worker, listener), now), now);
+      setup.folder().writeJob(worker, accepted.id());
       return;
     }
     // Slurm may have accepted a job although sbatch failed. Without its files, it ends at once.
@@ -349,12 +404,26 @@ final class SlurmPool implements WorkerPool {
     pace.refused(answer, !allocations.isEmpty(), userHasJobs, now);
   }
 
+  private void add(Allocation allocation, Instant now) {
+    known.add(allocation.id);
+    listener.mayVanish(allocation.worker, EndReports.EXCUSE);
+    allocations.add(allocation);
+    resize(allocation, now);
+  }
+
   private void ended(Allocation allocation, AllocationEnd end, Instant now) {
     allocations.remove(allocation);
     allocation.log.finish();
     pace.allocationEnded(now);
     ends.report(allocation, end, now).ifPresent(this::fail);
-    setup.folder().removeWorker(allocation.worker);
+    // The files of a worker whose leases were not revoked let a later process free its items.
+    boolean mayHoldItems =
+        end instanceof AllocationEnd.Lost || (closed && end instanceof AllocationEnd.Killed);
+    if (mayHoldItems && !allocation.isPending() && !finished) {
+      setup.folder().withdraw(allocation.worker);
+    } else {
+      setup.folder().removeWorker(allocation.worker);
+    }
   }
 
   /** Ends the run with this error once all allocations have been stopped. */
@@ -380,8 +449,25 @@ final class SlurmPool implements WorkerPool {
     return demand.describe();
   }
 
+  @Override
+  public boolean expectsHosts(JobSummary job) {
+    return allocations.stream().anyMatch(it -> !it.registered && it.stopAt == null);
+  }
+
+  @Override
+  public void leaveOut(String host, String reason) {
+    // Slurm would reject a list with the host of a worker that was started by hand.
+    if (ends.hasRunOn(host)) {
+      leftOut.add(host);
+      scheduler.avoid(host);
+      mustExclude = true;
+      allocations.forEach(each -> resize(each, latest));
+    }
+  }
+
   private void resize(Allocation allocation, Instant now) {
-    int allowed = demand.allowedOf(allocation.range);
+    int allowed =
+        leftOut.contains(allocation.report.node()) ? 0 : demand.allowedOf(allocation.range);
     if (allowed == 0 && allocation.isPending()) {
       allocation.stopBy(now);
     }
@@ -420,6 +506,12 @@ final class SlurmPool implements WorkerPool {
       return;
     }
     closed = true;
+    Requeue requeue = limits.requeue();
+    if (requeue != null && requeue.isDecided() && scheduler.isElastic()) {
+      // The requeued run adopts the allocations.
+      setup.close(/* clean= */ false);
+      return;
+    }
     boolean clean = false;
     try {
       Instant began = latest;

@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param folder a folder that the nodes share with this machine, or null for the default
  * @param idleTimeout how long an allocation is kept while it has no item to run
  * @param maxPending how many allocations may wait in Slurm's queue at once
+ * @param requeue whether a run that is itself a batch job requeues that job at its time limit
  */
 public record SlurmSettings(
     SbatchOptions options,
     GatewayAddress address,
     @Nullable Path folder,
     Duration idleTimeout,
-    int maxPending) {
+    int maxPending,
+    boolean requeue) {
   /** The default of {@link #idleTimeout}. */
   public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 

@@ -54,7 +54,7 @@ final class StepScheduler implements Scheduler {
         steps.values().stream()
             .filter(step -> step.node().equals(node) && step.srun().isAlive())
             // srun outlives its worker by a moment.
-            .filter(step -> folder.hasWorker(step.worker()))
+            .filter(step -> folder.isWanted(step.worker()))
             .mapToInt(Step::slots)
             .sum();
     // Each step sees all of the node's GPUs, so two workers would hand out the same ones.
@@ -75,6 +75,10 @@ final class StepScheduler implements Scheduler {
     avoided.add(node);
   }
 
+  /** Does nothing, because a step's node is fixed when it is submitted. */
+  @Override
+  public void keepOffAvoidedNodes(List<String> ids) {}
+
   @Override
   public boolean isElastic() {
     return false;
@@ -91,7 +95,7 @@ final class StepScheduler implements Scheduler {
             List.of(
                 "srun",
                 "--jobid=" + job.id(),
-                "--job-name=gleaner-worker",
+                "--job-name=" + DeathCheck.stepName(worker),
                 "--nodes=1",
                 "--ntasks=1",
                 "--nodelist=" + node,
@@ -123,6 +127,11 @@ final class StepScheduler implements Scheduler {
     List<SlurmJob> jobs = new ArrayList<>();
     steps.forEach((id, step) -> jobs.add(new SlurmJob(id, state(step.srun()), "", "", "")));
     return jobs;
+  }
+
+  @Override
+  public Set<String> confirmDead(Map<String, String> nodes) {
+    return new DeathCheck(slurm).confirm(nodes);
   }
 
   private static String state(Process srun) {

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.job.leftovers;
 
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.Leftover;
+import io.gleaner.coordinator.backend.slurm.LeftRun;
 import io.gleaner.coordinator.backend.ssh.SshLeftover;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopToken;
@@ -32,6 +33,7 @@ public record Leftovers(List<Leftover> all) {
   public static Leftovers in(StateFolder folder, Map<String, String> env) {
     List<Leftover> all = new ArrayList<>();
     all.addAll(SshLeftover.in(folder, env));
+    all.addAll(LeftRun.workersIn(folder, env));
     return new Leftovers(all);
   }
 

@@ -355,6 +355,9 @@ public final class JobRun implements AutoCloseable {
    * before it had a pool leaves them for the next one.
    */
   private void stopRemainingWorkers() {
+    if (backend.handsWorkersOn()) {
+      return;
+    }
     Leftovers remaining = Leftovers.in(files().folder(), env);
     if (!seen().isEmpty()) {
       remaining = remaining.forgetExpired(seen().get(0));

@@ -2,10 +2,14 @@
 # Runs one Gleaner worker in a Slurm allocation: allocation.sh FOLDER WORKER [step]
 #
 # The script and its arguments are visible to Slurm's administrators, so everything else is in the private FOLDER:
-#   broker, ledger   the URIs of the servers
+#   broker, ledger   the URIs of the servers; there is no broker if the ledger is the run's own
 #   addresses        if the ledger is the run's own: a line "HOST PORT" for each address of the coordinator
+#   deadline         if the run ends before the time limit of its own job: when, in seconds since the epoch
+#   work             identifies what the workers do, for a resumed run that may adopt them
+#   WORKER.request   the worker's slots, for such a run
+#   WORKER.job       the id of the worker's batch job
 #   WORKER.command   the working folder and then the worker's command line, each word ending with a NUL byte
-#   WORKER.status    receives one line for each event: started NODE, unreachable, signalled, exit CODE
+#   WORKER.status    receives one line for each event: started NODE, unreachable, reached, signalled, exit CODE
 #   WORKER.log       receives the worker's output
 #   WORKER.message   receives the worker's reason for exiting
 # With "step", srun runs the script, and the end of standard input stops the worker.
@@ -41,6 +45,8 @@ stop() {
 trap stop TERM INT HUP USR1 USR2
 
 node=${SLURMD_NODENAME:-$HOSTNAME}
+# The run may have been killed before it could write the id.
+[[ $mode == step || -s $files.job ]] || echo "$SLURM_JOB_ID" >"$files.job"
 report "started $node"
 
 words=()
@@ -56,23 +62,39 @@ for ((i = 1; i < ${#words[@]}; i++)); do
     refuse "${words[i + 1]} does not exist on $node. Install Gleaner in a folder that the nodes share."
 done
 
-GLEANER_BROKER=$(<"$folder/broker")
-GLEANER_LEDGER=$(<"$folder/ledger")
-if [[ -f $folder/addresses ]]; then
-  # Try all addresses at once, and put the first that answers at the front of the worker's list.
+words+=("--host=$node")
+
+# Tries all addresses of the run at once, and sets "first" to the first that answers.
+probe() {
   # shellcheck disable=SC2016 # the inner shell expands its arguments
   read -r first < <(
     while read -r host port; do
-      timeout 15 bash -c ': <>"/dev/tcp/$1/$2" && if [[ $1 == *:* ]]; then echo "[$1]:$2"; else echo "$1:$2"; fi' \
+      timeout 10 bash -c ': <>"/dev/tcp/$1/$2" && if [[ $1 == *:* ]]; then echo "[$1]:$2"; else echo "$1:$2"; fi' \
         probe "$host" "$port" 2>/dev/null &
     done <"$folder/addresses"
   )
-  if [[ -z $first && -z $signalled ]]; then
+}
+
+if [[ -f $folder/addresses ]]; then
+  if ! probe; then
+    # The run may be cut off, or be resumed at another address, so it gets three minutes.
     report unreachable
-    finish 1
+    deadline=$((SECONDS + 180))
+    while [[ -z $first ]]; do
+      sleep 1
+      [[ -z $signalled && -f $files.command ]] || finish 75
+      ((SECONDS < deadline)) || finish 1
+      probe
+    done
+    report reached
   fi
+  # The worker prefers the address at the front of its list.
+  GLEANER_LEDGER=$(<"$folder/ledger")
   GLEANER_LEDGER=${GLEANER_LEDGER/@/@$first,}
   GLEANER_BROKER=$GLEANER_LEDGER
+else
+  GLEANER_BROKER=$(<"$folder/broker")
+  GLEANER_LEDGER=$(<"$folder/ledger")
 fi
 # The worker gives its commands the saved value back (see CallerEnvironment).
 export GLEANER_SAVED_GLEANER_TERMINATION_LOG=${GLEANER_TERMINATION_LOG+=$GLEANER_TERMINATION_LOG}
@@ -80,6 +102,7 @@ export GLEANER_BROKER GLEANER_LEDGER GLEANER_TERMINATION_LOG=$files.message
 
 # Slurm sets this variable from version 23.02 on.
 end=${SLURM_JOB_END_TIME:-}
+[[ ! -f $folder/deadline ]] || end=$(<"$folder/deadline")
 if [[ -z $end && $(SLURM_TIME_FORMAT=%s timeout 20 scontrol show job "$SLURM_JOB_ID" 2>/dev/null) =~ \ EndTime=([0-9]+) ]]; then
   end=${BASH_REMATCH[1]}
 fi

@@ -6,10 +6,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A Slurm whose jobs do what the test says. */
@@ -18,6 +22,8 @@ final class FakeScheduler implements Scheduler {
   final List<SlurmJob> others = new ArrayList<>();
   final List<String> stopped = new ArrayList<>();
   final List<String> avoided = new ArrayList<>();
+  final List<String> redirected = new ArrayList<>();
+  final Set<String> nodesDown = new HashSet<>();
 
   /** Gives the answer to a submission, or null to accept it. */
   Supplier<@Nullable Submission> refusal = () -> null;
@@ -93,6 +99,18 @@ final class FakeScheduler implements Scheduler {
   @Override
   public void avoid(String node) {
     avoided.add(node);
+  }
+
+  @Override
+  public void keepOffAvoidedNodes(List<String> ids) {
+    redirected.addAll(ids);
+  }
+
+  @Override
+  public Set<String> confirmDead(Map<String, String> nodes) {
+    return nodes.keySet().stream()
+        .filter(worker -> !nodesDown.contains(nodes.get(worker)))
+        .collect(Collectors.toSet());
   }
 
   @Override

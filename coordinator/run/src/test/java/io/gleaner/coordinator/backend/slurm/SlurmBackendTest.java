@@ -18,10 +18,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -83,15 +81,7 @@ class SlurmBackendTest extends WorkerBackendContract {
   @Override
   protected WorkerBackend backend() throws IOException {
     assumeTrue(Files.isExecutable(Path.of("/bin/bash")), "the batch script needs bash");
-    Path programs = Files.createDirectories(folder.resolve("bin"));
-    for (Map.Entry<String, String> program : SLURM.entrySet()) {
-      Path file = programs.resolve(program.getKey());
-      Files.writeString(
-          file, "#!/bin/sh\ncluster='%s'\n%s\n".formatted(folder, program.getValue()));
-      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
-    }
-    Map<String, String> env = new HashMap<>();
-    env.put("PATH", programs + ":" + System.getenv("PATH"));
+    Map<String, String> env = TestJobs.standIns(folder, SLURM);
     env.put("GLEANER_LEDGER", "redis://:secret@ledger");
     env.put("SLURM_MEM_PER_NODE", "100");
     env.put("SQUEUE_STATES", "PENDING");

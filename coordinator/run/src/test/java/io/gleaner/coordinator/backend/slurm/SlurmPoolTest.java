@@ -21,17 +21,22 @@ import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WorkerInfo;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Allocations of up to four slots, of which three may be pending, with a back-off limit of 1. */
@@ -47,6 +52,9 @@ class SlurmPoolTest implements WorkerListener {
   private final Map<String, WorkerEnd> unsettled = new LinkedHashMap<>();
   private final List<WorkerEnd> ends = new ArrayList<>();
   private final Map<String, JobSummary.RegisteredWorker> registered = new LinkedHashMap<>();
+  private final List<String> gone = new ArrayList<>();
+  private SlurmSettings settings = TestJobs.SETTINGS;
+  private @Nullable Requeue requeue;
   private FakeScheduler slurm;
   private RunSetup setup;
   private SlurmPool pool;
@@ -55,19 +63,27 @@ class SlurmPoolTest implements WorkerListener {
   private long done;
   private boolean sealed = true;
 
+  /** Starts a run. Any earlier one is dropped, as if it had been killed. */
   private void open(int parallelism) {
     JobFiles files = new JobFiles(new StateFolder(JOB, state), "u1").prepare();
     OpenJob job =
         new OpenJob(JOB, "u1", Endpoints.of("amqp://broker", "redis://ledger"), files, false);
     Duration stopTime = Duration.ofSeconds(7);
     RunSetup.Worker worker =
-        new RunSetup.Worker(TestJobs.stoppingWithin(stopTime), List.of("java"), List.of());
-    setup = RunSetup.open(job, worker, TestJobs.SETTINGS, Map.of());
-    slurm = new FakeScheduler(setup.folder());
+        new RunSetup.Worker(TestJobs.stoppingWithin(stopTime), List.of("java"), List.of(), "work");
+    setup = RunSetup.open(job, worker, settings, Map.of());
+    if (setup.folder().workers().isEmpty()) {
+      slurm = new FakeScheduler(setup.folder());
+    }
     Demand demand = new Demand(parallelism, Demand.ANY_SIZE, 1);
     pool =
         new SlurmPool(
-            slurm, setup, demand, new SlurmPool.Limits(3, 1, stopTime), this, Runnable::run);
+            slurm,
+            setup,
+            demand,
+            new SlurmPool.Limits(3, 1, stopTime, requeue),
+            this,
+            Runnable::run);
   }
 
   @Test
@@ -400,7 +416,8 @@ class SlurmPoolTest implements WorkerListener {
       pass(31);
     }
 
-    assertThat(ends).hasSize(3).containsOnly(new WorkerEnd.ContactLost());
+    assertThat(gone).hasSize(end.equals("NODE_FAIL") ? 0 : 3);
+    assertThat(ends).isEqualTo(Collections.nCopies(3 - gone.size(), new WorkerEnd.ContactLost()));
     assertThat(pool.status().failure()).isEmpty();
     assertThat(slurm.live()).hasSize(1);
   }
@@ -473,7 +490,175 @@ class SlurmPoolTest implements WorkerListener {
   }
 
   @Test
-  void aResumedRunStopsWhatTheKilledOneLeftAndNothingElse() {
+  void anEndOnANodeThatIsDownProvesNothing() {
+    open(4);
+    startAll();
+    slurm.nodesDown.add("node1");
+    slurm.jobs.get(0).state = "CANCELLED";
+    pass(31);
+
+    assertThat(gone).isEmpty();
+    assertThat(ends).containsExactly(new WorkerEnd.ContactLost());
+    assertThat(setup.folder().workers()).contains(slurm.jobs.get(0).worker);
+  }
+
+  @Test
+  void aSilentWorkerWithLeasesKeepsItsAllocationUntilItIsDeclaredDead() {
+    open(4);
+    startAll();
+    Job job = slurm.jobs.get(0);
+    registered.replaceAll(
+        (id, it) -> new JobSummary.RegisteredWorker(it.info(), 0, -600_000).holding(4, 600_000));
+    pass(600);
+    assertThat(slurm.live()).containsExactly(job);
+
+    registered.clear();
+    pass(2);
+    assertThat(slurm.live()).hasSize(1).doesNotContain(job);
+  }
+
+  @Test
+  void aResumedRunAdoptsRunningAndPendingAllocations() {
+    Job running = runOneOfTwo();
+    running.append(".log", "before");
+    pass(1);
+    running.append(".log", "after");
+
+    open(8);
+    pass(60);
+
+    assertThat(slurm.jobs).hasSize(2).allMatch(Job::isLive);
+    assertThat(slurm.stopped).isEmpty();
+    assertThat(said)
+        .containsOnlyOnce(
+            "before",
+            "after",
+            "adopted Slurm job 1 on node1 from the earlier run.",
+            "adopted Slurm job 2 from the earlier run.");
+  }
+
+  @Test
+  void aSmallerParallelismShrinksAdoptedAllocationsWithoutStoppingTheirItems() {
+    Job running = runOneOfTwo();
+
+    open(3);
+    pass(10);
+
+    assertThat(pool.slots()).isEqualTo(Map.of(running.worker, 3));
+    assertThat(slurm.stopped).containsExactly("2");
+  }
+
+  @Test
+  void otherOptionsForSbatchReplaceOnlyPendingAllocations() {
+    Job running = runOneOfTwo();
+    settings =
+        new SlurmSettings(
+            SbatchOptions.of(List.of("--time=9")),
+            settings.address(),
+            null,
+            settings.idleTimeout(),
+            3,
+            false);
+
+    open(8);
+    pass(10);
+
+    assertThat(slurm.stopped).containsExactly("2");
+    assertThat(slurm.live()).hasSize(2).contains(running);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void allocationsThatEndWhileTheRunIsAwayFreeTheirItemsAndAreNoFailures(boolean killed) {
+    Job running = runOneOfTwo();
+    running.state = "TIMEOUT";
+    slurm.jobs.get(1).start();
+    slurm.jobs.get(1).report("unreachable");
+    slurm.jobs.get(1).exit(1);
+
+    now = now.plusSeconds(600);
+    if (killed) {
+      open(8);
+    }
+    pass(2);
+
+    assertThat(gone).contains(running.worker);
+    assertThat(slurm.avoided).isEmpty();
+    assertThat(slurm.live()).hasSize(2);
+  }
+
+  @Test
+  void theFirstNodeThatKeepsFailingToReachTheRunEndsIt() {
+    open(4);
+    pass(1);
+    slurm.jobs.get(0).start();
+    slurm.jobs.get(0).report("unreachable");
+
+    assertRefused(40, "Check that the nodes can reach");
+  }
+
+  @Test
+  void aNodeThatIsLeftOutFinishesItsItemsAndGetsNoMoreAllocations() {
+    Job running = runOneOfTwo();
+    assertThat(pool.expectsHosts(summary())).isTrue();
+
+    pool.leaveOut("laptop", "its items fail");
+    pool.leaveOut("node1", "its items fail");
+    startAll();
+
+    assertThat(pool.slots()).isEqualTo(Map.of(running.worker, 0));
+    assertThat(slurm.avoided).containsExactly("node1");
+    assertThat(slurm.redirected).containsExactly("2");
+    assertThat(slurm.stopped).isEmpty();
+    assertThat(pool.expectsHosts(summary())).isFalse();
+  }
+
+  @Test
+  void aRunThatIsRequeuedLeavesItsAllocationsForTheNextUntilNothingAdvances() {
+    for (int round = 0; round <= Requeue.MAX_IDLE_ROUNDS; round++) {
+      done = 5;
+      requeue = new Requeue(new SlurmCommands(Map.of()), "7", now.plusSeconds(55));
+      open(4);
+      pass(50);
+      if (round < Requeue.MAX_IDLE_ROUNDS) {
+        assertPaused(10, "The time of Slurm job 7 is up");
+        pool.close();
+        assertThat(slurm.jobs).hasSize(1).allMatch(Job::isLive);
+      }
+    }
+
+    assertPaused(10, "is not requeued again");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RUNNING Reason=None,true",
+    "COMPLETING Reason=TimeLimit,true",
+    "COMPLETING Reason=None,false",
+    "CANCELLED Reason=None,false"
+  })
+  void onlyABatchJobThatNobodyHasCancelledIsRequeued(String jobState, boolean requeued)
+      throws IOException {
+    Map<String, String> env =
+        TestJobs.standIns(
+            state,
+            Map.of(
+                "scontrol",
+                "echo \"$*\" >>\"$cluster/calls\"; echo ' JobState=%s EndTime=1'"
+                    .formatted(jobState)));
+    env.putAll(Map.of("SLURM_JOB_ID", "7", "SLURM_ARRAY_JOB_ID", "7", "SLURM_ARRAY_TASK_ID", "2"));
+    requeue = Requeue.ofOwnJob(new SlurmCommands(env), JOB, now);
+    open(4);
+    assertPaused(1, "is up");
+
+    requeue.carryOut(said::add);
+
+    assertThat(Files.readAllLines(state.resolve("calls")).contains("requeue 7_2"))
+        .isEqualTo(requeued);
+  }
+
+  @Test
+  void aResumedRunStopsTheJobsOfWhichItHasNoRecordAndNothingElse() {
     open(4);
     String script = setup.folder().scriptCall("old").get(0);
     open(4);
@@ -560,6 +745,14 @@ class SlurmPoolTest implements WorkerListener {
         .hasMessageContaining(text);
   }
 
+  /** Starts a run with a running and a pending allocation, and returns the running one. */
+  private Job runOneOfTwo() {
+    open(8);
+    pass(1);
+    start(slurm.jobs.get(0));
+    return slurm.jobs.get(0);
+  }
+
   private void startAll() {
     pass(2);
     slurm.live().stream().filter(job -> job.state.equals("PENDING")).forEach(this::start);
@@ -623,6 +816,11 @@ class SlurmPoolTest implements WorkerListener {
   @Override
   public void exited(String workerId, int exitCode) {
     unsettled.put(workerId, new WorkerEnd.Exited(exitCode));
+  }
+
+  @Override
+  public void gone(String workerId, String reason) {
+    gone.add(workerId);
   }
 
   @Override

@@ -7,8 +7,14 @@ import io.gleaner.coordinator.job.description.JobPolicy;
 import io.gleaner.item.Bytes;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The descriptions that the tests of this package share. */
 final class TestJobs {
@@ -18,9 +24,25 @@ final class TestJobs {
           GatewayAddress.parse("127.0.0.1"),
           null,
           SlurmSettings.IDLE_TIMEOUT,
-          SlurmSettings.MAX_PENDING);
+          SlurmSettings.MAX_PENDING,
+          /* requeue= */ false);
 
   private TestJobs() {}
+
+  /**
+   * Writes shell scripts that stand in for Slurm's programs, and returns an environment with them
+   * on its PATH. They find the folder in the variable "cluster".
+   */
+  static Map<String, String> standIns(Path folder, Map<String, String> scripts) throws IOException {
+    Path programs = Files.createDirectories(folder.resolve("bin"));
+    for (Map.Entry<String, String> program : scripts.entrySet()) {
+      Path file = programs.resolve(program.getKey());
+      Files.writeString(
+          file, "#!/bin/sh\ncluster='%s'\n%s\n".formatted(folder, program.getValue()));
+      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+    return new HashMap<>(Map.of("PATH", programs + ":" + System.getenv("PATH")));
+  }
 
   static JobDescription stoppingWithin(Duration grace) {
     HandlerSettings handler =

@@ -67,6 +67,12 @@ public final class SlurmOptions implements BackendOptions {
               + ".")
   private @Nullable Integer maxPending;
 
+  @Option(
+      names = "--slurm-requeue",
+      description =
+          "In a run that is itself a batch job, requeue that job at its time limit until the Job has ended. Needs --job.")
+  private boolean requeue;
+
   private boolean parallelismGiven;
 
   /** Takes the next argument even if it begins like one of Gleaner's own options, as -p does. */
@@ -92,6 +98,7 @@ public final class SlurmOptions implements BackendOptions {
   public void refuseIfGiven() {
     CommonOptions.require(
         sbatch.isEmpty()
+            && !requeue
             && Stream.of(address, folder, idleTimeout, maxPending).allMatch(Objects::isNull),
         "The --slurm options are for workers on a Slurm cluster: add --on slurm.");
   }
@@ -113,7 +120,8 @@ public final class SlurmOptions implements BackendOptions {
         address == null ? GatewayAddress.ANY : GatewayAddress.parse(address),
         folder,
         Objects.requireNonNullElse(idleTimeout, SlurmSettings.IDLE_TIMEOUT),
-        Objects.requireNonNullElse(maxPending, SlurmSettings.MAX_PENDING));
+        Objects.requireNonNullElse(maxPending, SlurmSettings.MAX_PENDING),
+        requeue);
   }
 
   @Override

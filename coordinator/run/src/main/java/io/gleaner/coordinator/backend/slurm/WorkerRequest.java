@@ -1,0 +1,30 @@
+package io.gleaner.coordinator.backend.slurm;
+
+import io.gleaner.coordinator.backend.SlotRange;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What a run has asked Slurm for on behalf of one worker, as a later run needs to know it.
+ *
+ * @param optionsHash identifies the user's options for {@code sbatch}
+ */
+record WorkerRequest(SlotRange range, long optionsHash) {
+  private static final Pattern TEXT =
+      Pattern.compile("([1-9][0-9]{0,7}) ([1-9][0-9]{0,7}) (-?[0-9]{1,10})");
+
+  static Optional<WorkerRequest> parse(String text) {
+    Matcher fields = TEXT.matcher(text);
+    if (!fields.matches()) {
+      return Optional.empty();
+    }
+    SlotRange range =
+        new SlotRange(0, Integer.parseInt(fields.group(1)), Integer.parseInt(fields.group(2)));
+    return Optional.of(new WorkerRequest(range, Long.parseLong(fields.group(3))));
+  }
+
+  String text() {
+    return range.first() + " " + range.size() + " " + optionsHash;
+  }
+}
