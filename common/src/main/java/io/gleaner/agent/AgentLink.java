@@ -6,8 +6,10 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -19,17 +21,23 @@ import java.util.concurrent.TimeUnit;
  * the {@link HostAgent} that an earlier connection started.
  */
 public final class AgentLink {
+  /** The exit code if no agent listens. Nothing has been read from standard input then. */
+  private static final int NO_AGENT = 9;
+
   private final BlockingQueue<Boolean> stillOpen = new LinkedBlockingQueue<>();
 
   private AgentLink() {}
 
   /** Runs the link. The only argument is the agent's folder of sockets. */
-  public static void main(String[] args) throws InterruptedException {
+  public static void main(String[] args) throws IOException, InterruptedException {
     Path path = Path.of(args[0], HostAgent.LINK_SOCKET);
     try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
       new AgentLink().run(new SocketStreams(socket));
     } catch (IOException e) {
-      System.err.println("Gleaner's agent does not answer at " + path + ": " + e.getMessage());
+      if (e instanceof ConnectException || Files.notExists(path)) {
+        System.exit(NO_AGENT);
+      }
+      throw e;
     }
   }
 

@@ -77,6 +77,11 @@ public interface WorkerPool extends AutoCloseable {
         .formatted(workerId);
   }
 
+  /** Returns whether the pool has tried in vain to reach these workers. It may be closed. */
+  default boolean cannotReach(Leftover workers) {
+    return false;
+  }
+
   /** Kills all workers without waiting for them. */
   default void killAll() {}
 

@@ -74,9 +74,12 @@ class SshOutageFaultIT {
 
   @Test
   void aResumedRunAdoptsWorkersDespiteAnotherParallelismAndMaxLease() {
+    // The host keeps both ends of the pipes open, so it does not notice that the run has died.
+    here.write("one.rc", "exec 7>/proc/$$/fd/0 8</proc/$$/fd/1");
     kill(begin(JOB + "--ssh 1/one" + ITEM));
     finishItem();
 
+    here.write("one.rc", "");
     assertCompletes(here.begin(JOB + "--ssh 2/one --max-lease 2h" + ITEM), "1");
     assertThat(here.text("err")).contains("continuing with the workers of the previous run");
   }
@@ -128,11 +131,13 @@ class SshOutageFaultIT {
   }
 
   @Test
+  @Tag("soak")
   void repeatingAnUnnamedRunStopsTheWorkersOfTheKilledOne() {
     assertReplaces(LEASE + "--ssh 1/one", LEASE + "--ssh 1/one");
   }
 
   @Test
+  @Tag("soak")
   void aCancelledRunDoesNotWaitForALostHostWhoseWorkersCanBeStoppedLater() {
     Process run = begin(JOB + "--ssh 1/one" + ITEM);
     disconnect();
@@ -140,7 +145,8 @@ class SshOutageFaultIT {
     here.sh("gleaner cancel j");
     here.awaitExit(run, 3);
 
-    assertThat(here.text("err")).contains("the workers on one could not be stopped");
+    assertThat(here.text("err"))
+        .containsPattern("workers on one could not be stopped|one does not answer, and may go on");
     here.sh("! flock -n lock true && rm one.error && gleaner delete j && flock -n lock true");
   }
 

@@ -40,17 +40,20 @@ record EarlierAgent(HostShell shell, AgentNote note) {
         .equals("yes");
   }
 
-  /** Hands the connection over to the running agent, which must be of this program. */
-  void join(ProgramBundle program) throws HostFailure {
+  /**
+   * Hands the connection over to the running agent, which must be of this program. Returns false if
+   * the agent takes no more connections, as when it is exiting.
+   */
+  boolean join(ProgramBundle program) throws HostFailure {
     AgentFacts agent = note.facts;
     List<String> link =
         new ArrayList<>(List.of(agent.java(), "-cp", program.classPath(agent.programFolder())));
     link.addAll(List.of(Bootstrap.JAVA_OPTIONS.split(" ", -1)));
     link.addAll(List.of(AgentLink.class.getName(), agent.socketFolder()));
     try {
-      String unused = call("join_agent", link, HostAgent.MAX_SILENCE);
+      return call("join_agent", link, HostAgent.MAX_SILENCE).equals("ready");
     } catch (HostFailure failure) {
-      // The agent may just have been exiting, so the host is tried again.
+      // The host itself is fit: a later login can still remove the agent and start another.
       throw failure.asUnreachable();
     }
   }

@@ -67,9 +67,7 @@ final class HostAgents {
       EarlierAgent.Status status = agent.status();
       if (status == EarlierAgent.Status.UNKNOWN) {
         missed = true;
-      } else if (status == EarlierAgent.Status.RUNNING && (holdLeases || !joinFailed)) {
-        joinFailed = true;
-        agent.join(program);
+      } else if (status == EarlierAgent.Status.RUNNING && join(agent, program)) {
         return connected(note);
       } else if (agent.remove()) {
         reportGone(note, shell.identity());
@@ -81,6 +79,13 @@ final class HostAgents {
     AgentNote started = start.run();
     notes.add(started);
     return connected(started);
+  }
+
+  /** An agent that did not answer the last time is tried again only while it holds leases. */
+  private boolean join(EarlierAgent agent, ProgramBundle program) throws HostFailure {
+    boolean worthTrying = holdLeases || !joinFailed;
+    joinFailed = true;
+    return worthTrying && agent.join(program);
   }
 
   private AgentNote connected(AgentNote note) {

@@ -61,6 +61,7 @@ final class HostConnector {
   private volatile State state = new Starting();
   private volatile @Nullable SshProcess ssh;
   private volatile boolean answered;
+  private volatile boolean unreachable;
 
   // These belong to the connector's thread.
   private boolean hasWorked;
@@ -88,6 +89,11 @@ final class HostConnector {
   /** Returns true once a login has succeeded, or has failed for a reason that the user is told. */
   boolean hasAnswered() {
     return answered;
+  }
+
+  /** Returns whether the host fell silent or could not be reached, with no login since. */
+  boolean isUnreachable() {
+    return unreachable;
   }
 
   /** Ends the connection or the attempt to make one, and tries no more. It does not wait. */
@@ -144,6 +150,7 @@ final class HostConnector {
   }
 
   private void loggedIn() {
+    unreachable = false;
     answered = true;
     state = new Starting();
   }
@@ -171,7 +178,9 @@ final class HostConnector {
     lastReason = "";
     long began = System.nanoTime();
     // The loss is reported for each of the host's workers.
-    state = new Down(connection.awaitEnd());
+    String reason = connection.awaitEnd();
+    unreachable = connection.silence().compareTo(HostPool.SILENCE_AT_END) >= 0;
+    state = new Down(reason);
     if (System.nanoTime() - began > PAUSES.most().toNanos()) {
       failures = 0;
     }
@@ -180,6 +189,7 @@ final class HostConnector {
   private void failed(HostFailure failure) {
     String reason = failure.reason();
     denied = failure.kind == Kind.NEEDS_USER;
+    unreachable |= failure.kind == Kind.UNREACHABLE && !closed.requested();
     boolean proven = hasWorked || holdsLeases.getAsBoolean();
     // A host that has worked may refuse logins for a while, as it does when it restarts.
     if (failure.kind == Kind.UNREACHABLE || (proven && failure.kind != Kind.REFUSED)) {

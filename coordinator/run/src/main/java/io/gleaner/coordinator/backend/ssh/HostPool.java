@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.ssh;
 
 import io.gleaner.agent.HostCapacity;
+import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.NoWorkersLeftException;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerPool;
@@ -307,6 +308,12 @@ final class HostPool implements WorkerPool {
 
   private HostWorkers workersOf(String id) {
     return hosts.get(settings.hosts().indexOf(launcher.hostOf(id)));
+  }
+
+  @Override
+  public boolean cannotReach(Leftover workers) {
+    return workers instanceof SshLeftover left
+        && hosts.stream().anyMatch(it -> left.note.isOn(it.host) && it.connector.isUnreachable());
   }
 
   @Override

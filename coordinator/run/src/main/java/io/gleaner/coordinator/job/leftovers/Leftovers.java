@@ -55,6 +55,11 @@ public record Leftovers(List<Leftover> all) {
     return new Leftovers(all.stream().filter(kept.negate()).toList());
   }
 
+  /** Returns whether the ledger has missed the heartbeats of workers that hold extended leases. */
+  public static boolean areOverdue(Leftover left, JobSummary job) {
+    return registered(left, job).anyMatch(worker -> worker.heldItems() > 0);
+  }
+
   /** Forgets the workers whose leases have all ended, and returns the others. */
   public Leftovers forgetExpired(JobSummary job) {
     without(left -> isLive(left, job)).all.forEach(Leftover::forget);

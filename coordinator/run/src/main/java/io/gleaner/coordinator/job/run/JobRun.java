@@ -351,18 +351,23 @@ public final class JobRun implements AutoCloseable {
   }
 
   /**
-   * Stops the workers with which the pool had no contact when the run ended. A run that was refused
-   * before it had a pool leaves them for the next one.
+   * Stops the workers with which the pool had no contact when the run ended. A run that ends with
+   * an error, as when it was given the wrong input, leaves them for the next one.
    */
   private void stopRemainingWorkers() {
     if (backend.handsWorkersOn()) {
       return;
     }
     Leftovers remaining = Leftovers.in(files().folder(), env);
-    if (!seen().isEmpty()) {
-      remaining = remaining.forgetExpired(seen().get(0));
-    } else if (!pipeline.isStopped()) {
+    if (!pipeline.isStopped() && seen().stream().noneMatch(JobSummary::ended)) {
       return;
+    }
+    for (JobSummary last : seen()) {
+      // The user has been told about lost hosts, and does not wait for them again.
+      remaining =
+          remaining
+              .forgetExpired(last)
+              .without(left -> pipeline.cannotReach(left) && Leftovers.areOverdue(left, last));
     }
     try {
       Leftovers unused = remaining.stop(session(), "the run has ended");

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.job.run;
 
+import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.WorkerPool;
@@ -204,6 +205,11 @@ final class RunPipeline {
   OptionalLong checked() {
     Filler items = filler;
     return items == null ? OptionalLong.empty() : items.checked();
+  }
+
+  boolean cannotReach(Leftover left) {
+    WorkerPool workers = pool;
+    return workers != null && workers.cannotReach(left);
   }
 
   void killWorkers() {

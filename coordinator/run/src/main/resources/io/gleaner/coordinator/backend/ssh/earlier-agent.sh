@@ -47,9 +47,14 @@ remove_agent() {
   say yes
 } 2>/dev/null
 
-# Becomes the Java program in the arguments, which links this connection to the agent.
+# Runs AgentLink.java, whose command is in the arguments. The shell goes on only if the agent does not listen any more.
 join_agent() {
-  unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
-  [ "$(locale charmap 2>&1)" = UTF-8 ] || export LC_ALL=C.UTF-8
-  exec "$@" 3>&-
+  (
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+    [ "$(locale charmap 2>&1)" = UTF-8 ] || export LC_ALL=C.UTF-8
+    exec "$@" 3>&-
+  )
+  _code=$?
+  [ "$_code" = 9 ] || exit "$_code"
+  say no
 }
