@@ -15,6 +15,7 @@ import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.UriFile;
 import io.gleaner.process.DaemonThreads;
+import io.gleaner.settings.HandlerSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -128,6 +129,15 @@ final class AgentConnection implements HostConnection {
         URLEncoder.encode(host.socketFolder() + "/" + HostAgent.REDIS_SOCKET, UTF_8)
             .replace("+", "%20");
     return workload.privateRedis().map(redis -> URI.create(redis + "?socket=" + socket));
+  }
+
+  @Override
+  public HandlerSettings adapt(HandlerSettings handler) {
+    HandlerSettings adapted = HostConnection.super.adapt(handler);
+    // The folder that holds the program outlasts the scratch folder.
+    return sharesFolder()
+        ? adapted
+        : adapted.keepingCheckpointsIn(String.valueOf(Path.of(host.programFolder()).getParent()));
   }
 
   /** A Java program's handler is on its class path, and so has been copied with the program. */

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.ssh;
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.coordinator.backend.WorkerOrder;
 import io.gleaner.coordinator.backend.local.StartedWorker;
+import io.gleaner.settings.HandlerSettings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,11 @@ interface HostConnection {
 
   /** Returns the order with the paths and addresses that are right on this host. */
   WorkerOrder adapt(WorkerOrder order);
+
+  /** Returns the settings that suit this host's working folder. */
+  default HandlerSettings adapt(HandlerSettings handler) {
+    return sharesFolder() ? handler : handler.sendingOutput();
+  }
 
   /** Returns false as soon as the connection has ended. */
   boolean isOpen();

@@ -1,5 +1,8 @@
 package io.gleaner.coordinator.backend.ssh;
 
+import static io.gleaner.settings.JobSettings.CHECKPOINTS;
+import static io.gleaner.settings.JobSettings.LOCAL_CHECKPOINTS;
+
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.SlotRange;
@@ -107,7 +110,9 @@ final class HostLauncher implements AutoCloseable {
   }
 
   private void watch(String id, SshHost host, HostConnection connection, SlotRange slots) {
-    HandlerSettings settings = connection.sharesFolder() ? handler : handler.sendingOutput();
+    // Even a host that shares the run's folder cannot count on all others to do so.
+    HandlerSettings settings =
+        connection.adapt(handler).with(LOCAL_CHECKPOINTS, handler.get(CHECKPOINTS));
     List<String> options = new ArrayList<>(slots.workerOptions(settings));
     options.addAll(List.of("--check-script", "--host=" + host.workerHost()));
     hosts.put(id, host);

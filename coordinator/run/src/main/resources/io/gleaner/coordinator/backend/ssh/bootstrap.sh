@@ -89,6 +89,10 @@ remove_old_files() {
     case ${_old##*/} in "$_program" | "$_runtime") continue ;; esac
     [ -z "$(find "$_old" -prune -mmin +1440)" ] || rm -rf "$_old"
   done
+  # Checkpoints stay until nothing in their Job's folder has changed for 30 days.
+  for _old in "$_base"/.gleaner-checkpoints-*; do
+    [ -z "$(find "$_old" -prune -mtime +29)" ] || [ -n "$(find "$_old" -mtime -30)" ] || rm -rf "$_old"
+  done
 } 2>/dev/null
 
 # Makes the agent's folder in $_base and installs what is missing. If that fails, the last line on standard error says why.
