@@ -31,7 +31,7 @@ def test_a_call_that_saves_when_it_is_warned_continues_at_no_cost() -> None:
     assert not list(Path("saved").iterdir())
 
 
-def test_a_job_without_results_keeps_its_checkpoints_for_the_same_code() -> None:
+def test_a_job_without_results_keeps_its_checkpoints_for_the_same_code(job: str) -> None:
     def train(name: str) -> str:
         state = gleaner.checkpoint() / "state"
         if not state.exists():
@@ -40,11 +40,11 @@ def test_a_job_without_results_keeps_its_checkpoints_for_the_same_code() -> None
         return state.read_text()
 
     with pytest.raises(ValueError, match="not yet"):
-        list(gleaner.map(train, ["a"], job="saving", checkpoints=True))
+        list(gleaner.map(train, ["a"], job=job, checkpoints=True))
     with pytest.raises(gleaner.JobChangedError):
-        list(gleaner.map(lambda name: name, ["a"], job="saving", checkpoints=True))
+        list(gleaner.map(lambda name: name, ["a"], job=job, checkpoints=True))
 
-    assert list(gleaner.map(train, ["a"], job="saving", checkpoints=True)) == ["a"]
+    assert list(gleaner.map(train, ["a"], job=job, checkpoints=True)) == ["a"]
 
 
 def test_there_is_no_checkpoint_outside_a_call() -> None:

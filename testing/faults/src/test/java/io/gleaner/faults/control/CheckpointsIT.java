@@ -89,7 +89,7 @@ class CheckpointsIT {
   }
 
   @Test
-  void aStreamHandlerSavesWhenTheRunIsStoppedAndContinuesWhenItResumes()
+  void aStreamHandlerSavesWhenTheRunIsStoppedAndContinuesInAnUpdateOfTheSameList()
       throws InterruptedException {
     here.write(
         "program",
@@ -100,7 +100,7 @@ class CheckpointsIT {
         trap ': >"$folder/saved"; exit 1' USR2
         sleep 600 & echo >started; wait
         """);
-    String line = "--handler=stream --warn-signal=USR2@1m --drain=1m -- sh program ::: a";
+    String line = "--update --handler=stream --warn-signal=USR2@1m --drain=1m -- sh program ::: a";
     Process first = here.begin("first.log", words(line));
     here.awaitLines("started", 1);
 

@@ -11,6 +11,7 @@ import io.gleaner.coordinator.items.input.InputPreview;
 import io.gleaner.coordinator.items.input.InputRule;
 import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.coordinator.items.input.ItemCut;
+import io.gleaner.coordinator.items.input.ItemDigest;
 import io.gleaner.coordinator.items.input.ItemFormat;
 import io.gleaner.coordinator.items.input.ItemSource;
 import io.gleaner.coordinator.items.input.KeyColumn;
@@ -220,6 +221,20 @@ public final class ItemOptions {
   }
 
   /** Whether the input can be read more than once, and so need not be spooled. */
+  /** Returns a checksum of all items, or nothing if the input can be read only once. */
+  public Optional<String> checksum() {
+    if (!canReadAgain()) {
+      return Optional.empty();
+    }
+    ItemDigest digest = new ItemDigest();
+    try (ItemCursor items = source().items()) {
+      for (WorkItem item = items.next(); item != null; item = items.next()) {
+        digest.add(item.body());
+      }
+    }
+    return Optional.of(digest.mark().digest());
+  }
+
   private boolean canReadAgain() {
     return !combined.isEmpty() || (!standardInput() && FileItemSource.canReadAgain(Path.of(input)));
   }

@@ -110,7 +110,14 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
         options.job.policy().ledgerSpec(JobParameters.text(options.items.format()), Chunk.SIZE);
     JobServers servers = locator().shared(job);
     RunRequest request =
-        new ListUpdate(options, servers, context, interruption, Optional.empty(), Optional.empty())
+        new ListUpdate(
+                options,
+                servers,
+                context,
+                interruption,
+                Optional.empty(),
+                Optional.empty(),
+                /* checkpoints= */ false)
             .request("fill", spec, /* newCommand= */ false);
     try (JobRun run = JobRun.openToFill(NamedJobHome.on(servers, request), interruption.stop)) {
       ForegroundFill shown = new ForegroundFill(options, context, run, interruption);

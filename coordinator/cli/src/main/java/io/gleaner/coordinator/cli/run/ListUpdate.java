@@ -33,6 +33,8 @@ import java.util.concurrent.FutureTask;
  * are out of date by {@code --when-newer} is updated in the same way.
  *
  * @param workingFolder the folder in which the commands run, if it is on this machine
+ * @param checkpoints whether items keep checkpoints. The next Job cannot use them, so an unfinished
+ *     Job is then resumed if its list is the same.
  */
 record ListUpdate(
     FillOptions options,
@@ -40,8 +42,12 @@ record ListUpdate(
     CliContext context,
     Interruption interruption,
     Optional<Path> workingFolder,
-    Optional<StaleOutputs> stale) {
+    Optional<StaleOutputs> stale,
+    boolean checkpoints) {
   private static final Duration LOOK = Duration.ofMillis(100);
+
+  /** The file in the state folder with the checksum of the list from which the Job was made. */
+  private static final String CHECKSUM = "update-checksum";
 
   /** Refuses options of {@code run} that cannot be combined with {@code --update}. */
   static void check(boolean named, boolean dryRun, WorkOptions work) {
@@ -69,10 +75,13 @@ record ListUpdate(
               stale.isPresent()
                   && (rule.updated() || hasStaleOutputs(earlier, role, asked, newCommand));
           if (options.items.update) {
+            Optional<String> list = checkpoints ? options.items.checksum() : Optional.empty();
             earlier.leftByUpdate().ifPresent(left -> again(left, newCommand));
-            if (earlier.stored().isPresent() && replace(role, earlier.queue(), asked, newCommand)) {
+            if (earlier.stored().isPresent()
+                && replace(role, earlier.queue(), asked, newCommand, list)) {
               rule = rule.forUpdate();
             }
+            list.ifPresent(checksum -> servers.folder().create().write(CHECKSUM, checksum));
           }
           return asked.withParameters(JobParameters.withInputRule(asked.parameters(), rule));
         });
@@ -93,11 +102,15 @@ record ListUpdate(
   }
 
   /** Deletes the Job in favour of the next one. Returns false if it is to be resumed instead. */
-  private boolean replace(String role, QueueAccess queue, LedgerSpec asked, boolean newCommand) {
+  private boolean replace(
+      String role, QueueAccess queue, LedgerSpec asked, boolean newCommand, Optional<String> list) {
     try (ReplacedJob existing = lead(role, asked, newCommand)) {
       JobFiles files = existing.files();
       if (options.items.typed() && Spool.hasEnd(files.items()) && !existing.hasEnded()) {
         // The list was piped in and is stored, so this is the printed command for resuming.
+        return false;
+      }
+      if (list.isPresent() && list.equals(files.folder().note(CHECKSUM)) && !existing.hasEnded()) {
         return false;
       }
       existing.replace(
@@ -105,6 +118,7 @@ record ListUpdate(
           options.endListener(),
           /* foreignWorkers= */ role.equals("fill"),
           (results, whole) -> context.say(compare(files, results, whole).sentence(whole)));
+      files.folder().delete(CHECKSUM);
       return true;
     }
   }

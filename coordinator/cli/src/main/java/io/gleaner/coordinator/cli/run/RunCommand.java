@@ -33,6 +33,7 @@ import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Naming;
 import io.gleaner.settings.SettingOptions;
 import java.io.IOException;
@@ -261,7 +262,8 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
             context,
             interruption,
             backend.workingFolder(),
-            servers.job().isGenerated() ? Optional.empty() : StaleOutputs.of(description))
+            servers.job().isGenerated() ? Optional.empty() : StaleOutputs.of(description),
+            description.handler().get(JobSettings.CHECKPOINTS))
         .request("run", description.ledgerSpec(InputRule.RAW), newCommand);
   }
 
