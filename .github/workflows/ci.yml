@@ -84,6 +84,10 @@ jobs:
             command: testing/soak --minutes 60 --seed "$GITHUB_RUN_NUMBER" --report soak.md --keep evidence
           - name: ssh
             command: testing/soak --ssh --minutes 60 --seed "$GITHUB_RUN_NUMBER" --report soak.md --keep evidence
+          - name: long-items
+            command: testing/soak --long-items --minutes 60 --seed "$GITHUB_RUN_NUMBER" --report soak.md --keep evidence
+          - name: ssh-long-items
+            command: testing/soak --ssh --long-items --minutes 60 --seed "$GITHUB_RUN_NUMBER" --report soak.md --keep evidence
           - name: person
             command: testing/soak --person --minutes 60 --seed "$GITHUB_RUN_NUMBER" --report soak.md --keep evidence
           - name: tests

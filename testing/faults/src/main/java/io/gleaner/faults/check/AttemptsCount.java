@@ -14,9 +14,10 @@ import java.util.stream.IntStream;
  * Checks that every start of an item counts as an attempt.
  *
  * <p>A later start never has a lower attempt number than an earlier one, unless the item was
- * retried as a dead letter. The number may repeat in two cases. Either the earlier start killed its
- * worker while the item was part of a batch, which is forgiven once per item. Or the earlier start
- * was released or lost with a batch, which requires a fault at about that time.
+ * retried as a dead letter. The number may repeat in three cases. The earlier start saved a
+ * checkpoint. Or the earlier start killed its worker while the item was part of a batch, which is
+ * forgiven once per item. Or the earlier start was released or lost with a batch, which requires a
+ * fault at about that time.
  *
  * <p>A backup attempt has its own number. If both an attempt and its backup were released, the next
  * number may therefore be lower by one.
@@ -54,9 +55,10 @@ final class AttemptsCount implements Invariant {
             "item %d was started as attempt %d after attempt %d"
                 .formatted(index, start.attempt(), before.attempt()));
       } else if (start.attempt() == before.attempt() && before.token() != start.token()) {
-        if (killedItsWorker(evidence, before)) {
+        if (wrote(evidence, before, EventKind.SUICIDE)) {
           uncounted++;
-        } else if (!faultNear(evidence, before, start)) {
+        } else if (!faultNear(evidence, before, start)
+            && !wrote(evidence, before, EventKind.SAVED)) {
           found.add(
               "attempt %d of item %d was started twice, and no fault was near"
                   .formatted(start.attempt(), index));
@@ -70,8 +72,8 @@ final class AttemptsCount implements Invariant {
     }
   }
 
-  private static boolean killedItsWorker(Evidence evidence, JournalEvent start) {
-    return evidence.of(EventKind.SUICIDE).stream().anyMatch(e -> e.token() == start.token());
+  private static boolean wrote(Evidence evidence, JournalEvent start, EventKind kind) {
+    return evidence.of(kind).stream().anyMatch(e -> e.token() == start.token());
   }
 
   /**
@@ -90,7 +92,7 @@ final class AttemptsCount implements Invariant {
           near |= event.millis() >= from;
         }
         case SUICIDE, KILLED, ASKED, FROZEN, THAWED, GONE, EXIT -> near |= event.millis() >= from;
-        case START, TICK, LEFT, END, BEGAN, CANCEL, CANCELLED, SCALE, OVER -> {
+        case START, TICK, LEFT, PAUSED, SAVED, END, BEGAN, CANCEL, CANCELLED, SCALE, OVER -> {
           // These events stop no handler.
         }
       }

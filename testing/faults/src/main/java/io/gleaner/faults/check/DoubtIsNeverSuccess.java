@@ -52,6 +52,7 @@ final class DoubtIsNeverSuccess implements Invariant {
       case "75" ->
           before(evidence, exit, EventKind.ASKED)
               || wasScaledDown(evidence, exit)
+              || ranOnBrokenHost(evidence, exit)
               || launcherEnds(evidence, exit, hadStarted(evidence, exit) ? "1" : "[013]");
       case "143" ->
           before(evidence, exit, EventKind.ASKED)
@@ -65,6 +66,15 @@ final class DoubtIsNeverSuccess implements Invariant {
   private static boolean wasScaledDown(Evidence evidence, JournalEvent exit) {
     return exit.kind() == EventKind.GONE
         && evidence.of(EventKind.SCALE).stream().anyMatch(scale -> scale.line() < exit.line());
+  }
+
+  /**
+   * Returns true for a worker that its run may have stopped, because its host failed every item.
+   */
+  private static boolean ranOnBrokenHost(Evidence evidence, JournalEvent exit) {
+    return evidence.of(EventKind.END).stream()
+        .filter(end -> end.worker().equals(exit.worker()))
+        .anyMatch(end -> end.detail().equals(BadHostIsAvoided.BROKEN_EXIT));
   }
 
   private static boolean isRetry(JournalEvent exit) {

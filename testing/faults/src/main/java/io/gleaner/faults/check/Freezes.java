@@ -33,4 +33,21 @@ final class Freezes {
     }
     return excused;
   }
+
+  /**
+   * Returns true if a freeze excuses this line of a handler. If only the worker was frozen, its
+   * guard must stop the handlers that were running by then.
+   */
+  boolean excuse(Attempt attempt, JournalEvent event) {
+    return excuse(event.worker(), event)
+        && evidence.of(EventKind.FROZEN).stream()
+            .filter(
+                frozen -> frozen.worker().equals(event.worker()) && frozen.line() < event.line())
+            .reduce((first, second) -> second)
+            .filter(
+                frozen ->
+                    frozen.detail().equals(JournalEvent.WORKER_ONLY)
+                        && frozen.line() > attempt.start().line())
+            .isEmpty();
+  }
 }

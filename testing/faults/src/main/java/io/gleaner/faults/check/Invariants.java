@@ -15,10 +15,14 @@ public final class Invariants {
           new LiveEnd(),
           new DoubtIsNeverSuccess(),
           new Order(),
+          new NoOverlap(),
           new NothingLeft(),
           new TakenOverInTime(),
           new AttemptsCount(),
           new RestartKeepsWork(),
+          new OutageKeepsWork(),
+          new CheckpointsKeepWork(),
+          new BadHostIsAvoided(),
           new WholeFiles(),
           new CancelledStaysCancelled());
 

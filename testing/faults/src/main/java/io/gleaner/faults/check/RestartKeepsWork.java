@@ -4,9 +4,7 @@ import io.gleaner.faults.evidence.EventKind;
 import io.gleaner.faults.evidence.Evidence;
 import io.gleaner.faults.evidence.JournalEvent;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * A restart of Redis stops no handler whose lease is still valid. A handler may be stopped from two
@@ -47,16 +45,9 @@ final class RestartKeepsWork implements Invariant {
 
   /** Returns each attempt's END event or, if it has none, the last line that it wrote. */
   private static List<JournalEvent> lastSignsOfLife(Evidence evidence) {
-    Map<List<Long>, JournalEvent> last = new HashMap<>();
-    for (JournalEvent event : evidence.events()) {
-      if (event.byHandler()) {
-        last.merge(
-            List.of((long) event.index(), event.token()),
-            event,
-            (before, next) -> before.kind() == EventKind.END ? before : next);
-      }
-    }
-    return List.copyOf(last.values());
+    return Attempt.all(evidence).stream()
+        .map(attempt -> attempt.last(EventKind.END).orElseGet(attempt::last))
+        .toList();
   }
 
   /**
@@ -73,7 +64,7 @@ final class RestartKeepsWork implements Invariant {
                 switch (event.kind()) {
                   case FAULT, HEALED -> event.index() != restart.index();
                   case SUICIDE, KILLED, ASKED, FROZEN, THAWED, GONE, EXIT, SCALE, OVER -> true;
-                  case START, TICK, LEFT, END, BEGAN, CANCEL, CANCELLED -> false;
+                  case START, TICK, LEFT, PAUSED, SAVED, END, BEGAN, CANCEL, CANCELLED -> false;
                 });
   }
 }

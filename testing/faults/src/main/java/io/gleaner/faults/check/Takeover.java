@@ -1,5 +1,7 @@
 package io.gleaner.faults.check;
 
+import io.gleaner.faults.evidence.Workload;
+
 /**
  * The wait of an item between the loss of its worker and its next attempt.
  *
@@ -18,13 +20,22 @@ public record Takeover(Way way, int index, long millis, long idleMillis, boolean
     /** The worker was killed, and no launcher could notice. */
     UNWATCHED,
     /** The worker was frozen for longer than the lease. */
-    FROZEN;
+    FROZEN,
+    /** A run's local worker was frozen. It gets one more heartbeat to renew an expired lease. */
+    FROZEN_LOCAL,
+    /** Nobody saw the worker die, and the item's lease may have grown. */
+    EXTENDED;
 
     private static final long WATCHED_MILLIS = 1_000;
 
     /** Returns how long the item may wait for its next attempt while another worker is idle. */
     public long boundMillis(long leaseMillis) {
-      return this == WATCHED ? WATCHED_MILLIS : leaseMillis + leaseMillis / 3;
+      return switch (this) {
+        case WATCHED -> WATCHED_MILLIS;
+        case UNWATCHED, FROZEN -> leaseMillis + leaseMillis / 3;
+        case FROZEN_LOCAL -> leaseMillis + 2 * leaseMillis / 3;
+        case EXTENDED -> Workload.MAX_LEASES * leaseMillis + 2 * leaseMillis / 3;
+      };
     }
   }
 }

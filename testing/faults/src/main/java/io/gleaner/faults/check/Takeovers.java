@@ -48,10 +48,13 @@ public final class Takeovers {
         boolean seen = launched && !event.detail().equals(JournalEvent.WITH_HOST);
         yield seen ? Takeover.Way.WATCHED : Takeover.Way.UNWATCHED;
       }
-      case FROZEN -> Takeover.Way.FROZEN;
+      case FROZEN ->
+          evidence.isLocal(event.worker()) ? Takeover.Way.FROZEN_LOCAL : Takeover.Way.FROZEN;
       case START,
           TICK,
           LEFT,
+          PAUSED,
+          SAVED,
           END,
           BEGAN,
           EXIT,
@@ -105,11 +108,20 @@ public final class Takeovers {
     long at = start.get().millis();
     return Optional.of(
         new Takeover(
-            way,
+            way != Takeover.Way.WATCHED && mayHaveGrown(token, gone) ? Takeover.Way.EXTENDED : way,
             index,
             at - gone.millis(),
             at - freeSlot(gone, lastOtherStart(gone, start.get()), start.get()),
             alone(gone, start.get())));
+  }
+
+  private boolean mayHaveGrown(long token, JournalEvent gone) {
+    return evidence.workload().leasesGrow()
+        && evidence.of(EventKind.START).stream()
+            .anyMatch(
+                start ->
+                    start.token() == token
+                        && gone.millis() - start.millis() > evidence.leaseMillis());
   }
 
   /**

@@ -32,7 +32,7 @@ final class WorkerActivity {
       case EXIT, GONE, KILLED, SUICIDE, ASKED -> gone(event.worker());
       case FROZEN -> frozen.add(event.worker());
       case THAWED -> frozen.remove(event.worker());
-      case TICK, LEFT, FAULT, HEALED, OVER, CANCEL, CANCELLED, SCALE -> {
+      case TICK, LEFT, PAUSED, SAVED, FAULT, HEALED, OVER, CANCEL, CANCELLED, SCALE -> {
         // These events start and end no item.
       }
     }

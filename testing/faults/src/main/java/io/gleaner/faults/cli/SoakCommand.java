@@ -69,6 +69,11 @@ final class SoakCommand implements Callable<Integer> {
       description = "Run the workers on SSH test hosts, which crash and are cut off.")
   private boolean ssh;
 
+  @Option(
+      names = "--long-items",
+      description = "Mix long and short items, let leases grow, and inject long outages.")
+  private boolean longItems;
+
   @Override
   public Integer call() throws IOException {
     if (!ProcFs.available()) {
@@ -127,9 +132,9 @@ final class SoakCommand implements Callable<Integer> {
   }
 
   /** Performs one run. An error becomes a failed outcome, so that the soak continues. */
-  private static RunOutcome judged(Soak soak, int run) {
+  private RunOutcome judged(Soak soak, int run) {
     try {
-      return soak.run(run);
+      return longItems ? soak.runWithLongItems(run) : soak.run(run);
     } catch (CancellationException e) {
       throw e;
     } catch (RuntimeException e) {
@@ -158,6 +163,6 @@ final class SoakCommand implements Callable<Integer> {
             items,
             leaseMillis,
             fsync.name().toLowerCase(Locale.ROOT),
-            ssh ? servers + " --ssh" : servers);
+            servers + (ssh ? " --ssh" : "") + (longItems ? " --long-items" : ""));
   }
 }

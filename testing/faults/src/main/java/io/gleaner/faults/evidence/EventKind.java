@@ -2,12 +2,16 @@ package io.gleaner.faults.evidence;
 
 /** The kinds of lines in the journal. */
 public enum EventKind {
-  /** A handler has started. The handler writes this line. */
+  /** A handler has started. The detail is the number of steps that its checkpoint has. */
   START,
   /** A handler's child process is alive. The child writes this line many times a second. */
   TICK,
   /** A starting handler found a live process of an earlier attempt, whose token is the detail. */
   LEFT,
+  /** A starting handler found a paused process of an earlier attempt, whose token is the detail. */
+  PAUSED,
+  /** A handler has saved a checkpoint. The detail is the number of steps that are done. */
+  SAVED,
   /** A handler is about to kill its own worker. */
   SUICIDE,
   /** A handler is about to exit. The detail is its exit code. */

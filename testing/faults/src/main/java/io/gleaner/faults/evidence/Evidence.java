@@ -13,19 +13,23 @@ import java.util.stream.Stream;
  * @param leaseMillis the Job's lease
  * @param concurrency how many items a worker runs at once
  * @param speculates whether a running item may get a backup attempt on another worker
+ * @param workload whether the Job has long items
+ * @param remote whether the workers run on SSH hosts
  * @param boundMillis how long the Job may take to end after the last fault has healed
  * @param fates the expected outcome of items that always fail
  * @param events the journal
  * @param results the results that all coordinators have written
  * @param files the name and content of everything in the items' output folder
  * @param ledger the ledger's state at the end
- * @param left the handlers' processes that are still alive after every worker has exited
+ * @param left the Job's processes that are still alive after every worker has exited
  */
 public record Evidence(
     int items,
     long leaseMillis,
     int concurrency,
     boolean speculates,
+    Workload workload,
+    boolean remote,
     long boundMillis,
     Fates fates,
     List<JournalEvent> events,
@@ -49,6 +53,12 @@ public record Evidence(
   public boolean mayBeCancelled(int index) {
     return events.stream()
         .anyMatch(event -> event.kind() == EventKind.CANCEL && event.index() == index);
+  }
+
+  /** Returns true if a coordinator launched this worker on its own machine. */
+  public boolean isLocal(String worker) {
+    return !remote
+        && of(EventKind.BEGAN).stream().noneMatch(event -> event.worker().equals(worker));
   }
 
   /** Returns the exits of all processes whose exit code is known. */

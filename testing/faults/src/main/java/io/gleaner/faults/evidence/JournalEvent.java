@@ -32,6 +32,12 @@ public record JournalEvent(
   /** The detail of a worker that was {@link EventKind#KILLED} by the crash of its host. */
   public static final String WITH_HOST = "host";
 
+  /** The target of a {@link EventKind#HEALED} event whose fault paused the run's machine. */
+  public static final String MACHINE = "machine";
+
+  /** The detail of a worker that was {@link EventKind#FROZEN} without its guard and handlers. */
+  public static final String WORKER_ONLY = "worker";
+
   /** The prefix of the ids of coordinators. */
   public static final String COORDINATOR = "run";
 
@@ -76,7 +82,7 @@ public record JournalEvent(
   /** Returns true if a handler or its child process wrote this line. */
   public boolean byHandler() {
     return switch (kind) {
-      case START, TICK, LEFT, SUICIDE, END -> true;
+      case START, TICK, LEFT, PAUSED, SAVED, SUICIDE, END -> true;
       case BEGAN,
           EXIT,
           GONE,

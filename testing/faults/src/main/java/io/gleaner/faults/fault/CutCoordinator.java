@@ -9,10 +9,8 @@ import java.util.random.RandomGenerator;
 record CutCoordinator(Flow flow, Span span) implements Fault {
   @Override
   public String name() {
-    return "coordinator and its workers cut off (%s), %s than the lease"
-        .formatted(
-            flow == Flow.RESETTING ? "reset" : "black hole",
-            span == Span.SHORT ? "shorter" : "longer");
+    return "coordinator and its workers cut off (%s) %s"
+        .formatted(flow == Flow.RESETTING ? "reset" : "black hole", span.describe());
   }
 
   @Override

@@ -30,8 +30,7 @@ record CutWorker(Cut cut, Flow flow, Span span) implements Fault {
           case REDIS -> "Redis";
           case BOTH -> "both servers";
         };
-    return "worker cut off from %s (%s), %s than its lease"
-        .formatted(to, how, span == Span.SHORT ? "shorter" : "longer");
+    return "worker cut off from %s (%s) %s".formatted(to, how, span.describe());
   }
 
   @Override

@@ -31,6 +31,12 @@ public interface FaultSite {
   /** Starts one more coordinator of the same Job. */
   Target secondCoordinator();
 
+  /** Sets whether coordinators that have died must wait before they are started again. */
+  void holdRestarts(boolean held);
+
+  /** Sets whether every handler that starts on this SSH host fails. */
+  void setBroken(String host, boolean broken);
+
   /** Returns the queue of the Job's items. */
   ItemQueue queue();
 

@@ -37,7 +37,7 @@ public final class Faults {
           new EndServer(false, true),
           new PauseServer(true),
           new PauseServer(false),
-          new KillCoordinator(),
+          new KillCoordinator(Span.MOMENT),
           new SecondCoordinator(),
           new EmptyQueue(false),
           new EmptyQueue(true),
@@ -61,6 +61,36 @@ public final class Faults {
         new LoseHost(hosts, /* crashes= */ false, Span.LONG),
         new LoseHost(hosts, /* crashes= */ false, Span.VERY_LONG),
         new KillWorker(true),
-        new KillCoordinator());
+        new KillCoordinator(Span.MOMENT));
+  }
+
+  /** Returns the faults for Jobs with long items on this machine. */
+  public static List<Fault> forLongItems() {
+    return List.of(
+        new PauseMachine(/* sleeps= */ true, Span.LONG),
+        new PauseMachine(/* sleeps= */ true, Span.BEYOND_MAX_LEASE),
+        new PauseMachine(/* sleeps= */ false, Span.LONG),
+        new PauseMachine(/* sleeps= */ false, Span.BEYOND_MAX_LEASE),
+        new CutCoordinator(Flow.HELD_UP, Span.VERY_LONG),
+        new FreezeWorker(false, Span.LONG),
+        new FreezeWorker(false, Span.BEYOND_MAX_LEASE),
+        new EndServer(false, true),
+        new EndServer(true, true),
+        new KillWorker(true),
+        new KillCoordinator(Span.MOMENT));
+  }
+
+  /** Returns the faults for Jobs with long items whose workers all run on these hosts. */
+  public static List<Fault> forLongItemsOverSsh(SshHosts hosts) {
+    return List.of(
+        new LoseHost(hosts, /* crashes= */ true, Span.LONG),
+        new LoseHost(hosts, /* crashes= */ false, Span.VERY_LONG),
+        new LoseHost(hosts, /* crashes= */ false, Span.BEYOND_MAX_LEASE),
+        new PauseMachine(/* sleeps= */ true, Span.VERY_LONG),
+        new KillCoordinator(Span.MOMENT),
+        new KillCoordinator(Span.VERY_LONG),
+        new BreakHost(SshHosts.NAMES.get(0)),
+        new EndServer(false, true),
+        new KillWorker(true));
   }
 }

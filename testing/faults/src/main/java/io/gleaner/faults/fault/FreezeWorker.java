@@ -1,8 +1,8 @@
 package io.gleaner.faults.fault;
 
 import io.gleaner.faults.evidence.EventKind;
-import io.gleaner.faults.process.ProcFs;
-import io.gleaner.faults.process.Signal;
+import io.gleaner.faults.evidence.JournalEvent;
+import io.gleaner.faults.process.FrozenProcesses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,9 +15,8 @@ import java.util.random.RandomGenerator;
 record FreezeWorker(boolean all, Span span) implements Fault {
   @Override
   public String name() {
-    return "SIGSTOP of a worker%s, %s than its lease"
-        .formatted(
-            all ? " with guard and handlers" : "", span == Span.SHORT ? "shorter" : "longer");
+    return "SIGSTOP of a worker%s %s"
+        .formatted(all ? " with guard and handlers" : "", span.describe());
   }
 
   @Override
@@ -28,31 +27,18 @@ record FreezeWorker(boolean all, Span span) implements Fault {
   }
 
   private Injection freeze(FaultSite site, Target target) {
-    site.note(EventKind.FROZEN, target.id(), all ? "all" : "worker");
-    Signal.STOP.send(target.pid());
-    List<Long> frozen = new ArrayList<>(List.of(target.pid()));
+    site.note(EventKind.FROZEN, target.id(), all ? "all" : JournalEvent.WORKER_ONLY);
+    FrozenProcesses frozen = new FrozenProcesses();
     if (all) {
-      // The worker is frozen, so it cannot start a process that this list would miss.
-      List<Long> others =
-          ProcFs.pids().stream()
-              .filter(
-                  pid ->
-                      ProcFs.hasVariable(pid, "GLEANER_WORKER=" + target.id())
-                          || isGuard(pid, target))
-              .toList();
-      Signal.STOP.send(others);
-      frozen.addAll(others);
+      frozen.freezeTrees(List.of(target.pid()));
+    } else {
+      frozen.freeze(List.of(target.pid()));
     }
     return new Injection(
         target.id(),
         () -> {
-          Signal.CONT.send(frozen);
+          frozen.thaw();
           site.note(EventKind.THAWED, target.id(), "-");
         });
-  }
-
-  private static boolean isGuard(long pid, Target target) {
-    List<String> words = ProcFs.commandLine(pid);
-    return words.contains("gleaner-guard") && words.contains(target.id());
   }
 }

@@ -5,16 +5,14 @@ import io.gleaner.faults.process.Signal;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Kills a coordinator with {@code kill -9}. The harness then runs the same command again. */
-record KillCoordinator() implements Fault {
+/**
+ * Kills a coordinator with {@code kill -9}. When the fault is healed, the harness runs the same
+ * command again.
+ */
+record KillCoordinator(Span span) implements Fault {
   @Override
   public String name() {
-    return "kill -9 of a coordinator";
-  }
-
-  @Override
-  public Span span() {
-    return Span.MOMENT;
+    return "kill -9 of a coordinator, which is away " + span.describe();
   }
 
   @Override
@@ -22,9 +20,10 @@ record KillCoordinator() implements Fault {
     return Fault.choose(site.coordinators(), random)
         .map(
             target -> {
+              site.holdRestarts(true);
               site.note(EventKind.KILLED, target.id(), "-");
               Signal.KILL.send(target.pid());
-              return Injection.moment(target.id());
+              return new Injection(target.id(), () -> site.holdRestarts(false));
             });
   }
 }

@@ -3,6 +3,7 @@ package io.gleaner.faults.fault;
 import io.gleaner.faults.evidence.EventKind;
 import io.gleaner.faults.evidence.JournalEvent;
 import io.gleaner.faults.servers.SshHosts;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -10,14 +11,7 @@ import java.util.random.RandomGenerator;
 record LoseHost(SshHosts hosts, boolean crashes, Span span) implements Fault {
   @Override
   public String name() {
-    if (crashes) {
-      return "SSH host crashes";
-    }
-    return switch (span) {
-      case MOMENT, SHORT -> "SSH host cut off, shorter than a lease";
-      case LONG -> "SSH host cut off, longer than a lease";
-      case VERY_LONG -> "SSH host cut off for many leases";
-    };
+    return (crashes ? "SSH host crashed " : "SSH host cut off ") + span.describe();
   }
 
   /**
@@ -37,8 +31,10 @@ record LoseHost(SshHosts hosts, boolean crashes, Span span) implements Fault {
   private Injection loseHostOf(String worker, FaultSite site) {
     String host = worker.substring(0, worker.indexOf('-'));
     if (crashes) {
+      List<Target> lost =
+          site.launched().stream().filter(each -> each.id().startsWith(host + "-")).toList();
       hosts.crash(host);
-      site.note(EventKind.KILLED, worker, JournalEvent.WITH_HOST);
+      lost.forEach(each -> site.note(EventKind.KILLED, each.id(), JournalEvent.WITH_HOST));
     } else {
       hosts.cut(host);
     }

@@ -95,6 +95,11 @@ public final class ProcFs {
         .orElse(false);
   }
 
+  /** Returns true if a signal has stopped the process. */
+  public static boolean stopped(long pid) {
+    return stat(pid).filter(fields -> fields.startsWith("T")).isPresent();
+  }
+
   /** Returns the pid of a process's parent, or 0 if the process is gone. */
   public static long parent(long pid) {
     return stat(pid).map(fields -> Long.parseLong(fields.split(" ", 3)[1])).orElse(0L);

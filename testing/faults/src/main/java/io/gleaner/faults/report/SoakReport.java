@@ -77,13 +77,15 @@ public final class SoakReport {
     add("\"others idle\" is what was left of the time when no other was started any more.");
     add("");
     add("Both together must not be above the bound: one second where the launcher saw the end,");
-    add("otherwise the lease and a heartbeat.");
+    add("otherwise the lease and a heartbeat, or two if the worker may be local.");
     add("");
     add("| the worker was | bound | times | min | median | max | others idle: median | max |");
     add("|---|---:|---:|---:|---:|---:|---:|---:|");
     row("killed, its launcher saw it", Takeover.Way.WATCHED);
     row("killed, nobody saw it", Takeover.Way.UNWATCHED);
     row("frozen for longer than its lease", Takeover.Way.FROZEN);
+    row("a run's local worker, and frozen", Takeover.Way.FROZEN_LOCAL);
+    row("lost after its lease had grown", Takeover.Way.EXTENDED);
     add("");
   }
 

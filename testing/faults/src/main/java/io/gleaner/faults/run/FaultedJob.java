@@ -10,6 +10,7 @@ import io.gleaner.faults.evidence.LedgerEnd;
 import io.gleaner.faults.evidence.LedgerReader;
 import io.gleaner.faults.evidence.RunFiles;
 import io.gleaner.faults.fault.Fault;
+import io.gleaner.faults.fault.Target;
 import io.gleaner.faults.process.Polling;
 import io.gleaner.faults.process.ProcFs;
 import io.gleaner.faults.schedule.Planned;
@@ -17,6 +18,7 @@ import io.gleaner.faults.servers.Backend;
 import io.gleaner.faults.servers.SshHosts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs one Job under faults and checks the evidence that it leaves. */
 public final class FaultedJob {
   private static final Duration DELETING = Duration.ofSeconds(30);
-  private static final Duration HOSTS_EMPTY_WITHIN = Duration.ofSeconds(30);
+  private static final Duration ALL_GONE_WITHIN = Duration.ofSeconds(30);
 
   private final Path gleaner;
   private final Backend backend;
@@ -76,7 +78,8 @@ public final class FaultedJob {
     Journal journal = new Journal(folder.journal());
     Program program = new Program(gleaner, backend, job, folder, shape, hosts);
     long began = System.nanoTime();
-    try (JobProcesses stage = new JobProcesses(backend, job, journal, program, shape, hosts);
+    try (JobProcesses stage =
+            new JobProcesses(backend, job, journal, program, folder, shape, hosts);
         Mending mending =
             new Mending(
                 stage, folder, () -> ledger(job), shape.deaths() == Deaths.RETRIED_ON_THE_WAY)) {
@@ -90,6 +93,10 @@ public final class FaultedJob {
       stage.start();
       if (shape.deaths().retried()) {
         mending.start();
+      }
+      if (shape.workload().leasesGrow()) {
+        // A long outage would be wasted on a run that is still starting.
+        List<Target> unused = stage.awaitWorking();
       }
       injector.play(schedule);
       BooleanSupplier nothingToWaitFor = () -> stage.allEnded() || stopped.getAsBoolean();
@@ -121,29 +128,42 @@ public final class FaultedJob {
   }
 
   private Evidence collect(Shape shape, List<Shape.Item> items, RunFolder folder, String job) {
-    List<String> left =
-        ProcFs.withVariable("GLEANER_JOB=" + job).stream()
-            .map(pid -> pid + " " + String.join(" ", ProcFs.commandLine(pid)))
-            .toList();
+    List<String> left = processesWith("GLEANER_JOB=" + job);
     return new Evidence(
         shape.all(),
         shape.leaseMillis(),
         shape.concurrency(),
         shape.speculates(),
+        shape.workload(),
+        hosts != null,
         shape.boundMillis(items),
         shape.fates(),
         ExitsInLogs.added(RunFiles.journal(folder.journal()), folder.workerLogs(job)),
         RunFiles.results(folder.results()),
         RunFiles.contents(folder.files()),
         ledger(job),
-        Stream.concat(left.stream(), leftOnHosts().stream()).toList());
+        Stream.concat(left.stream(), leftBehind(folder).stream()).toList());
   }
 
-  private List<String> leftOnHosts() {
-    SshHosts used = hosts;
-    return used == null || Polling.until(HOSTS_EMPTY_WITHIN, () -> used.processes().isEmpty())
+  /** Returns the processes that outlive the Job for too long, such as ssh clients and agents. */
+  private List<String> leftBehind(RunFolder folder) {
+    return Polling.until(ALL_GONE_WITHIN, () -> processes(folder).isEmpty())
         ? List.of()
-        : used.processes();
+        : processes(folder);
+  }
+
+  private List<String> processes(RunFolder folder) {
+    List<String> all = new ArrayList<>(processesWith("XDG_STATE_HOME=" + folder.state()));
+    if (hosts != null) {
+      all.addAll(hosts.processes());
+    }
+    return all;
+  }
+
+  private static List<String> processesWith(String assignment) {
+    return ProcFs.withVariable(assignment).stream()
+        .map(pid -> pid + " " + String.join(" ", ProcFs.commandLine(pid)))
+        .toList();
   }
 
   private LedgerEnd ledger(String job) {
@@ -158,6 +178,9 @@ public final class FaultedJob {
         "handler fails",
         (int) evidence.of(EventKind.END).stream().filter(e -> !e.detail().equals("0")).count());
     all.put("handler has a backup", backups(evidence));
+    all.put(
+        "handler continues from a checkpoint",
+        (int) evidence.of(EventKind.START).stream().filter(e -> !e.detail().equals("0")).count());
     all.put("handler never succeeds", evidence.fates().doomed().size());
     all.put("handlers mended, dead letters put back", evidence.retries());
     return all;

@@ -36,6 +36,7 @@ final class JobProcesses implements FaultSite, AutoCloseable {
   private final String job;
   private final Journal journal;
   private final Program program;
+  private final RunFolder folder;
   private final InetAddress proxyAddress;
   private final Wires coordinatorWires;
   private final List<Wires> loneWires = new ArrayList<>();
@@ -52,12 +53,14 @@ final class JobProcesses implements FaultSite, AutoCloseable {
       String job,
       Journal journal,
       Program program,
+      RunFolder folder,
       Shape shape,
       @Nullable SshHosts hosts) {
     this.backend = backend;
     this.job = job;
     this.journal = journal;
     this.program = program;
+    this.folder = folder;
     this.proxyAddress = hosts == null ? InetAddress.getLoopbackAddress() : hosts.thisMachine();
     this.launched = new LaunchedWorkers(job, journal);
     this.coordinatorWires = wires();
@@ -191,6 +194,16 @@ final class JobProcesses implements FaultSite, AutoCloseable {
     coordinators.add(second);
     second.start();
     return second.target().orElse(new Target(JournalEvent.COORDINATOR + coordinators.size(), 0));
+  }
+
+  @Override
+  public synchronized void holdRestarts(boolean held) {
+    coordinators.forEach(kept -> kept.hold(held));
+  }
+
+  @Override
+  public void setBroken(String host, boolean broken) {
+    folder.setBroken(host, broken);
   }
 
   @Override

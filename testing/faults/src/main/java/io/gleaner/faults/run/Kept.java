@@ -23,6 +23,7 @@ final class Kept {
   private @Nullable Process process;
   private int verdict = NONE;
   private boolean dismissed;
+  private volatile boolean held;
 
   Kept(String name, Journal journal, Function<String, Process> starting) {
     this.name = name;
@@ -51,8 +52,23 @@ final class Kept {
         return;
       }
       ended(running.pid(), code);
-      running = !speaksOfTheEnd(code) && Polling.pause(AGAIN_MILLIS) ? launch() : null;
+      running = !speaksOfTheEnd(code) && awaitRestart() ? launch() : null;
     }
+  }
+
+  /** Sets whether a restart must wait. */
+  void hold(boolean held) {
+    this.held = held;
+  }
+
+  /** Waits until the process may be restarted. Returns false if the thread was interrupted. */
+  private boolean awaitRestart() {
+    while (Polling.pause(AGAIN_MILLIS)) {
+      if (!held) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private synchronized @Nullable Process launch() {

@@ -1,5 +1,6 @@
 package io.gleaner.faults.run;
 
+import io.gleaner.faults.evidence.Workload;
 import io.gleaner.faults.proxy.Wires;
 import io.gleaner.faults.schedule.FaultSchedule;
 import io.gleaner.faults.servers.Backend;
@@ -60,6 +61,13 @@ final class Program {
     }
     if (shape.deaths() == Deaths.TOLERATED) {
       words.addAll(List.of("--tolerate-failed-items", Integer.toString(shape.doomed().size())));
+    }
+    if (shape.workload().leasesGrow()) {
+      words.addAll(List.of("--max-lease", Workload.MAX_LEASES * shape.leaseMillis() + "ms"));
+    }
+    if (shape.workload() == Workload.CHECKPOINTED) {
+      words.addAll(List.of("--checkpoints", "--checkpoint-dir", folder.shared().toString()));
+      words.addAll(List.of("--item-timeout", Workload.TIMEOUT_LEASES * shape.leaseMillis() + "ms"));
     }
     if (shape.speculates()) {
       words.add("--speculate");

@@ -33,6 +33,7 @@ record RunFolder(Path path, Path shared) {
       Files.write(path.resolve("items"), items.stream().map(Shape.Item::line).toList());
       if (!shared.equals(path)) {
         // On the hosts, handlers run as another user.
+        Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxrwxrwx"));
         Files.setPosixFilePermissions(
             shared.resolve("pids"), PosixFilePermissions.fromString("rwxrwxrwx"));
         Files.setPosixFilePermissions(
@@ -55,6 +56,20 @@ record RunFolder(Path path, Path shared) {
       Files.writeString(shared.resolve("mended"), "");
     } catch (IOException e) {
       throw new UncheckedIOException("cannot mend the handlers in " + path, e);
+    }
+  }
+
+  /** Sets whether every handler that starts on this host fails. */
+  void setBroken(String host, boolean broken) {
+    Path marker = shared.resolve("broken-" + host);
+    try {
+      if (broken) {
+        Files.writeString(marker, "");
+      } else {
+        Files.delete(marker);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot change " + marker, e);
     }
   }
 

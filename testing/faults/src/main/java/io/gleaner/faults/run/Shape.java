@@ -1,6 +1,7 @@
 package io.gleaner.faults.run;
 
 import io.gleaner.faults.evidence.Fates;
+import io.gleaner.faults.evidence.Workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +24,7 @@ import java.util.stream.IntStream;
  * @param speculates whether idle workers start backup attempts of the longest-running items
  * @param finds whether some items add new items to the Job
  * @param deaths what happens to items that always fail, if there are any
+ * @param workload whether some items run for many leases
  */
 public record Shape(
     int items,
@@ -34,7 +36,8 @@ public record Shape(
     boolean brief,
     boolean speculates,
     boolean finds,
-    Deaths deaths) {
+    Deaths deaths,
+    Workload workload) {
   /** The exit code with which a handler fails its item without further attempts. */
   static final int HOPELESS_EXIT = 42;
 
@@ -42,6 +45,7 @@ public record Shape(
   private static final long PATIENCE_MILLIS = 60_000;
 
   private static final int LONG_EVERY = 12;
+  private static final int VERY_LONG_EVERY = 16;
   private static final int LAST_ONES = 6;
 
   /**
@@ -116,7 +120,28 @@ public record Shape(
         brief,
         speculates,
         !sparse && deaths == Deaths.NONE,
-        deaths);
+        deaths,
+        Workload.SHORT);
+  }
+
+  /**
+   * Returns the parameters of a run with long and short items, of which every third has
+   * checkpoints. The harness starts no workers itself, because they would take over the items of a
+   * paused run.
+   */
+  public static Shape withLongItems(int run, int items, long leaseMillis) {
+    return new Shape(
+        items,
+        leaseMillis,
+        WORKERS,
+        /* lone= */ 0,
+        /* concurrency= */ 3,
+        /* sparse= */ false,
+        /* brief= */ false,
+        /* speculates= */ false,
+        /* finds= */ false,
+        Deaths.NONE,
+        run % 3 == 1 ? Workload.CHECKPOINTED : Workload.MIXED);
   }
 
   /** Returns the Job's final number of items, including those that other items add. */
@@ -178,6 +203,9 @@ public record Shape(
   /** Returns the items. Each has a duration and a flavour, which tells handler.sh how to behave. */
   List<Item> list(long seed) {
     Random random = new Random(seed + 1);
+    if (workload.leasesGrow()) {
+      return IntStream.range(0, items).mapToObj(index -> longOrShort(index, random)).toList();
+    }
     List<Item> list = new ArrayList<>();
     for (int index = 0; index < items; index++) {
       boolean usual = index % USUAL_EVERY == 0 || index % USUAL_EVERY == SUICIDE_AT;
@@ -194,6 +222,16 @@ public record Shape(
     return list;
   }
 
+  /**
+   * Returns an item that ends before its lease grows, or one that may outlast the longest lease.
+   */
+  private Item longOrShort(int index, Random random) {
+    long maxLease = Workload.MAX_LEASES * leaseMillis;
+    return index % VERY_LONG_EVERY == 0
+        ? new Item(random.nextLong(maxLease / 2, 2 * maxLease), "long")
+        : new Item(random.nextLong(leaseMillis * 3 / 2), harmlessFlavour(random));
+  }
+
   private String flavour(int index, Random random) {
     String doom = doom(index);
     if (!doom.isEmpty()) {
@@ -207,6 +245,10 @@ public record Shape(
     if (suicide) {
       return "suicide";
     }
+    return harmlessFlavour(random);
+  }
+
+  private static String harmlessFlavour(Random random) {
     return switch (random.nextInt(12)) {
       case 0 -> "flaky";
       case 1, 2 -> "stubborn";
@@ -220,7 +262,9 @@ public record Shape(
     long work = list.stream().mapToLong(item -> Math.max(item.millis(), BRIEF_MILLIS)).sum();
     // The coordinator needs extra time to restart the workers that the deadly item kills.
     long deadly = deaths == Deaths.NONE ? 0 : PATIENCE_MILLIS;
-    return PATIENCE_MILLIS + deadly + 2 * work / ((long) lone * concurrency);
+    // The longest item may have to wait for a grown lease, and then start again.
+    long restart = workload.leasesGrow() ? 3 * Workload.MAX_LEASES * leaseMillis : 0;
+    return PATIENCE_MILLIS + deadly + restart + 2 * work / ((long) WORKERS * concurrency);
   }
 
   record Item(long millis, String flavour) {

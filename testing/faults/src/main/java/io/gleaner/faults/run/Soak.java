@@ -3,6 +3,7 @@ package io.gleaner.faults.run;
 import io.gleaner.faults.fault.Fault;
 import io.gleaner.faults.fault.Faults;
 import io.gleaner.faults.schedule.FaultSchedule;
+import io.gleaner.faults.schedule.Planned;
 import io.gleaner.faults.servers.Backend;
 import io.gleaner.faults.servers.SshHosts;
 import java.nio.file.Path;
@@ -31,16 +32,33 @@ public record Soak(
     long leaseMillis,
     Path folder,
     BooleanSupplier stopped) {
+  /** The leases between two faults among long items, in which workers reconnect and leases grow. */
+  private static final int QUIET_LEASES = 3;
+
   /** Runs the Job with this number, and checks it. */
   public RunOutcome run(int number) {
     List<Fault> kinds = hosts == null ? Faults.all() : Faults.overSsh(hosts);
-    long own = FaultSchedule.seedOf(seed, number);
+    Shape shape = Shape.of(number, FaultSchedule.seedOf(seed, number), items, leaseMillis);
+    return run(number, shape, kinds, FaultSchedule.of(seed, number, kinds.size()));
+  }
+
+  private RunOutcome run(int number, Shape shape, List<Fault> kinds, List<Planned> schedule) {
     return new FaultedJob(gleaner, backend, hosts, kinds, stopped)
         .run(
             number,
-            own,
-            Shape.of(number, own, items, leaseMillis),
-            FaultSchedule.of(seed, number, kinds.size()),
+            FaultSchedule.seedOf(seed, number),
+            shape,
+            schedule,
             folder.resolve("run-" + number));
+  }
+
+  /** Runs a Job with long and short items under one fault at a time, and checks it. */
+  public RunOutcome runWithLongItems(int number) {
+    List<Fault> kinds = hosts == null ? Faults.forLongItems() : Faults.forLongItemsOverSsh(hosts);
+    List<Planned> schedule =
+        FaultSchedule.of(seed, number, kinds.size()).stream()
+            .map(planned -> planned.spacedBy(QUIET_LEASES * leaseMillis))
+            .toList();
+    return run(number, Shape.withLongItems(number, items, leaseMillis), kinds, schedule);
   }
 }

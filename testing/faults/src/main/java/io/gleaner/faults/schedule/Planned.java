@@ -9,4 +9,9 @@ package io.gleaner.faults.schedule;
  * @param overlapping whether the next fault may start before this one has healed
  * @param seed determines the fault's target
  */
-public record Planned(int kind, long gapMillis, double where, boolean overlapping, long seed) {}
+public record Planned(int kind, long gapMillis, double where, boolean overlapping, long seed) {
+  /** Returns this fault with a longer pause before it, and with no overlap. */
+  public Planned spacedBy(long millis) {
+    return new Planned(kind, gapMillis + millis, where, /* overlapping= */ false, seed);
+  }
+}

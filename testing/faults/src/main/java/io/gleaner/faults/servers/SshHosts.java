@@ -9,12 +9,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * SSH hosts in namespaces of this machine, made by the {@link Rigs}. They are the nodes of the
- * Slurm cluster, because only those share a folder with this machine, which the journal needs.
+ * SSH hosts in namespaces of this machine, made by the {@link Rigs}. They share a folder with this
+ * machine, which the journal needs.
  */
 public final class SshHosts implements AutoCloseable {
   /** The hosts' names, with which the ids of their workers begin. */
-  public static final List<String> NAMES = List.of("node1", "node2", "node3");
+  public static final List<String> NAMES = List.of("soak1", "soak2", "soak3");
+
+  /** The last byte of the first host's address. The other rigs leave this range free. */
+  private static final int FIRST_ADDRESS = 71;
+
+  private final Path shared =
+      Path.of(Command.output(List.of("mktemp", "-d", "/var/tmp/gleaner-soak.XXXXXX")).strip());
 
   /** Returns why this machine cannot run the hosts, or nothing if it can. */
   public static Optional<String> missing() {
@@ -25,7 +31,11 @@ public final class SshHosts implements AutoCloseable {
 
   /** Starts the hosts. */
   public void start() {
-    Command.output(List.of(Rigs.SLURM, "up"));
+    Command.output(List.of("chmod", "755", shared.toString()));
+    for (String host : NAMES) {
+      String address = Integer.toString(FIRST_ADDRESS + NAMES.indexOf(host));
+      Command.output(List.of(Rigs.HOSTS, "add", host, address, "java", "", shared + ":" + shared));
+    }
   }
 
   /** Returns a PATH whose ssh logs in to the hosts. */
@@ -35,7 +45,7 @@ public final class SshHosts implements AutoCloseable {
 
   /** Returns the folder that has the same path here and on all hosts. */
   public Path sharedFolder() {
-    return Path.of(shell("echo \"$GLEANER_TEST_SHARED\""));
+    return shared;
   }
 
   /** Returns this machine's address in the hosts' private network. */
@@ -76,7 +86,8 @@ public final class SshHosts implements AutoCloseable {
 
   @Override
   public void close() {
-    Command.output(List.of(Rigs.SLURM, "down"));
+    NAMES.forEach(host -> control("remove", host));
+    Command.output(List.of("rm", "-rf", shared.toString()));
   }
 
   private static void control(String action, String host) {
@@ -85,6 +96,6 @@ public final class SshHosts implements AutoCloseable {
 
   private static String shell(String line) {
     String script = "variables=$(\"$0\" env) && eval \"$variables\" && " + line;
-    return Command.output(List.of("sh", "-c", script, Rigs.SLURM)).strip();
+    return Command.output(List.of("sh", "-c", script, Rigs.HOSTS)).strip();
   }
 }

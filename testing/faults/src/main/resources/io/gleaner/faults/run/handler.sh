@@ -1,6 +1,6 @@
 #!/bin/sh
 # The handler of a Job under faults. Arguments: the run's folder; the item, "SECONDS FLAVOUR".
-# It tells the journal what it does, one appended line an event (see Event.java), and has a child with a child of its own.
+# It tells the journal what it does, one appended line an event (see JournalEvent.java), and has a child with a child of its own.
 folder=$1
 # shellcheck disable=SC2086 # the item is meant to be split
 set -- $2
@@ -18,12 +18,23 @@ tell() {
 known=$folder/pids/$index
 if [ -f "$known" ]; then
   while read -r pid old; do
+    # A process that waits for its stopped child to exec has SIGSTOP pending instead.
+    if grep -qsE '^(State:.T|ShdPnd:.*[4-7c-f]....$)' "/proc/$pid/status"; then state=PAUSED; else state=LEFT; fi
     if { tr '\0' '\n' <"/proc/$pid/environ" | grep -qx "GLEANER_FENCING_TOKEN=$old"; } 2>/dev/null; then
-      tell LEFT "$old"
+      tell "$state" "$old"
     fi
   done <"$known"
 fi
-tell START
+step=0
+checkpoint=${GLEANER_CHECKPOINT:+$GLEANER_CHECKPOINT/step}
+if [ -f "$checkpoint" ]; then
+  read -r step <"$checkpoint"
+fi
+tell START "$step"
+if [ -f "$folder/broken-${GLEANER_WORKER%%-*}" ]; then
+  tell END 127
+  exit 127
+fi
 echo "$$ $token" >>"$known"
 # Half of the file that it is to write. Of a superseded attempt the place may be gone by now.
 echo "$token" 2>/dev/null >"$GLEANER_OUTPUT"
@@ -72,7 +83,18 @@ print_half() {
   fi
 }
 print_half
-sleep "$seconds"
+if [ "$flavour" = long ]; then
+  # Unlike one long sleep, these steps make no progress while the handler is paused.
+  while [ "$step" -lt "${seconds%.*}" ]; do
+    sleep 1
+    step=$((step + 1))
+    if [ -n "$checkpoint" ]; then
+      echo "$step" >"$checkpoint.new" && mv "$checkpoint.new" "$checkpoint" && tell SAVED "$step"
+    fi
+  done
+else
+  sleep "$seconds"
+fi
 print_half
 { kill -9 "$child"; wait "$child"; } 2>/dev/null
 echo "$token" 2>/dev/null >>"$GLEANER_OUTPUT"

@@ -12,16 +12,17 @@ class BackupsTest {
   void an_attempt_may_go_on_beside_its_backup_and_win() {
     Plot plot = withBackup().tick("a", 0, 1, 10).end("a", 0, 1, 10).lateEnd("b", 0, 2, 20);
     assertThat(seen(new NothingLeft(), plot)).isEmpty();
+    assertThat(seen(new NoOverlap(), plot)).isEmpty();
     assertThat(seen(new OneCommit(), plot)).isEmpty();
   }
 
   @Test
   void a_third_at_once_is_seen() {
     Plot plot = withBackup().start("c", 0, 3, 30).tick("a", 0, 1, 10);
-    assertThat(seen(new NothingLeft(), plot))
+    assertThat(seen(new NoOverlap(), plot))
         .singleElement()
         .asString()
-        .startsWith("attempt 1 of item 0 on a was superseded by attempt 2, and went on");
+        .startsWith("attempt 1 of item 0 on a was superseded by attempt 3, and went on");
     Plot left = withBackup().event(EventKind.LEFT, "c", 0, 3, 30, "10").start("c", 0, 3, 30);
     assertThat(seen(new NothingLeft(), left))
         .containsExactly("a process of a was left when attempt 3 of item 0 started on c");
@@ -46,7 +47,8 @@ class BackupsTest {
   void without_the_option_the_same_is_seen() {
     Plot plot = new Plot().start("a", 0, 1, 10);
     plot.event(EventKind.LEFT, "b", 0, 2, 20, "10").start("b", 0, 2, 20).end("a", 0, 1, 10);
-    assertThat(seen(new NothingLeft(), plot)).hasSize(2);
+    assertThat(seen(new NothingLeft(), plot)).hasSize(1);
+    assertThat(seen(new NoOverlap(), plot)).hasSize(1);
     assertThat(seen(new OneCommit(), plot)).hasSize(1);
   }
 

@@ -205,9 +205,9 @@ class InvariantsTest {
   @Test
   void a_superseded_attempt_that_goes_on_or_starts_is_seen() {
     Plot plot = new Plot().start("a", 0, 1, 10).start("b", 0, 2, 20);
-    assertThat(seen(new NothingLeft(), plot.tick("a", 0, 1, 10))).hasSize(1);
+    assertThat(seen(new NoOverlap(), plot.tick("a", 0, 1, 10))).hasSize(1);
     Plot late = new Plot().start("b", 0, 2, 20).start("a", 0, 1, 10);
-    assertThat(seen(new NothingLeft(), late)).hasSize(1);
+    assertThat(seen(new NoOverlap(), late)).hasSize(1);
   }
 
   private static List<String> seen(Invariant invariant, Plot plot) {

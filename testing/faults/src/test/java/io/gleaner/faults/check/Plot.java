@@ -6,6 +6,7 @@ import io.gleaner.faults.evidence.Fates;
 import io.gleaner.faults.evidence.JournalEvent;
 import io.gleaner.faults.evidence.LedgerEnd;
 import io.gleaner.faults.evidence.Result;
+import io.gleaner.faults.evidence.Workload;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +34,8 @@ final class Plot {
   private long total = ITEMS;
   private long counted = ITEMS;
   private boolean speculates;
+  private Workload workload = Workload.SHORT;
+  private boolean remote;
   private long now;
 
   /** Returns a correct run, in which the workers a and b each run one item and exit with 0. */
@@ -159,6 +162,17 @@ final class Plot {
     return this;
   }
 
+  Plot workload(Workload other) {
+    workload = other;
+    return this;
+  }
+
+  /** Puts the workers on SSH hosts. */
+  Plot remote() {
+    remote = true;
+    return this;
+  }
+
   Plot fates(Fates other) {
     fates = other;
     return this;
@@ -189,6 +203,18 @@ final class Plot {
   Evidence evidence() {
     LedgerEnd ledger = new LedgerEnd(phase, "uid", total, counted, done, dead, 0);
     return new Evidence(
-        ITEMS, LEASE, 1, speculates, 60_000, fates, events, results, files, ledger, left);
+        ITEMS,
+        LEASE,
+        1,
+        speculates,
+        workload,
+        remote,
+        60_000,
+        fates,
+        events,
+        results,
+        files,
+        ledger,
+        left);
   }
 }

@@ -6,6 +6,7 @@ import io.gleaner.faults.check.Takeover.Way;
 import io.gleaner.faults.evidence.EventKind;
 import io.gleaner.faults.evidence.Fates;
 import io.gleaner.faults.evidence.JournalEvent;
+import io.gleaner.faults.evidence.Workload;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -38,10 +39,10 @@ class TakeoversTest {
   @Test
   void an_unwatched_or_frozen_worker_may_take_a_lease_and_a_heartbeat() {
     for (EventKind kind : List.of(EventKind.KILLED, EventKind.FROZEN)) {
-      Plot inTime = idleWorkerB().start("a", 0, 1, 10).event(kind, "a");
+      Plot inTime = idleWorkerB().began("a").start("a", 0, 1, 10).event(kind, "a");
       inTime.after(3_980).start("b", 0, 2, 20);
       assertThat(new TakenOverInTime().violations(inTime.evidence())).isEmpty();
-      Plot late = idleWorkerB().start("a", 0, 1, 10).event(kind, "a");
+      Plot late = idleWorkerB().began("a").start("a", 0, 1, 10).event(kind, "a");
       late.after(4_000).start("b", 0, 2, 20);
       assertThat(new TakenOverInTime().violations(late.evidence())).hasSize(1);
     }
@@ -54,6 +55,18 @@ class TakeoversTest {
     plot.end("b", 1, 1, 11).start("b", 0, 2, 20);
     assertThat(takeovers(plot)).extracting(Takeover::millis).containsExactly(5_030L);
     assertThat(new TakenOverInTime().violations(plot.evidence())).isEmpty();
+  }
+
+  @Test
+  void a_frozen_local_worker_and_a_grown_lease_have_their_own_bounds() {
+    Plot plot = idleWorkerB().start("a", 0, 1, 10).after(2 * Plot.LEASE);
+    plot.event(EventKind.FROZEN, "a").after(5_000).start("b", 0, 2, 20);
+    assertThat(new TakenOverInTime().violations(plot.evidence()))
+        .singleElement()
+        .asString()
+        .contains("FROZEN_LOCAL");
+    assertThat(new TakenOverInTime().violations(plot.workload(Workload.MIXED).evidence()))
+        .isEmpty();
   }
 
   @Test
