@@ -12,7 +12,7 @@ import pytest
 from support import command, kept_jobs, note, notes, script
 
 import gleaner
-from gleaner import _slot
+from gleaner import _failures, _slot
 
 
 @pytest.mark.quick
@@ -37,6 +37,15 @@ def test_an_exception_has_its_type_its_item_and_the_remote_traceback() -> None:
     lines = script(source).splitlines()
     assert lines[:2] == ["9 diverged at 7 7 0 {'rate': 9}", "item 1 ({'rate': 9})"]
     assert lines[3].endswith("in train") and "raise Diverged" in lines[4]
+
+
+def test_an_exception_names_the_host_of_each_attempt() -> None:
+    results = gleaner.map(int, ["x"], retry_on=ValueError, max_attempts=2, return_exceptions=True)
+    assert [vars(it)["gleaner_hosts"] for it in results] == [(os.uname().nodename,) * 2]
+
+
+def test_an_error_of_an_older_program_has_no_hosts() -> None:
+    assert _failures.Failure.parse(b"timed out", b"x") == ("timed out", b"x", ())
 
 
 def test_what_cannot_be_raised_in_the_caller_gets_a_stand_in() -> None:

@@ -16,6 +16,13 @@ class Failure(NamedTuple):
 
     reason: str
     item: bytes
+    hosts: tuple[str, ...]
+
+    @classmethod
+    def parse(cls, error: bytes, item: bytes) -> Failure:
+        """Separates an error from its list of hosts, which older programs do not send."""
+        reason, *rest = error.decode(errors="replace").rsplit("\nhosts: ", 1)
+        return cls(reason, item, tuple(filter(None, "".join(rest).split("\t"))))
 
 
 def encode(error: BaseException) -> bytes:
@@ -69,5 +76,5 @@ def decode(index: int, failure: Failure, result: bytes, label: str | None = None
     if trace:
         object.__setattr__(error, "__cause__", RemoteTraceback(f"{name}\n{trace.rstrip()}"))
     item = arguments[0] if len(arguments) == 1 else arguments
-    vars(error).update(gleaner_index=index, gleaner_item=item)
+    vars(error).update(gleaner_index=index, gleaner_item=item, gleaner_hosts=failure.hosts)
     return error

@@ -106,7 +106,7 @@ class Run:
             index, size, reason_size, item_size = unpack(header)
             failure = None
             if reason_size >= 0:
-                failure = Failure(read(reason_size).decode(errors="replace"), read(item_size))
+                failure = Failure.parse(read(reason_size), read(item_size))
             result = read(size)
             if len(result) < size:
                 return

@@ -78,6 +78,12 @@ public record AttemptOutcome(
     DONE,
     /** The attempt failed. The item is retried if it has attempts left. */
     FAILED,
+    /**
+     * Gleaner's own work on the host failed, such as copying an input. If another host can take the
+     * item, the attempt is refunded and this host is paused. Otherwise it counts like {@link
+     * #FAILED}.
+     */
+    HOST_FAILED,
     /** The attempt failed permanently. The item is not retried. */
     FAILED_FOR_GOOD,
     /** The attempt failed but does not count towards the limit on attempts. The item is retried. */

@@ -22,8 +22,8 @@ public sealed interface ClaimOutcome {
   }
 
   /**
-   * The item can be claimed after the wait, because its retry delay is not over or Redis has just
-   * restarted.
+   * The item can be claimed after the wait, because its retry delay is not over, Redis has just
+   * restarted, or it waits for another host.
    */
   record NotYet(long waitMillis) implements ClaimOutcome {}
 
@@ -35,7 +35,8 @@ public sealed interface ClaimOutcome {
 
   /**
    * The item is granted only to a worker that starts it at once, outside a batch. Either an earlier
-   * grant of it was lost with its worker, or this would be a backup attempt.
+   * grant of it was lost with its worker, attempts have begun to fail on this host, or this would
+   * be a backup attempt.
    */
   record Suspect() implements ClaimOutcome {}
 
@@ -67,8 +68,8 @@ public sealed interface ClaimOutcome {
   record Finder(List<WorkItem> items) implements ClaimOutcome {}
 
   /**
-   * The item was cancelled or has no attempts left, and the ledger needs its body to store a dead
-   * letter. The worker must claim it again with the body.
+   * The ledger needs the item's body, to store a dead letter or to offer the item to other hosts.
+   * The worker must claim it again with the body.
    */
   record BodyWanted() implements ClaimOutcome {}
 
@@ -77,6 +78,14 @@ public sealed interface ClaimOutcome {
    * letter.
    */
   record OutOfAttempts() implements ClaimOutcome {}
+
+  /**
+   * The worker's host gets nothing now, because its attempts keep failing. The worker must return
+   * its deliveries, and may ask again after the wait.
+   *
+   * @param leftOut see {@link FailingHost#leftOut}
+   */
+  record HostPaused(long waitMillis, boolean leftOut) implements ClaimOutcome {}
 
   /** The Job is suspended or draining. */
   record Suspended() implements ClaimOutcome {}

@@ -25,4 +25,13 @@ public record DeadLetter(
   public DeadLetter {
     failures = List.copyOf(failures);
   }
+
+  /** Returns the hosts on which the item is known to have failed, each of them once. */
+  public List<String> hosts() {
+    return failures.stream()
+        .map(FailedAttempt::host)
+        .filter(host -> !host.isEmpty())
+        .distinct()
+        .toList();
+  }
 }

@@ -1,8 +1,11 @@
 package io.gleaner.ledger;
 
+import java.util.Objects;
+
 /**
  * An attempt that did not complete its item, as shown in reports.
  *
+ * @param host the worker's host, or empty if it is unknown
  * @param exitCode the handler's exit code, or -1 if the attempt was cut short because its worker
  *     was lost or a concurrent attempt at the item finished first
  * @param endedAtMillis when the ledger recorded the failure, in milliseconds since the epoch on the
@@ -12,6 +15,7 @@ package io.gleaner.ledger;
 public record FailedAttempt(
     int attempt,
     String worker,
+    String host,
     int exitCode,
     long endedAtMillis,
     long durationMillis,
@@ -33,4 +37,20 @@ public record FailedAttempt(
    * first.
    */
   public static final String OUTRUN = "another attempt was done first";
+
+  /** Replaces a missing host, which the results of earlier releases have, with an empty one. */
+  public FailedAttempt {
+    host = Objects.requireNonNullElse(host, "");
+  }
+
+  /** Creates an attempt whose host is unknown. */
+  public FailedAttempt(
+      int attempt,
+      String worker,
+      int exitCode,
+      long endedAtMillis,
+      long durationMillis,
+      String error) {
+    this(attempt, worker, "", exitCode, endedAtMillis, durationMillis, error);
+  }
 }

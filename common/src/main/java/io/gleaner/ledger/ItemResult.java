@@ -4,6 +4,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The final result of an item that is done or has become a dead letter. It stays in the ledger
@@ -13,6 +14,7 @@ import java.util.List;
  *     A dead letter that is retried gets another result later, and the one with the highest number
  *     counts.
  * @param attempt the number of the final attempt, from 1
+ * @param host the host of the final attempt, or empty if it is unknown
  * @param done true if the item succeeded, false for a dead letter
  * @param exitCode the final attempt's exit code, or -1 if it ended without one
  * @param error why the item failed; empty on success
@@ -27,6 +29,7 @@ public record ItemResult(
     Bytes item,
     int attempt,
     String worker,
+    String host,
     boolean done,
     int exitCode,
     long startedAt,
@@ -37,7 +40,7 @@ public record ItemResult(
     List<FailedAttempt> earlier,
     LargeOutput large,
     ResourceUsage usage) {
-  /** Creates a result that contains its output. */
+  /** Creates a result that contains its output, and whose host is unknown. */
   public ItemResult(
       long number,
       long index,
@@ -58,6 +61,7 @@ public record ItemResult(
         item,
         attempt,
         worker,
+        "",
         done,
         exitCode,
         startedAt,
@@ -68,6 +72,13 @@ public record ItemResult(
         earlier,
         LargeOutput.NONE,
         ResourceUsage.UNKNOWN);
+  }
+
+  /** Returns the known hosts of the item's remembered attempts, oldest first. */
+  public List<String> hosts() {
+    return Stream.concat(earlier.stream().map(FailedAttempt::host), Stream.of(host))
+        .filter(name -> !name.isEmpty())
+        .toList();
   }
 
   /** Returns the size of the output in bytes, wherever it is. */
@@ -97,6 +108,7 @@ public record ItemResult(
         item,
         attempt,
         worker,
+        host,
         done,
         exitCode,
         startedAt,

@@ -22,6 +22,7 @@ import java.util.List;
  * @param cancelled how many of the {@code failed} items a user has cancelled
  * @param continuations the number of attempts that were stopped at no cost after saving a
  *     checkpoint
+ * @param failingHosts the hosts that are paused or left out, in the order of their names
  */
 public record JobSummary(
     String job,
@@ -45,7 +46,8 @@ public record JobSummary(
     long now,
     List<RegisteredWorker> workers,
     long cancelled,
-    long continuations) {
+    long continuations,
+    List<FailingHost> failingHosts) {
   /** Returns true if the worker may still be running an item, because a lease may be valid. */
   public boolean isLive(RegisteredWorker worker) {
     return !isSilent(worker) || worker.heldItems() > 0;

@@ -66,6 +66,9 @@ public interface Ledger extends AutoCloseable {
      */
     default void straggler(long index) {}
 
+    /** Called when items may be waiting for another host; see {@link LedgerRequest.TakeOffers}. */
+    default void offered() {}
+
     /** Called when a process has announced a message about scaling, this process included. */
     default void scaling(ScaleMessage message) {}
 

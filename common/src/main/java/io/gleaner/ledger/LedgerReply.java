@@ -1,5 +1,6 @@
 package io.gleaner.ledger;
 
+import io.gleaner.item.WorkItem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,9 @@ public sealed interface LedgerReply {
    * The reply to {@link LedgerRequest.Cancel}: the state of each item, in the order of the request.
    */
   record Cancelling(List<ItemState> items, JobView view) implements LedgerReply {}
+
+  /** The reply to {@link LedgerRequest.TakeOffers}. The worker must still claim the items. */
+  record Offers(List<WorkItem> items) implements LedgerReply {}
 
   /** The ledger has removed the released grants. */
   record Released(JobView view) implements LedgerReply {}

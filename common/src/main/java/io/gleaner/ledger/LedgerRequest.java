@@ -65,9 +65,25 @@ public sealed interface LedgerRequest {
   /** Registers a worker before its first claim. */
   record Register(WorkerInfo worker) implements LedgerRequest {}
 
-  /** Commits outcomes, then claims items, in one call. */
-  record Exchange(String worker, List<Commit> commits, List<Claim> claims, long epoch)
+  /**
+   * Commits outcomes, then claims items, in one call.
+   *
+   * @param host the host to record in the results, or empty
+   * @param keepsItems true if the granted items are to prefer this worker's host from now on
+   */
+  record Exchange(
+      String worker,
+      List<Commit> commits,
+      List<Claim> claims,
+      long epoch,
+      String host,
+      boolean keepsItems)
       implements OfHolder {
+    /** Creates an exchange that names no host. */
+    public Exchange(String worker, List<Commit> commits, List<Claim> claims, long epoch) {
+      this(worker, commits, claims, epoch, "", false);
+    }
+
     /** Creates an exchange whose epoch is not set yet. */
     public Exchange(String worker, List<Commit> commits, List<Claim> claims) {
       this(worker, commits, claims, ANY_EPOCH);
@@ -75,7 +91,12 @@ public sealed interface LedgerRequest {
 
     @Override
     public Exchange inEpoch(long other) {
-      return new Exchange(worker, commits, claims, other);
+      return new Exchange(worker, commits, claims, other, host, keepsItems);
+    }
+
+    /** Returns this exchange as that of a worker on the given host. */
+    public Exchange on(String name, boolean keeps) {
+      return new Exchange(worker, commits, claims, epoch, name, keeps);
     }
   }
 
@@ -85,18 +106,30 @@ public sealed interface LedgerRequest {
    *
    * @param kept the indexes of the items that the worker will commit individually, such as failed
    *     or still running ones. Each gets its own lease with the chunk's token.
+   * @param host the host to record in the results, or empty
    */
   record CommitChunk(
-      String worker, Grant chunk, int size, List<Commit> done, List<Long> kept, long epoch)
+      String worker,
+      Grant chunk,
+      int size,
+      List<Commit> done,
+      List<Long> kept,
+      long epoch,
+      String host)
       implements OfHolder {
     /** Creates a commit whose epoch is not set yet. */
     public CommitChunk(String worker, Grant chunk, int size, List<Commit> done, List<Long> kept) {
-      this(worker, chunk, size, done, kept, ANY_EPOCH);
+      this(worker, chunk, size, done, kept, ANY_EPOCH, "");
     }
 
     @Override
     public CommitChunk inEpoch(long other) {
-      return new CommitChunk(worker, chunk, size, done, kept, other);
+      return new CommitChunk(worker, chunk, size, done, kept, other, host);
+    }
+
+    /** Returns this commit as that of a worker on the given host. */
+    public CommitChunk on(String name) {
+      return new CommitChunk(worker, chunk, size, done, kept, epoch, name);
     }
   }
 
@@ -192,6 +225,18 @@ public sealed interface LedgerRequest {
 
   /** Passes a message to all of the Job's connections, without changing anything. */
   record Announce(long leader, ScaleMessage message) implements OfLeader {}
+
+  /**
+   * Asks for items that other hosts were refused and that this worker's host may claim. Each offer
+   * goes to one worker, and is made again if the item is refused again.
+   */
+  record TakeOffers(String worker, int most) implements LedgerRequest {}
+
+  /** Says whether more hosts are starting, for which items that have failed then wait a while. */
+  record ExpectHosts(long leader, boolean more) implements OfLeader {}
+
+  /** Gives the hosts that are paused or left out another chance, and expects no more hosts. */
+  record ForgetHosts(long leader) implements OfLeader {}
 
   /** Ends the Job as failed. */
   record Fail(long leader, String reason) implements OfLeader {}

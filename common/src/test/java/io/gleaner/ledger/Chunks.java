@@ -58,10 +58,15 @@ final class Chunks {
     if (limit >= 0 && draft.state.resultBytes >= limit) {
       return new ClaimOutcome.ResultsFull(draft.state.resultBytes);
     }
+    ClaimOutcome paused = new Placements(draft).pauseOf(worker);
+    if (paused != null) {
+      return paused;
+    }
     ClaimOutcome tooSoon = Pace.start(draft);
     if (tooSoon != null) {
       return tooSoon;
     }
+    new Placements(draft).placed(chunk, worker, false);
     return grant(draft, chunk, new Lease(worker, draft.newToken(), 1, true, 0));
   }
 
@@ -130,6 +135,10 @@ final class Chunks {
     Lease lease = draft.state.leases.get(chunk);
     boolean mine = !draft.state.phase.terminal() && lease != null && lease.token() == token;
     if (mine) {
+      if (!commit.done().isEmpty()) {
+        new HostOutcomes(draft)
+            .goodChunk(token, commit.worker(), commit.done().size() == draft.state.spec.chunk());
+      }
       long first = Collecting.next(draft);
       for (Commit done : commit.done()) {
         draft.state.done = draft.state.done.plus(done.grant().index());
@@ -137,7 +146,8 @@ final class Chunks {
         if (Collecting.next(draft) > first) {
           draft.state.together = draft.state.together.plus(Collecting.next(draft));
         }
-        Collecting.add(draft, Exchanging.result(draft, commit.worker(), done, true, List.of()));
+        Collecting.add(
+            draft, Exchanging.result(draft, commit.worker(), commit.host(), done, true, List.of()));
       }
     }
     long until = draft.now + draft.state.spec.leaseMillis();

@@ -12,7 +12,7 @@ import io.gleaner.ledger.ItemHistory.Suspicion;
 final class Claiming {
   private Claiming() {}
 
-  static ClaimOutcome claim(LedgerDraft draft, String worker, Claim claim) {
+  static ClaimOutcome claim(LedgerDraft draft, String worker, Claim claim, boolean keeps) {
     long index = claim.index();
     if (draft.state.phase.terminal()) {
       return new ClaimOutcome.Ended();
@@ -69,6 +69,10 @@ final class Claiming {
     if (limit >= 0 && draft.state.resultBytes >= limit) {
       return new ClaimOutcome.ResultsFull(draft.state.resultBytes);
     }
+    ClaimOutcome steered = new Placements(draft).steer(worker, claim);
+    if (steered != null) {
+      return steered;
+    }
     if (Suspects.needsIsolation(draft, history, worker) && !claim.isolated()) {
       return new ClaimOutcome.Isolate();
     }
@@ -81,6 +85,7 @@ final class Claiming {
     if (tooSoon != null) {
       return tooSoon;
     }
+    new Placements(draft).placed(index, worker, keeps);
     return grant(
         draft,
         index,

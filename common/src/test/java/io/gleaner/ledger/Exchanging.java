@@ -22,11 +22,11 @@ final class Exchanging {
   static LedgerReply exchange(LedgerDraft draft, LedgerRequest.Exchange exchange) {
     List<CommitOutcome> commits = new ArrayList<>();
     for (Commit commit : exchange.commits()) {
-      commits.add(commit(draft, exchange.worker(), commit));
+      commits.add(commit(draft, exchange.worker(), exchange.host(), commit));
     }
     List<ClaimOutcome> claims = new ArrayList<>();
     for (Claim claim : exchange.claims()) {
-      claims.add(Claiming.claim(draft, exchange.worker(), claim));
+      claims.add(Claiming.claim(draft, exchange.worker(), claim, exchange.keepsItems()));
     }
     if (claims.stream().anyMatch(ClaimOutcome.Granted.class::isInstance)) {
       Speculating.granted(draft, exchange.worker());
@@ -34,7 +34,8 @@ final class Exchanging {
     return new Exchanged(commits, claims, draft.view());
   }
 
-  private static CommitOutcome commit(LedgerDraft draft, String worker, Commit commit) {
+  private static CommitOutcome commit(
+      LedgerDraft draft, String worker, String host, Commit commit) {
     Grant grant = commit.grant();
     long index = grant.index();
     draft.state.grants = draft.state.grants.minus(grant);
@@ -62,14 +63,16 @@ final class Exchanging {
       }
       draft.unlease(index);
       draft.state.done = draft.state.done.plus(index);
+      new HostOutcomes(draft).success(index, worker);
       Cancelling.forget(draft, index);
       Speculating.letGo(draft, index, other);
       PVector<FailedAttempt> earlier = draft.history(index).failures();
       if (committing != null && other != null) {
-        earlier = draft.history(index).failuresAnd(ended(other, draft.now, FailedAttempt.OUTRUN));
+        earlier =
+            draft.history(index).failuresAnd(ended(draft, other, draft.now, FailedAttempt.OUTRUN));
       }
       draft.forgetHistory(index);
-      Collecting.add(draft, result(draft, worker, commit, true, earlier));
+      Collecting.add(draft, result(draft, worker, host, commit, true, earlier));
       draft.state.found = draft.state.found.minus(index);
       long first = found > 0 ? FoundItems.register(draft, index, outcome.found()) : -1;
       JobEnd.endIfOver(draft);
@@ -85,6 +88,7 @@ final class Exchanging {
     boolean stopped = outcome.kind() == AttemptOutcome.Kind.CANCELLED;
     boolean cancelled = cancelling && stopped;
     boolean refunded = outcome.kind() == AttemptOutcome.Kind.REFUNDED && Refunds.take(draft, index);
+    refunded |= new HostOutcomes(draft).failure(grant, worker, outcome);
     boolean counts =
         stopped ? cancelled : outcome.kind() != AttemptOutcome.Kind.IGNORED && !refunded;
     int number = committing == null ? commit.attempt() : committing.attempt();
@@ -99,6 +103,7 @@ final class Exchanging {
                 new FailedAttempt(
                     commit.attempt(),
                     worker,
+                    draft.hostOf(worker),
                     outcome.exitCode(),
                     draft.now,
                     outcome.durationMillis(),
@@ -120,7 +125,7 @@ final class Exchanging {
               failures);
       PVector<FailedAttempt> earlier = draft.history(index).failures();
       Cancelling.noteIf(cancelled, draft, index);
-      bury(draft, index, letter, result(draft, worker, commit, false, earlier));
+      bury(draft, index, letter, result(draft, worker, host, commit, false, earlier));
       Speculating.letGo(draft, index, other);
       return new Committed();
     }
@@ -144,6 +149,7 @@ final class Exchanging {
 
   static void bury(LedgerDraft draft, long index, DeadLetter letter, ItemResult result) {
     draft.state.dead = draft.state.dead.plus(index, letter);
+    draft.forgetPlacement(index);
     Cancelling.forget(draft, index);
     draft.unlease(index);
     draft.forgetHistory(index);
@@ -174,7 +180,7 @@ final class Exchanging {
     ItemHistory before = draft.history(index);
     Refunds.Cause cause = Refunds.causeOf(draft, lease.worker());
     boolean refunded = cause.refund() && Refunds.take(draft, index);
-    FailedAttempt lost = ended(lease, at, cause.failure());
+    FailedAttempt lost = ended(draft, lease, at, cause.failure());
     ItemHistory after =
         new ItemHistory(
             refunded ? lease.attempt() - 1 : lease.attempt(),
@@ -205,13 +211,19 @@ final class Exchanging {
   }
 
   /** An attempt that its worker did not end; a token is the time of its grant. */
-  static FailedAttempt ended(Lease lease, long at, String why) {
+  static FailedAttempt ended(LedgerDraft draft, Lease lease, long at, String why) {
     long millis = Math.max(0, at - lease.token() / 1_000);
-    return new FailedAttempt(lease.attempt(), lease.worker(), -1, at, millis, why);
+    return new FailedAttempt(
+        lease.attempt(), lease.worker(), draft.hostOf(lease.worker()), -1, at, millis, why);
   }
 
   static ItemResult result(
-      LedgerDraft draft, String worker, Commit commit, boolean done, List<FailedAttempt> earlier) {
+      LedgerDraft draft,
+      String worker,
+      String host,
+      Commit commit,
+      boolean done,
+      List<FailedAttempt> earlier) {
     AttemptOutcome outcome = commit.outcome();
     return new ItemResult(
         Collecting.next(draft),
@@ -219,6 +231,7 @@ final class Exchanging {
         commit.item(),
         commit.attempt(),
         worker,
+        host,
         done,
         outcome.exitCode(),
         outcome.startedAt(),

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The part of the ledger's contract about extended leases and paused workers. */
-abstract class ExtendedLeaseRules extends ControlRules {
+abstract class ExtendedLeaseRules extends HostRules {
   private static final long EXTENDED = 10 * LEASE;
 
   @Test

@@ -56,4 +56,9 @@ public final class HeardHints implements Ledger.Hints {
   public void scaling(ScaleMessage message) {
     heard.add(message.toString());
   }
+
+  @Override
+  public void offered() {
+    heard.add("offered");
+  }
 }

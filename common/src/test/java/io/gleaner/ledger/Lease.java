@@ -29,7 +29,7 @@ public record Lease(
 
   /** The same, counted as another attempt. */
   Lease counting(int number) {
-    return new Lease(worker, token, number, batch, expiresAt);
+    return new Lease(worker, token, number, batch, expiresAt, extended);
   }
 
   /** The same, or started at once where that is what is asked for now. */

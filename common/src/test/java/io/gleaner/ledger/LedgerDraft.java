@@ -29,6 +29,9 @@ final class LedgerDraft {
   /** How many bytes of found items this request is answered with. */
   long told;
 
+  /** Whether this request has offered an item to other hosts. */
+  boolean offered;
+
   /** When the turn of the worker comes that asks, in microseconds; 0 while it was given none. */
   long turn;
 
@@ -101,6 +104,25 @@ final class LedgerDraft {
     state.histories = state.histories.minus(index);
     state.refunds = state.refunds.minus(index);
     state.continued = state.continued.minus(index);
+  }
+
+  Placement placement(long index) {
+    return state.placements.getOrDefault(index, Placement.NEW);
+  }
+
+  void place(long index, Placement placement) {
+    state.placements = state.placements.plus(index, placement);
+  }
+
+  void forgetPlacement(long index) {
+    state.placements = state.placements.minus(index);
+    state.offers = state.offers.minus(index);
+  }
+
+  /** Returns a worker's host, or an empty string if the worker is not registered. */
+  String hostOf(String worker) {
+    RegisteredWorker record = state.workers.get(worker);
+    return record == null ? "" : record.info().host();
   }
 
   long newToken() {

@@ -67,6 +67,10 @@ public enum LedgerRule {
   HOLDERS_ARE_HEARD_OF,
   /** The grant of an attempt that came second stays listed until its worker gives it back. */
   LOSERS_ARE_AWAITED,
+  /** A host whose attempts keep failing gets no retries while a healthy host is up. */
+  FAILING_HOSTS_PAUSE,
+  /** A host that was left out gets items again once no other host has been up for a while. */
+  THE_LAST_HOST_WORKS,
   /** A Job with an unreturned grant of a live worker is not quiescent. */
   QUIESCENCE
 }

@@ -45,7 +45,7 @@ public final class LedgerRules {
   public Applied apply(LedgerState state, String uid, LedgerRequest request, RedisInstance server) {
     LedgerDraft draft = new LedgerDraft(state, server, rules);
     LedgerReply reply = answer(draft, uid, request);
-    return new Applied(draft.state, reply);
+    return new Applied(draft.state, reply, draft.offered);
   }
 
   private static LedgerReply answer(LedgerDraft draft, String uid, LedgerRequest request) {
@@ -95,6 +95,12 @@ public final class LedgerRules {
       return Workers.release(draft, release);
     } else if (request instanceof LedgerRequest.SeekStraggler seek) {
       return Speculating.seek(draft, seek);
+    } else if (request instanceof LedgerRequest.TakeOffers take) {
+      return new Placements(draft).take(take);
+    } else if (request instanceof LedgerRequest.ExpectHosts expect) {
+      return new Hosts(draft).expect(expect.more());
+    } else if (request instanceof LedgerRequest.ForgetHosts) {
+      return new Hosts(draft).forget();
     } else if (request instanceof LedgerRequest.Register register) {
       return Workers.register(draft, register);
     } else if (request instanceof LedgerRequest.Leave leave) {
@@ -164,6 +170,7 @@ public final class LedgerRules {
    *
    * @param state the ledger after it
    * @param reply the answer
+   * @param offered whether it has offered an item to other hosts
    */
-  public record Applied(LedgerState state, LedgerReply reply) {}
+  public record Applied(LedgerState state, LedgerReply reply, boolean offered) {}
 }

@@ -125,6 +125,21 @@ public final class LedgerState implements Cloneable {
   /** How often all items together have continued from a checkpoint. */
   public long continuations;
 
+  /** How many failures in a row pause a host; 0 while the Job has had only one host. */
+  public int failureLimit;
+
+  /** Until when items wait for hosts that are starting; -1 if that wait has not begun. */
+  public long expectedUntil;
+
+  /** The hosts on which attempts have failed. */
+  public PSortedMap<String, HostRecord> hosts = TreePMap.empty();
+
+  /** The hosts that unfinished items avoid or prefer. */
+  public PSortedMap<Long, Placement> placements = TreePMap.empty();
+
+  /** The bodies of the items that wait for another host. */
+  public PSortedMap<Long, Bytes> offers = TreePMap.empty();
+
   /** The reason with which each worker was excused. */
   public PSortedMap<String, String> excused = TreePMap.empty();
 

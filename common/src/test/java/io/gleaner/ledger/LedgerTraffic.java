@@ -24,6 +24,7 @@ public final class LedgerTraffic {
   private final List<List<LedgerRequest.Held>> grants = new ArrayList<>();
   private long leader;
   private final BackupTraffic pairs;
+  private final HostTraffic hosts;
   private int uids;
 
   /** Traffic of so many clients, each a worker and, when it likes, a coordinator. */
@@ -31,6 +32,7 @@ public final class LedgerTraffic {
     this.random = random;
     this.clients = clients;
     this.pairs = new BackupTraffic(random);
+    this.hosts = new HostTraffic(random);
     for (int i = 0; i < clients; i++) {
       grants.add(new ArrayList<>());
     }
@@ -41,7 +43,7 @@ public final class LedgerTraffic {
    * quick the machine is changes nothing.
    */
   public LedgerSpec spec() {
-    return random.nextBoolean() ? pairs.spec() : plain();
+    return random.nextInt(3) == 0 ? hosts.spec() : random.nextBoolean() ? pairs.spec() : plain();
   }
 
   /** In milliseconds. */
@@ -97,6 +99,9 @@ public final class LedgerTraffic {
   public LedgerRequest next(int client, LedgerSpec spec) {
     if (spec.speculate() && random.nextInt(5) > 0) {
       return pairs.next(info(client), grants.get(client), this::commit);
+    }
+    if (HostTraffic.isFor(spec) && random.nextInt(8) > 0) {
+      return hosts.next(client, info(client), grants.get(client));
     }
     int kind = random.nextInt(100);
     if (random.nextInt(32) == 0) {
@@ -266,7 +271,7 @@ public final class LedgerTraffic {
       }
     }
     return new LedgerRequest.CommitChunk(
-        name(client), held.grant(), CHUNK, done, kept, random.nextInt(4));
+        name(client), held.grant(), CHUNK, done, kept, random.nextInt(4), "a höst");
   }
 
   private Commit commit(LedgerRequest.Held held) {
@@ -313,6 +318,7 @@ public final class LedgerTraffic {
       case 1, 2 -> AttemptOutcome.Kind.IGNORED;
       case 3, 4 -> AttemptOutcome.Kind.REFUNDED;
       case 12, 13, 14 -> AttemptOutcome.Kind.CHECKPOINTED;
+      case 7 -> AttemptOutcome.Kind.HOST_FAILED;
       default -> AttemptOutcome.Kind.FAILED_FOR_GOOD;
     };
   }
@@ -356,7 +362,7 @@ public final class LedgerTraffic {
   private WorkerInfo info(int client) {
     return new WorkerInfo(
         name(client),
-        "höst",
+        "höst " + client,
         1_000 + client,
         "running",
         random.nextInt(100),

@@ -105,7 +105,8 @@ public final class MemoryLedger implements Ledger, LedgerReading {
             draft.now,
             state.workers.values().stream().map(it -> ExtendedLeases.summarize(draft, it)).toList(),
             state.cancelled.size(),
-            state.continuations));
+            state.continuations,
+            new Hosts(draft).failing()));
   }
 
   @Override

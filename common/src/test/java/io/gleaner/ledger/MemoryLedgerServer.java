@@ -145,6 +145,9 @@ public final class MemoryLedgerServer {
       all = List.copyOf(connections);
     }
     publish(all, before, applied.state(), request, quietBefore != quietAfter);
+    if (applied.offered()) {
+      all.forEach(connection -> connection.hint(Ledger.Hints::offered));
+    }
     if (applied.reply() instanceof LedgerReply.Sought sought && sought.found()) {
       all.forEach(connection -> connection.hint(hints -> hints.straggler(sought.index())));
     }
@@ -209,7 +212,10 @@ public final class MemoryLedgerServer {
       Set<Long> freed = new HashSet<>(before.leases.keySet());
       freed.removeAll(after.leases.keySet());
       freed.removeIf(
-          index -> after.terminal(index) && !(before.backups.get(index) instanceof Backup.Running));
+          index ->
+              after.terminal(index)
+                  && !before.placements.containsKey(index)
+                  && !(before.backups.get(index) instanceof Backup.Running));
       freed.forEach(index -> all.forEach(connection -> connection.hint(h -> h.freed(index))));
     }
   }

@@ -115,6 +115,7 @@ final class Speculating {
         || draft.grantsNothing()
         || Cancelling.isAsked(draft, index)
         || draft.settling()
+        || new Hosts(draft).holdsBack(worker)
         || !draft.state.workers.containsKey(worker)) {
       return null;
     }
@@ -192,7 +193,7 @@ final class Speculating {
     draft.state.retries++;
     ItemHistory before = draft.history(index);
     Refunds.Cause cause = Refunds.causeOf(draft, lost.worker());
-    FailedAttempt failure = Exchanging.ended(lost, at, cause.failure());
+    FailedAttempt failure = Exchanging.ended(draft, lost, at, cause.failure());
     goOn(
         draft,
         index,

@@ -28,6 +28,7 @@ final class Workers {
   private Workers() {}
 
   static LedgerReply register(LedgerDraft draft, LedgerRequest.Register register) {
+    new Hosts(draft).arrive(register.worker().host());
     seen(draft, register.worker());
     return new Registered(draft.state.uid, draft.state.spec, draft.view());
   }

@@ -125,15 +125,23 @@ final class LedgerBlobs {
   }
 
   /**
-   * Decodes failed attempts until the buffer ends. Each has an attempt number, worker, exit code,
+   * Decodes failed attempts until the buffer ends. Each has an attempt number, origin, exit code,
    * end time, duration and error.
    */
   static List<FailedAttempt> failures(ByteBuffer in) {
     List<FailedAttempt> failures = new ArrayList<>();
     while (in.hasRemaining()) {
+      int attempt = in.getInt();
+      Origin origin = Origin.parse(text(in));
       failures.add(
           new FailedAttempt(
-              in.getInt(), text(in), in.getInt(), in.getLong(), in.getLong(), text(in)));
+              attempt,
+              origin.worker(),
+              origin.host(),
+              in.getInt(),
+              in.getLong(),
+              in.getLong(),
+              text(in)));
     }
     return failures;
   }

@@ -4,6 +4,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ByteStreams;
+import io.gleaner.ledger.FailingHost;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
@@ -147,7 +148,11 @@ public final class RedisLedger implements Ledger, LedgerReading {
                 .sorted(Comparator.comparing(record -> record.info().id()))
                 .toList(),
             in.number(),
-            in.number()));
+            in.number(),
+            in.array().all(ReplyFields::array).stream()
+                .map(host -> FailingHost.of(host.text(), host.flag(), host.text()))
+                .sorted(Comparator.comparing(FailingHost::name))
+                .toList()));
   }
 
   /** Reads one worker of a summary, or nothing if an older release wrote its record. */

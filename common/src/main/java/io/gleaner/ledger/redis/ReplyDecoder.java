@@ -40,6 +40,7 @@ final class ReplyDecoder {
       case "cancelling" ->
           new LedgerReply.Cancelling(
               in.array().all(each -> ItemState.valueOf(each.text())), in.view());
+      case "offers" -> new LedgerReply.Offers(in.array().all(ReplyDecoder::item));
       case "released" -> new LedgerReply.Released(in.view());
       case "sought" -> new LedgerReply.Sought(in.number(), in.number(), in.view());
       case "revoked" -> new LedgerReply.Revoked(in.array().all(ReplyFields::number));
@@ -76,13 +77,12 @@ final class ReplyDecoder {
       case "notYet" -> new ClaimOutcome.NotYet(outcome.number());
       case "tooSoon" -> new ClaimOutcome.TooSoon(outcome.number());
       case "held" -> new ClaimOutcome.HeldByAnother(outcome.number());
+      case "hostPaused" -> new ClaimOutcome.HostPaused(outcome.number(), outcome.flag());
       case "suspect" -> new ClaimOutcome.Suspect();
       case "isolate" -> new ClaimOutcome.Isolate();
       case "loose" -> new ClaimOutcome.Loose();
       case "terminal" -> new ClaimOutcome.Terminal();
-      case "finder" ->
-          new ClaimOutcome.Finder(
-              outcome.all(item -> new WorkItem(item.number(), Bytes.wrap(item.blob()))));
+      case "finder" -> new ClaimOutcome.Finder(outcome.all(ReplyDecoder::item));
       case "bodyWanted" -> new ClaimOutcome.BodyWanted();
       case "outOfAttempts" -> new ClaimOutcome.OutOfAttempts();
       case "suspended" -> new ClaimOutcome.Suspended();
@@ -91,6 +91,10 @@ final class ReplyDecoder {
       case "notAnItem" -> new ClaimOutcome.NotAnItem();
       default -> throw unknown("outcome of a claim", kind);
     };
+  }
+
+  private static WorkItem item(ReplyFields in) {
+    return new WorkItem(in.number(), Bytes.wrap(in.blob()));
   }
 
   private static GleanerException unknown(String what, String kind) {

@@ -24,6 +24,8 @@ final class RequestEncoder {
       return new ScriptCall(LuaScript.SEEK_STRAGGLER, uid)
           .text(id(seek.worker()))
           .number(seek.longMillis());
+    } else if (request instanceof LedgerRequest.TakeOffers take) {
+      return new ScriptCall(LuaScript.TAKE_OFFERS, uid).text(id(take.worker())).number(take.most());
     } else if (request instanceof LedgerRequest.Register register) {
       return worker(new ScriptCall(LuaScript.REGISTER, uid), register.worker());
     } else if (request instanceof LedgerRequest.Leave leave) {
@@ -63,6 +65,8 @@ final class RequestEncoder {
       call.text(id(excuse.worker())).text(excuse.reason());
     } else if (request instanceof LedgerRequest.Announce announce) {
       call.text(announce.message().text());
+    } else if (request instanceof LedgerRequest.ExpectHosts expect) {
+      call.flag(expect.more());
     } else if (request instanceof LedgerRequest.Fail fail) {
       call.text(fail.reason());
     } else if (request instanceof LedgerRequest.Suspend suspend) {
@@ -83,11 +87,11 @@ final class RequestEncoder {
   private static ScriptCall exchange(String uid, LedgerRequest.Exchange exchange) {
     ScriptCall call =
         ofHolder(LuaScript.EXCHANGE, uid, exchange.epoch()).text(id(exchange.worker()));
-    call.number(exchange.commits().size());
+    call.flag(exchange.keepsItems()).number(exchange.commits().size());
     for (Commit commit : exchange.commits()) {
       AttemptOutcome outcome = commit.outcome();
       grant(call, commit.grant()).text(outcome.kind().name());
-      call.blob(ResultBlob.of(exchange.worker(), List.of(commit)));
+      call.blob(ResultBlob.of(new Origin(exchange.worker(), exchange.host()), List.of(commit)));
       call.number(commit.attempt()).number(commit.jitter()).number(commit.pauseMillis());
       call.text(outcome.errorTail());
       call.number(outcome.found().size());
@@ -117,7 +121,7 @@ final class RequestEncoder {
             commit.chunk())
         .blob(bits)
         .number(commit.done().size())
-        .blob(ResultBlob.of(commit.worker(), commit.done()))
+        .blob(ResultBlob.of(new Origin(commit.worker(), commit.host()), commit.done()))
         .numbers(commit.kept());
   }
 

@@ -20,12 +20,12 @@ import java.util.stream.Stream;
  * chunk.
  *
  * <p>The header has the number of results, the bytes that they count towards the limit on
- * uncollected results, and the worker's id. Each result then has its index, item, attempt, done
- * flag, exit code, start time, duration, output, error, and the output file's name and content. The
- * index and the start time are stored as differences from the previous result. The done flag is the
- * lowest bit of its byte. Further bits say that the output, or the file's content, is large, and
- * that its field holds its size and the name of its stream. Another says that the peak memory and
- * the CPU time follow the file, each plus 1.
+ * uncollected results, and their {@link Origin}. Each result then has its index, item, attempt,
+ * done flag, exit code, start time, duration, output, error, and the output file's name and
+ * content. The index and the start time are stored as differences from the previous result. The
+ * done flag is the lowest bit of its byte. Further bits say that the output, or the file's content,
+ * is large, and that its field holds its size and the name of its stream. Another says that the
+ * peak memory and the CPU time follow the file, each plus 1.
  *
  * @param packed true if the value has several results. Numbers are then varints, because Redis
  *     takes time in proportion to the size. A single result has fixed-width numbers, so that the
@@ -46,7 +46,7 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
   /** The most bytes that the two numbers of a usage can take. */
   private static final int USAGE_BYTES = 20;
 
-  static byte[] of(String worker, List<Commit> commits) {
+  static byte[] of(Origin origin, List<Commit> commits) {
     long weight = 0;
     long references = 0;
     for (Commit commit : commits) {
@@ -56,7 +56,7 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
           OVERHEAD + error + commit.item().size() + outcome.output().size() + outcome.file().size();
       references += reference(outcome.large()).size() + reference(outcome.file().large()).size();
     }
-    Bytes id = Bytes.utf8(worker);
+    Bytes id = Bytes.utf8(origin.text());
     ByteBuffer buffer =
         ByteBuffer.allocate(
             Math.toIntExact(
@@ -125,7 +125,7 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
     int count = buffer.getInt();
     buffer.getInt();
     ResultBlob in = new ResultBlob(buffer, count > 1);
-    String worker = in.bytes().text();
+    Origin origin = Origin.parse(in.bytes().text());
     List<ItemResult> results = new ArrayList<>();
     long index = 0;
     long start = 0;
@@ -152,7 +152,8 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
               index,
               item,
               attempt,
-              worker,
+              origin.worker(),
+              origin.host(),
               (flags & DONE) != 0,
               exitCode,
               start,

@@ -342,6 +342,7 @@ final class SessionKeeper implements AutoCloseable {
     switch (words[0]) {
       case "changed" -> listeners.forEach(Ledger.Hints::changed);
       case "freed" -> listeners.forEach(each -> each.freed(Long.parseLong(words[1])));
+      case "offered" -> listeners.forEach(Ledger.Hints::offered);
       case "straggler" -> listeners.forEach(each -> each.straggler(Long.parseLong(words[1])));
       case "discarded" ->
           DiscardedWork.parse(words[1])

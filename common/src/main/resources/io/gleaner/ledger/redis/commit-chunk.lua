@@ -11,6 +11,7 @@ local mine = not ended() and lease and lease.token == token
 if mine and count > 0 then
   redis.call('SETRANGE', DONE, firstOf(chunk) / 8, done)
   addResult(results)
+  HostOutcomes.goodChunk(token, worker, count == job.chunk)
   put('doneCount', job.doneCount + count)
   for index = firstOf(chunk), mayBeCancelling() and firstOf(chunk) + job.chunk - 1 or -1 do
     if redis.call('GETBIT', DONE, digits(index)) == 1 then

@@ -1,7 +1,7 @@
 -- Commits outcomes and then claims items (LedgerRequest.Exchange; model: Exchanging).
 --
 -- KEYS  see prelude.lua
--- ARGV  uid; epoch (see holder.lua); worker;
+-- ARGV  uid; epoch (see holder.lua); worker; 1 if the items that it is granted are to prefer its host;
 --       the number of commits, and for each: index, token, kind of outcome, result (see ResultBlob), attempt, jitter,
 --       pause in milliseconds, end of standard error, number of found items, their bodies;
 --       the number of claims, and for each: index, jitter, 1 if in a batch, 1 if no other item will run at the same
@@ -10,7 +10,7 @@
 --          name and its fields (see CommitOutcome and ClaimOutcome).
 local OUTRUN = 'another attempt was done first'
 
-local worker = text()
+local worker, keeps = text(), text() == '1'
 
 -- continue frees an item whose attempt was stopped after it had saved a checkpoint, at no cost. It returns false if the
 -- item has continued too often, so that every item ends (model: Continuations.take).
@@ -23,6 +23,10 @@ local function continue(index, lease)
   redis.call('HSET', REFUNDS, 'continued ' .. index, digits(used + 1))
   put('continuations', job.continuations + 1)
   unlease(index)
+  if job.failureLimit > 0 then
+    -- The item may have been offered by another worker, which has its delivery.
+    freed[#freed + 1] = index
+  end
   local before = historyOf(index)
   putHistory(index, before, {attempts = lease.attempt - 1, releases = 0, token = newest(lease.token, before.token)})
   return true
@@ -38,6 +42,9 @@ local function failed(index, token, kind, result, attempt, jitter, errorTail, le
   local cancelled = cancelling and kind == 'CANCELLED'
   -- An attempt that was stopped for a cancellation that has since been withdrawn does not count.
   local counts = cancelled or kind ~= 'IGNORED' and kind ~= 'CANCELLED' and not (kind == 'REFUNDED' and refund(index))
+  if HostOutcomes.failure(index, token, worker, kind, error, errorTail) then
+    counts = false
+  end
   local attempts = counts and mine.attempt or mine.attempt - 1
   local forGood = cancelled or kind == 'FAILED_FOR_GOOD' or kind == 'FAILED_THE_JOB'
   if backup and not forGood then
@@ -140,6 +147,7 @@ local function commit(index, token, kind, result, attempt, jitter, pause, errorT
   put('doneCount', job.doneCount + 1)
   forgetCancelling(index)
   unlease(index)
+  HostOutcomes.success(index, worker)
   local before = historyOf(index)
   local failures = before.failures
   if before ~= NO_HISTORY then
@@ -187,6 +195,9 @@ local function start(key, index, attempt, batch, history)
     local catchUp = math.min(math.max(math.floor(job.step / 2), SHORTEST_CATCH_UP), LONGEST_CATCH_UP)
     put('lastStart', late > math.max(job.step, LONGEST_TURN) and micros or micros - math.min(late, catchUp))
   end
+  if key == LEASES then
+    Placements.placed(index, worker, keeps and not isChunk(index))
+  end
   return grant(key, index, digits(newToken()), attempt, batch, history)
 end
 
@@ -199,7 +210,8 @@ local function claimBackup(index, lease, batch)
   elseif backup and backup.worker == worker then
     return grant(BACKUPS, index, backup.token, backup.attempt, backup.batch)
   elseif redis.call('HGET', BACKUPS, index) == 'wanted' and job.suspended == 0 and job.draining == 0
-    and not settling() and not isCancelling(index) and redis.call('HEXISTS', WORKERS, worker) == 1 then
+    and not settling() and not isCancelling(index) and redis.call('HEXISTS', WORKERS, worker) == 1
+    and not (Hosts.of(worker) and Hosts.isHeldBack(Hosts.of(worker))) then
     return batch and {'suspect'} or start(BACKUPS, index, lease.attempt + 1, false)
   end
   return nil
@@ -255,7 +267,7 @@ local function claimChunk(chunk)
     endChunk(chunk, lease)
     return {'loose'}
   end
-  return resultsFull() or start(LEASES, chunk, 1, true)
+  return resultsFull() or Placements.pauseOf(worker) or start(LEASES, chunk, 1, true)
 end
 
 -- Makes the chunk of an individually claimed item loose, and returns nil. If the chunk is leased, returns the
@@ -291,6 +303,7 @@ local function claimFree(index, batch, isolated, body)
     return {'notYet', history.notBefore - now}
   end
   return resultsFull()
+    or Placements.steer(index, worker, batch, body)
     or history.suspicion == ISOLATED and not isolated and hasSeveralSlots(worker) and {'isolate'}
     or history.suspicion ~= UNSUSPECTED and batch and {'suspect'}
     or start(LEASES, index, history.attempts + 1, batch, history)

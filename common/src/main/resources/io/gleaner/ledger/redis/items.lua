@@ -102,6 +102,14 @@ local function causeOf(worker)
   return reason and reason ~= '' and reason or nil, reason ~= false
 end
 
+-- Deletes the placement of an item that has become terminal, and notifies the worker that may have its delivery.
+local function forgetPlacement(index)
+  if job.failureLimit > 0 and redis.call('HDEL', PLACEMENTS, index) == 1 then
+    redis.call('HDEL', OFFERS, index)
+    freed[#freed + 1] = index
+  end
+end
+
 -- Deletes what is remembered about an item that has become terminal.
 local function forgetHistory(index)
   redis.call('HDEL', HISTORIES, index)
@@ -119,7 +127,9 @@ local function failuresAnd(failures, attempt, worker, exitCode, time, millis, er
     second = count == 1 and at or second
   end
   local kept = count < MOST_FAILURES and failures or string.sub(failures, second)
-  return kept .. struct.pack(FAILURE, attempt, #worker, worker, exitCode, time, millis, #error, error)
+  local host = describedWorker(worker).host
+  local origin = host and worker .. ' ' .. host or worker -- see Origin.java
+  return kept .. struct.pack(FAILURE, attempt, #origin, origin, exitCode, time, millis, #error, error)
 end
 
 -- timesOutOfMemory returns how many attempts in a packed list ran out of memory (model: Refunds.outOfMemory).
@@ -191,12 +201,9 @@ local function drop(index, lease)
   putHistory(index, before, {releases = 0, suspicion = math.max(before.suspicion, SUSPECT), token = lease.token})
 end
 
--- Returns true if a worker is registered with more than one slot. The slot count is at byte 20 of its description (see
--- LedgerBlobs).
+-- Returns true if a worker is registered with more than one slot.
 local function hasSeveralSlots(worker)
-  local record = redis.call('HGET', WORKERS, worker)
-  local description = record and string.match(record, '^%d+ %d+ ()')
-  return description and struct.unpack('>i4', record, description + 20) > 1
+  return describedWorker(worker).slots > 1
 end
 
 -- Returns an item's attempt count and suspicion after an attempt was lost with its worker (model: Suspects.blame). If
@@ -365,6 +372,7 @@ local function bury(index, letter, result, earlier, cancelled)
   forgetCancelling(index)
   deadCount = nil
   unlease(index)
+  forgetPlacement(index)
   forgetHistory(index)
   addResult(result .. earlier)
   endIfOver()

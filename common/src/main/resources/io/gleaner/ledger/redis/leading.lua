@@ -91,6 +91,25 @@ function requests.Announce()
   hint('scale ' .. text())
 end
 
+-- Records whether more hosts are starting (model: Hosts.expect). ARGV: 1 if they are.
+function requests.ExpectHosts()
+  if text() == '1' then
+    Hosts.watch()
+    put('expectedUntil', -1)
+  else
+    put('expectedUntil', 0)
+    Hosts.announce()
+  end
+end
+
+-- Gives every host another chance (model: Hosts.forget).
+function requests.ForgetHosts()
+  if job.failureLimit > 0 then
+    Hosts.each(Hosts.clear)
+    putAll({failureLimit = Hosts.FIRST_FAILURE_LIMIT, expectedUntil = 0})
+  end
+end
+
 -- Ends the Job as failed. ARGV: the reason.
 function requests.Fail()
   fail(text())

@@ -29,6 +29,9 @@
 --   19 refunds    hash: index -> how many attempts an unfinished item was given back; "continued INDEX" -> how often
 --                 it has continued from a checkpoint; and "worker ID" -> the reason
 --                 with which a worker was excused (see LedgerRequest.Excuse)
+--   20 hosts      hash: name -> the record of a host on which an attempt has failed (see hosts.lua)
+--   21 placements hash: index -> the hosts on which an unfinished item has failed, and the one it prefers
+--   22 offers     hash: index -> body of an item that waits for another host (see placements.lua)
 -- ARGV  1 is the uid of the Job that the caller means, or empty if the caller does not know it yet. The other arguments
 --       belong to each script, which reads them in order with text() and number().
 -- Returns: an array of the time in microseconds, the kind of reply, and the reply's fields. The time is that of Redis,
@@ -39,7 +42,7 @@
 -- in which they arrived, except where something is computed from them.
 local JOB, DONE, LEASES, HISTORIES, DEAD, REPUBLISH, WORKERS, GRANTS, RESULTS, TOMBSTONE, BACKUPS, LOOSE, FOUND,
   RESULT_HEADS, CANCELLING, CANCELLED = unpack(KEYS)
-local REFUNDS = KEYS[19]
+local REFUNDS, HOSTS, PLACEMENTS, OFFERS = unpack(KEYS, 19)
 local UID = ARGV[1]
 
 local clock = redis.call('TIME')
@@ -54,14 +57,16 @@ local FIELDS = {
   'generation', 'epoch', 'leaseMillis', 'maxAttempts', 'initialDelay', 'maxDelay', 'maxFailed', 'tolerateFailed',
   'deadline', 'maxResultBytes', 'speculate', 'chunk', 'step', 'openedAt', 'mark', 'total', 'suspended', 'lastToken',
   'settlingUntil', 'lastStart', 'nextTurn', 'pausedUntil', 'leaderToken', 'leaderUntil', 'doneCount', 'resultsFrom',
-  'resultsAdded', 'resultValues', 'resultBytes', 'retries', 'clockAhead', 'clock', 'told', 'draining', 'continuations'}
+  'resultsAdded', 'resultValues', 'resultBytes', 'retries', 'clockAhead', 'clock', 'told', 'draining',
+  'continuations', 'failureLimit', 'expectedUntil'}
 
 local job = {}
 local values = redis.call('HMGET', JOB, unpack(FIELDS))
 for i, field in ipairs(FIELDS) do
   job[field] = i > TEXTS and tonumber(values[i]) or values[i]
 end
-job.draining = job.draining or 0 -- Jobs of earlier releases lack this field
+-- Jobs of earlier releases lack these fields.
+job.draining, job.failureLimit, job.expectedUntil = job.draining or 0, job.failureLimit or 0, job.expectedUntil or 0
 job.continuations = job.continuations or 0 -- the field is missing until an item has continued from a checkpoint
 if job.uid and job.layout ~= LAYOUT then
   return redis.error_reply('OTHERVERSION the Job was opened by another version of Gleaner')
@@ -77,6 +82,7 @@ setClock(job.uid and math.max(redisMicros + job.clockAhead, job.clock) or redisM
 local changes = {} -- the fields of job that reply() must write
 local changed = false -- true if reply() must notify the subscribers that the Job has changed
 local returned = false -- true if a grant was removed, which may have made the Job quiescent
+local offered = false -- true if reply() must announce that items wait for another host
 local freed = {} -- the indexes that reply() must announce as free to claim
 
 local at = 1
@@ -205,6 +211,25 @@ local function extendedLeases(worker)
     end
   end
   return count, last
+end
+
+-- Parses the fields that the scripts need of a worker's description, which begins at position `from` (see LedgerBlobs).
+local function descriptionIn(value, from)
+  local slots, host, state = struct.unpack('>i4I4c0I4c0', value, from + 20)
+  return {slots = slots, host = host, state = state}
+end
+
+-- describedWorker returns a worker's description as it was when the script first asked. A worker that is not registered
+-- has no slots and no host.
+local descriptions = {}
+local function describedWorker(worker)
+  if not descriptions[worker] then
+    local record = redis.call('HGET', WORKERS, worker)
+    -- The oldest release wrote another format, which cannot be parsed.
+    local known, description = pcall(descriptionIn, record, record and string.match(record, '^%d+ %d+ ()'))
+    descriptions[worker] = known and description or {slots = 0}
+  end
+  return descriptions[worker]
 end
 
 -- Returns the time of a worker's last heartbeat, or nil if it is not registered.
@@ -343,6 +368,9 @@ local function reply(...)
   end
   if changed or (returned and quiescent()) then
     hint('changed')
+  end
+  if offered then
+    hint('offered')
   end
   for _, index in ipairs(freed) do
     hint('freed ' .. index)

@@ -8,5 +8,6 @@ if refused then
   return refused
 end
 local worker, description = text(), text()
+Hosts.arrive(descriptionIn(description, 1).host)
 seen(worker, description)
 return reply('registered', job.uid, redis.call('HGET', JOB, 'spec'), view())

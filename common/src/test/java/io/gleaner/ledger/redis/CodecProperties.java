@@ -42,9 +42,10 @@ class CodecProperties {
       Random random = new Random(seed);
       Commit commit = commit(random);
       Commit other = commit(random);
-      assertThat(ResultBlob.results(seed, ResultBlob.of("w " + seed, List.of(commit, other))))
+      Origin origin = new Origin("w" + seed, random.nextBoolean() ? "" : "a höst");
+      assertThat(ResultBlob.results(seed, ResultBlob.of(origin, List.of(commit, other))))
           .as("seed %d", seed)
-          .containsExactly(result(seed, "w " + seed, commit), result(seed + 1, "w " + seed, other));
+          .containsExactly(result(seed, origin, commit), result(seed + 1, origin, other));
       DeadLetter letter = letter(random);
       assertThat(LedgerBlobs.deadLetter(encoded(letter))).as("seed %d", seed).isEqualTo(letter);
       LedgerSpec spec = spec(random);
@@ -65,7 +66,9 @@ class CodecProperties {
     for (long seed = 1; seed <= 200; seed++) {
       Random random = new Random(seed);
       refusedWhenCut(
-          ResultBlob.of("w", List.of(commit(random))), blob -> ResultBlob.results(0, blob), seed);
+          ResultBlob.of(new Origin("w", "h"), List.of(commit(random))),
+          blob -> ResultBlob.results(0, blob),
+          seed);
       refusedWhenCut(LedgerBlobs.of(spec(random)), LedgerBlobs::spec, seed);
     }
   }
@@ -109,14 +112,15 @@ class CodecProperties {
     return new Commit(grant, random.nextInt(), bytes(random), outcome, random.nextInt());
   }
 
-  private static ItemResult result(long number, String worker, Commit commit) {
+  private static ItemResult result(long number, Origin origin, Commit commit) {
     AttemptOutcome outcome = commit.outcome();
     return new ItemResult(
         number,
         commit.grant().index(),
         commit.item(),
         commit.attempt(),
-        worker,
+        origin.worker(),
+        origin.host(),
         outcome.kind() == AttemptOutcome.Kind.DONE,
         outcome.exitCode(),
         outcome.startedAt(),
@@ -141,7 +145,7 @@ class CodecProperties {
                 () ->
                     new FailedAttempt(
                         random.nextInt(),
-                        text(random),
+                        text(random).replace(' ', '_'),
                         random.nextInt(),
                         random.nextLong(),
                         random.nextLong(),

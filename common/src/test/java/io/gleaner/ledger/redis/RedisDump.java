@@ -4,6 +4,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.ledger.Backup;
 import io.gleaner.ledger.FoundItem;
 import io.gleaner.ledger.Grant;
+import io.gleaner.ledger.HostRecord;
 import io.gleaner.ledger.ItemHistory;
 import io.gleaner.ledger.ItemHistory.Suspicion;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
@@ -11,6 +12,7 @@ import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Lease;
 import io.gleaner.ledger.LedgerState;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.Placement;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -74,6 +76,7 @@ final class RedisDump {
     state.backups = byIndex("backups", RedisDump::backup);
     state.histories = byIndex("histories", RedisDump::history);
     refunds(state);
+    hosts(state);
     state.republish = byIndex("republish", Bytes::wrap);
     state.found = found();
     state.workers = workers();
@@ -215,6 +218,43 @@ final class RedisDump {
         state.refunds = state.refunds.plus(Long.valueOf(field[0]), Integer.valueOf(value));
       }
     }
+  }
+
+  private void hosts(LedgerState state) {
+    state.failureLimit = (int) number("failureLimit");
+    state.expectedUntil = number("expectedUntil");
+    hash("hosts").forEach((name, value) -> state.hosts = state.hosts.plus(name, host(value)));
+    state.placements = byIndex("placements", RedisDump::placement);
+    state.offers = byIndex("offers", Bytes::wrap);
+  }
+
+  private static HostRecord host(byte[] value) {
+    ByteBuffer in = ByteBuffer.wrap(value);
+    return new HostRecord(
+        in.getInt(),
+        in.getInt(),
+        in.getInt(),
+        in.get() == 1,
+        in.get() == 1,
+        in.getLong(),
+        in.getLong(),
+        sizedText(in));
+  }
+
+  private static Placement placement(byte[] value) {
+    ByteBuffer in = ByteBuffer.wrap(value);
+    long waitUntil = in.getLong();
+    long homeSince = in.getLong();
+    String home = sizedText(in);
+    PSortedMap<String, Placement.Failure> failedOn = TreePMap.empty();
+    while (in.hasRemaining()) {
+      failedOn = failedOn.plus(sizedText(in), new Placement.Failure(in.getInt(), in.getInt()));
+    }
+    return new Placement(waitUntil, homeSince, home, failedOn);
+  }
+
+  private static String sizedText(ByteBuffer in) {
+    return LedgerBlobs.bytes(in, in.getInt()).text();
   }
 
   private void results(LedgerState state) {

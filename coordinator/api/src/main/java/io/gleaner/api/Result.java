@@ -8,6 +8,7 @@ import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -148,6 +149,26 @@ public final class Result {
    */
   public int attempt() {
     return result.attempt();
+  }
+
+  /**
+   * Returns where the last attempt ran: the SSH host, or the node of Slurm or Kubernetes.
+   *
+   * @return the name, or an empty string if no attempt reported an outcome or an earlier release
+   *     stored the result
+   */
+  public String host() {
+    return result.host();
+  }
+
+  /**
+   * Returns where the item's attempts ran, as far as that is known. At most ten failed attempts are
+   * remembered.
+   *
+   * @return a host for each attempt, oldest first
+   */
+  public List<String> hosts() {
+    return result.hosts();
   }
 
   /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.process.ThisHost;
 import io.gleaner.worker.handler.WorkContext;
 import io.gleaner.worker.handler.WorkHandler;
 import java.io.ByteArrayOutputStream;
@@ -363,7 +364,12 @@ public class JobIT {
       assertThatThrownBy(() -> job.scale(0)).isInstanceOf(JobException.class);
       Files.createFile(home.resolve("go"));
 
-      assertThat(job.results()).hasSize(3).allMatch(result -> result.attempt() == 1);
+      assertThat(job.results())
+          .hasSize(3)
+          .allMatch(result -> result.attempt() == 1)
+          .allMatch(
+              result ->
+                  result.host().equals(ThisHost.name()) && result.hosts().contains(result.host()));
       assertThatThrownBy(() -> job.scale(2)).hasMessageContaining("has ended");
     }
   }

@@ -219,7 +219,8 @@ public record WorkerRun(
         WorkerSettings.DEFAULT_POLL_MILLIS,
         WorkerSettings.DEFAULT_MAX_AHEAD,
         batchMillis,
-        leaseTerms());
+        leaseTerms(),
+        handling.values().get(JobSettings.LOCAL_CHECKPOINTS));
   }
 
   private LeaseTerms leaseTerms() {

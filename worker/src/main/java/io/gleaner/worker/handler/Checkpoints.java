@@ -54,7 +54,7 @@ public record Checkpoints(
       return (attempt.ranOutOfTime() ? outcome.as(Kind.CHECKPOINTED) : outcome)
           .leaving(Checkpoint.CHANGED);
     } catch (IOException e) {
-      return watch.failed(
+      return watch.hostFailed(
           "its checkpoint folder %s cannot be used: %s".formatted(own, DiskSpace.reason(e)));
     } finally {
       attempted.accept(assignment.index());

@@ -40,6 +40,11 @@ public record Stopwatch(long startedAt, long startedNanos) {
     return failed(Kind.FAILED, 1, error, "");
   }
 
+  /** Returns a failure of Gleaner's own work on this host, with exit code 1 and no output. */
+  public AttemptOutcome hostFailed(String error) {
+    return failed(Kind.HOST_FAILED, 1, error, "");
+  }
+
   /**
    * Turns the outcome of a finished attempt into a failure because what it produced is
    * unacceptable. Its standard output and standard error are kept.

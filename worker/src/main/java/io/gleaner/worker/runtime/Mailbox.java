@@ -106,6 +106,11 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
   }
 
   @Override
+  public void offered() {
+    post(new WorkerEvent.Offered());
+  }
+
+  @Override
   public void freed(long index) {
     post(new WorkerEvent.Freed(index));
   }

@@ -271,6 +271,9 @@ public final class Worker {
       slots.stop(stop.grant(), stop.hard());
     } else if (effect instanceof WorkerEffect.ResultsWait waiting) {
       warnOfUncollectedResults(waiting.bytes());
+    } else if (effect instanceof WorkerEffect.HostLeftOut) {
+      LOG.warn(
+          "Taking no more items, because they fail on this host and succeed elsewhere. Once it is repaired, stop all its workers and start them again.");
     } else if (effect instanceof WorkerEffect.Exit leave) {
       leave(leave);
     } else {

@@ -56,7 +56,9 @@ final class Exchanges {
       }
     }
     if (!commits.isEmpty() || !claims.isEmpty()) {
-      draft.send(new LedgerRequest.Exchange(draft.settings.id(), commits, claims));
+      draft.send(
+          new LedgerRequest.Exchange(draft.settings.id(), commits, claims)
+              .on(draft.settings.host(), draft.settings.keepsItems()));
     }
   }
 
@@ -93,15 +95,16 @@ final class Exchanges {
   }
 
   /**
-   * Returns the waiting items in the order in which to claim them: isolated, then suspect, then the
-   * rest. While the Job drains, and until the rate limit gives this worker its next turn, only
-   * items that already have an outcome are returned, since they need no new start.
+   * Returns the waiting items in the order in which to claim them: isolated, then suspect, then
+   * offered, then the rest. While the Job drains, and until the rate limit gives this worker its
+   * next turn, only items that already have an outcome are returned, since they need no new start.
    */
   private static List<InFlightItem> inClaimOrder(WorkerDraft draft) {
     List<InFlightItem> waiting = new ArrayList<>(draft.items.inStep(Step.WAITING));
     waiting.removeIf(
         item -> item.outcome == null && (draft.draining() || !draft.due(draft.state.turnAt)));
-    waiting.sort(Comparator.comparing(item -> item.isolated ? 0 : item.suspect ? 1 : 2));
+    waiting.sort(
+        Comparator.comparing(item -> item.isolated ? 0 : item.suspect ? 1 : item.offered ? 2 : 3));
     return waiting;
   }
 
@@ -218,6 +221,8 @@ final class Exchanges {
       if (outcome instanceof ClaimOutcome.TooSoon tooSoon) {
         // The rate limit applies to all items, so the whole worker waits for its turn.
         draft.state.turnAt = draft.now + tooSoon.waitMillis();
+      } else if (outcome instanceof ClaimOutcome.HostPaused paused) {
+        HostSteering.pause(draft, paused);
       } else if (outcome instanceof ClaimOutcome.ResultsFull full) {
         draft.state.claimsPausedUntil =
             Math.max(draft.state.claimsPausedUntil, draft.now + draft.settings.pollMillis());

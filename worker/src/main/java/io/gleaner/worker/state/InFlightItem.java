@@ -56,9 +56,7 @@ final class InFlightItem implements Cloneable {
 
   Step step = Step.WAITING;
 
-  /**
-   * True if the next claim must include the item's body, which the ledger needs for a dead letter.
-   */
+  /** True if the next claim must include the item's body, because the ledger has asked for it. */
   boolean bodyWanted;
 
   /**
@@ -72,6 +70,9 @@ final class InFlightItem implements Cloneable {
    * item is parked.
    */
   boolean isolated;
+
+  /** True while an item that the ledger has offered waits for its grant. It needs no delivery. */
+  boolean offered;
 
   /**
    * True if the lease was granted as part of a prefetched batch. In CLAIMING, true if it is being
@@ -148,13 +149,14 @@ final class InFlightItem implements Cloneable {
 
   /**
    * Returns a copy of this item in step {@code next}, without its grant and outcome. Only the
-   * deliveries and the suspect and isolated flags are kept.
+   * deliveries and the suspect, isolated and offered flags are kept.
    */
   InFlightItem resetTo(Step next, long nextDue) {
     InFlightItem bare = new InFlightItem(work, deliveries);
     bare.step = next;
     bare.suspect = suspect;
     bare.isolated = isolated && next != Step.PARKED;
+    bare.offered = offered && (next == Step.WAITING || next == Step.CLAIMING);
     bare.due = nextDue;
     return bare;
   }

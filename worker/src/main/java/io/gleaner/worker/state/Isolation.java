@@ -25,12 +25,13 @@ final class Isolation {
     InFlightItems items = draft.items;
     return items.count(Step.RUNNING) + items.count(Step.CLAIMING) + items.count(Step.ENDED) == 0
         && draft.slots() > 0
+        && !draft.hostPaused()
         && draft.remainingItems() > items.count(Step.COMMITTING);
   }
 
   /** Returns the one isolated item that the worker keeps waiting, or null if there is none. */
   static @Nullable InFlightItem next(WorkerDraft draft) {
-    if (!draft.items.hasExclusive() || draft.slots() == 0) {
+    if (!draft.items.hasExclusive() || draft.slots() == 0 || draft.hostPaused()) {
       return null;
     }
     InFlightItem next = null;

@@ -7,6 +7,7 @@ import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Phase;
+import io.gleaner.retry.FailureAction;
 import io.gleaner.worker.state.InFlightItem.Step;
 import io.gleaner.worker.state.InFlightItem.Stop;
 import java.util.List;
@@ -102,9 +103,12 @@ final class Shutdown {
    * failures are returned unchanged.
    */
   static AttemptOutcome applyExitCodeRules(WorkerDraft draft, AttemptOutcome outcome) {
-    return outcome.kind() == AttemptOutcome.Kind.FAILED
-        ? outcome.as(AttemptOutcome.Kind.of(draft.spec().retry().failures().of(outcome.exitCode())))
-        : outcome;
+    if (outcome.kind() != AttemptOutcome.Kind.FAILED
+        && outcome.kind() != AttemptOutcome.Kind.HOST_FAILED) {
+      return outcome;
+    }
+    FailureAction action = draft.spec().retry().failures().of(outcome.exitCode());
+    return action == FailureAction.COUNT ? outcome : outcome.as(AttemptOutcome.Kind.of(action));
   }
 
   /**

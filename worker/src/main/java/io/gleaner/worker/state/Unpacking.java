@@ -79,7 +79,9 @@ final class Unpacking {
       }
     }
     draft.items.put(chunk.moveTo(Step.COMMITTING, 0).withItemsToPublish(left));
-    draft.send(new LedgerRequest.CommitChunk(draft.settings.id(), grant, items.size(), done, kept));
+    draft.send(
+        new LedgerRequest.CommitChunk(draft.settings.id(), grant, items.size(), done, kept)
+            .on(draft.settings.host()));
   }
 
   static void committed(

@@ -26,9 +26,12 @@ final class WaitingItems {
         .forEach(item -> draft.items.put(item.unparked()));
   }
 
-  /** Starts no more prefetched items, and no more items of a chunk, while the Job drains. */
-  static void holdBackWhileDraining(WorkerDraft draft) {
-    if (!draft.draining() || !draft.working()) {
+  /**
+   * Starts no more prefetched items, and no more items of a chunk, while the Job drains or the host
+   * is paused.
+   */
+  static void holdBack(WorkerDraft draft) {
+    if (!(draft.draining() || draft.hostPaused()) || !draft.working()) {
       return;
     }
     if (draft.items.count(Step.RUNNING) > draft.slots()) {
@@ -63,7 +66,9 @@ final class WaitingItems {
     int room = draft.room();
     InFlightItem next = Isolation.next(draft);
     for (InFlightItem item : draft.items.inStep(Step.WAITING)) {
-      if (room-- <= 0 && !item.equals(next)) {
+      // An offered item keeps no other worker waiting, because it is offered again.
+      boolean kept = item.equals(next) || (item.offered && item.deliveries.isEmpty());
+      if (room-- <= 0 && !kept) {
         draft.giveBack(item);
       }
     }

@@ -108,9 +108,9 @@ final class WorkerDraft {
     drop(item);
   }
 
-  /** Stores the updated item, or forgets it if it has no deliveries left. */
+  /** Stores the updated item, or forgets it if it has no deliveries left and was not offered. */
   void putOrDrop(InFlightItem item) {
-    if (item.deliveries.isEmpty()) {
+    if (item.deliveries.isEmpty() && !item.offered) {
       drop(item);
     } else {
       items.put(item);
@@ -152,7 +152,7 @@ final class WorkerDraft {
   }
 
   private int room(int capacity) {
-    if (items.hasExclusive() || slots() == 0 || state.orphaned) {
+    if (items.hasExclusive() || slots() == 0 || state.orphaned || hostPaused()) {
       return 0;
     }
     int taken = items.count(Step.RUNNING) + items.count(Step.CLAIMING);
@@ -186,6 +186,10 @@ final class WorkerDraft {
   /** Returns true if the Job starts no more items, and lets the running ones finish. */
   boolean draining() {
     return state.view != null && state.view.draining();
+  }
+
+  boolean hostPaused() {
+    return !due(state.hostPausedUntil);
   }
 
   boolean stopping() {

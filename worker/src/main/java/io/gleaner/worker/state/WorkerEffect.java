@@ -75,6 +75,9 @@ public sealed interface WorkerEffect {
    */
   record ResultsWait(long bytes) implements WorkerEffect {}
 
+  /** Reports that the worker's host is left out, so that the worker stays idle. */
+  record HostLeftOut() implements WorkerEffect {}
+
   /** Ends the worker with an exit code and a message that explains it. */
   record Exit(ExitCode code, String sentence) implements WorkerEffect {}
 }

@@ -75,6 +75,9 @@ public sealed interface WorkerEvent {
    */
   record Straggler(long index) implements WorkerEvent {}
 
+  /** The ledger has announced that items may be waiting for another host. */
+  record Offered() implements WorkerEvent {}
+
   /**
    * The ledger has notified the worker that a lease on this item has ended: its holder released or
    * lost it, or one of two concurrent attempts finished the item.

@@ -55,10 +55,11 @@ public record WorkerMachine(WorkerSettings settings) {
     Shutdown.windDown(draft);
     AllocationRules.warn(draft);
     Cancellation.killAfterGrace(draft);
-    WaitingItems.holdBackWhileDraining(draft);
+    WaitingItems.holdBack(draft);
     WaitingItems.withdrawStalled(draft);
     Unpacking.splitSlow(draft);
     Shutdown.sendReleases(draft);
+    HostSteering.takeOffers(draft);
     Exchanges.exchange(draft);
     WaitingItems.giveBackSurplus(draft);
     Stragglers.seek(draft);
@@ -115,10 +116,13 @@ public record WorkerMachine(WorkerSettings settings) {
       Acknowledgements.broken(draft);
     } else if (event instanceof WorkerEvent.JobChanged) {
       draft.state.turnAt = 0;
+      draft.state.hostPausedUntil = 0;
       draft.state.renewDue = Leases.AT_ONCE;
       WaitingItems.wakeFinders(draft);
     } else if (event instanceof WorkerEvent.Freed freed) {
       WaitingItems.freed(draft, freed.index());
+    } else if (event instanceof WorkerEvent.Offered) {
+      draft.state.offersAnnounced = true;
     } else if (event instanceof WorkerEvent.Straggler straggler) {
       Stragglers.offerForBackup(draft, straggler.index());
     } else if (event instanceof WorkerEvent.Unanswered) {
@@ -180,6 +184,8 @@ public record WorkerMachine(WorkerSettings settings) {
         && request instanceof LedgerRequest.Release release) {
       updateView(draft, released.view());
       Shutdown.released(draft, release);
+    } else if (reply instanceof LedgerReply.Offers offers) {
+      HostSteering.taken(draft, offers);
     } else if (reply instanceof LedgerReply.Sought sought) {
       updateView(draft, sought.view());
       Stragglers.sought(draft, sought);

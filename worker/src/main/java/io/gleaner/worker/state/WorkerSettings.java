@@ -5,6 +5,7 @@ package io.gleaner.worker.state;
  *
  * @param id the worker's id, which is different for every process
  * @param uid the Job's uid, or empty to accept whichever Job currently has the name
+ * @param keepsItems true if items save checkpoints on this host's own disk, and so prefer it
  * @param slots how many items the worker runs at once
  * @param graceMillis the time between SIGTERM and SIGKILL when a handler is stopped
  * @param maxParked how many deliveries may be parked before the worker stops taking new ones
@@ -26,7 +27,8 @@ public record WorkerSettings(
     long pollMillis,
     int maxAhead,
     long batchMillis,
-    LeaseTerms leases) {
+    LeaseTerms leases,
+    boolean keepsItems) {
   /** The {@link #maxItems} of a worker that stays until the Job's end. */
   public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -59,6 +61,7 @@ public record WorkerSettings(
             pollMillis,
             maxAhead,
             batchMillis,
-            leases);
+            leases,
+            keepsItems);
   }
 }

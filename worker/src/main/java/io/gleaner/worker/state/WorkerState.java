@@ -100,6 +100,15 @@ public final class WorkerState implements Cloneable {
   long claimsPausedUntil;
   long turnAt;
 
+  /** The ledger grants this worker's host nothing before this time. */
+  long hostPausedUntil;
+
+  /** True once the worker has reported that its host is left out. */
+  boolean leftOutReported;
+
+  /** True if items may be waiting for another host, and the worker has not asked for them since. */
+  boolean offersAnnounced;
+
   /** The ledger is overloaded, so no heartbeat is sent before this time unless a lease needs it. */
   long heartbeatsPausedUntil;
 

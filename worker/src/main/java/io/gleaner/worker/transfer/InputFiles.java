@@ -72,14 +72,14 @@ public final class InputFiles {
         return watch.failed(Kind.FAILED_FOR_GOOD, 1, String.valueOf(e.getMessage()), "");
       } catch (InterruptedIOException e) {
         return watch.failed("stopped before it was started");
-      } catch (IOException e) {
-        String problem =
-            e instanceof Download.RefusedException
-                ? "cannot be read"
-                : "cannot be copied to the worker";
+      } catch (Download.RefusedException e) {
         return watch.failed(
-            "its --send-input, '%s', %s: %s"
-                .formatted(copies.current, problem, DiskSpace.reason(e)));
+            "its --send-input, '%s', cannot be read: %s"
+                .formatted(copies.current, DiskSpace.reason(e)));
+      } catch (IOException e) {
+        return watch.hostFailed(
+            "its --send-input, '%s', cannot be copied to the worker: %s"
+                .formatted(copies.current, DiskSpace.reason(e)));
       }
       // No items are handed over early, because their files would be missing.
       return handler.apply(assignment.alone(item));

@@ -210,7 +210,8 @@ class OverloadFaultIT {
             WorkerSettings.DEFAULT_POLL_MILLIS,
             WorkerSettings.DEFAULT_MAX_AHEAD,
             WorkerSettings.DEFAULT_BATCH_MILLIS,
-            LeaseTerms.FIXED);
+            LeaseTerms.FIXED,
+            /* keepsItems= */ false);
     Worker worker =
         new Worker(
             job,

@@ -130,7 +130,8 @@ public final class RealJob implements AutoCloseable {
             50,
             512,
             100,
-            LeaseTerms.FIXED);
+            LeaseTerms.FIXED,
+            /* keepsItems= */ false);
     Worker running =
         new Worker(
             name,

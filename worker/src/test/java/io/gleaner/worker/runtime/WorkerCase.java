@@ -63,7 +63,8 @@ abstract class WorkerCase {
             20,
             WorkerSettings.DEFAULT_MAX_AHEAD,
             BATCH_MILLIS,
-            LeaseTerms.FIXED);
+            LeaseTerms.FIXED,
+            /* keepsItems= */ false);
     return new Worker(
         "job", settings, 1, ledger, spec -> queue.consumer(), handler, deadlines::add);
   }

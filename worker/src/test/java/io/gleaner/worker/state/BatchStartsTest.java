@@ -32,7 +32,8 @@ class BatchStartsTest extends MachineCase {
             500,
             AHEAD,
             100,
-            LeaseTerms.FIXED),
+            LeaseTerms.FIXED,
+            /* keepsItems= */ false),
         PrefetchingWorkers.ahead(AHEAD));
   }
 

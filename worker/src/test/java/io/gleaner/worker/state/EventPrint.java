@@ -66,6 +66,8 @@ final class EventPrint {
       print.add(sought.found());
       print.add(sought.waitMillis());
       print.view(sought.view());
+    } else if (reply instanceof LedgerReply.Offers offers) {
+      offers.items().forEach(item -> print.item(item.index()));
     } else if (reply instanceof LedgerReply.Left left) {
       print.view(left.view());
     } else if (reply instanceof LedgerReply.NotQuiescent not) {

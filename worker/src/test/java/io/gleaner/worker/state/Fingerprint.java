@@ -117,6 +117,7 @@ final class Fingerprint {
       ModelWorker worker = world.workers[w];
       WorkerPrint print = new WorkerPrint(world, names, worker);
       print.worker();
+      print.add(ModelHosts.nameOf(model.setup, w).hashCode());
       print.add(w == world.partitioned);
       for (World.Unpacked each : world.unpacking) {
         if (each.worker() == w) {

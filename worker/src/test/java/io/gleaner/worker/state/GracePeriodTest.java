@@ -34,7 +34,8 @@ class GracePeriodTest extends MachineCase {
             500,
             8,
             250,
-            LeaseTerms.FIXED),
+            LeaseTerms.FIXED,
+            /* keepsItems= */ false),
         WorkerState.START);
   }
 

@@ -70,7 +70,19 @@ class LeaseExtensionTest {
     OneItem(long lease, boolean speculate, LeaseTerms terms) {
       super(
           new WorkerSettings(
-              "a", "host", 1, "", 1, 2_000, 10, WorkerSettings.UNLIMITED, 500, 0, 0, terms),
+              "a",
+              "host",
+              1,
+              "",
+              1,
+              2_000,
+              10,
+              WorkerSettings.UNLIMITED,
+              500,
+              0,
+              0,
+              terms,
+              /* keepsItems= */ false),
           WorkerState.START);
       register(Specs.of("{}", lease * 1000, RetryPolicy.DEFAULT, -1, -1, -1, -1, speculate));
       step(delivered(0, 1));

@@ -26,6 +26,7 @@ final class LedgerPrint extends Print {
     add(state.generation);
     add(state.suspended);
     add(state.draining);
+    ModelHosts.print(state, this);
     LedgerState.Tombstone tombstone = state.tombstone;
     add(tombstone == null ? 0 : 1 + tombstone.verdict().phase().ordinal());
     if (state.present() && state.spec.activeDeadlineMillis() >= 0) {

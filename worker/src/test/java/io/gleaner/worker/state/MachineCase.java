@@ -65,7 +65,8 @@ abstract class MachineCase {
         WorkerSettings.DEFAULT_POLL_MILLIS,
         WorkerSettings.DEFAULT_MAX_AHEAD,
         WorkerSettings.DEFAULT_BATCH_MILLIS,
-        LeaseTerms.FIXED);
+        LeaseTerms.FIXED,
+        /* keepsItems= */ false);
   }
 
   /** It knows the Job, and the queue is up. */

@@ -112,16 +112,17 @@ final class Model {
     while (setup.filled() && world.fillers[0].step() != ModelFiller.Step.FINISHED) {
       coordinators.fill(world, 0);
     }
+    ModelHosts.begin(setup, world);
     return world;
   }
 
-  private WorkerMachine.Next next(ModelWorker worker, List<WorkerEvent> events, long now) {
+  private WorkerMachine.Next next(int w, ModelWorker worker, List<WorkerEvent> events, long now) {
     // With one item parked, a worker that may have no more than that takes no other.
     int parked = removed == WorkerRule.PARKING_TAKES_NO_SLOT ? 1 : 10;
     WorkerSettings settings =
         new WorkerSettings(
             worker.id(),
-            "",
+            ModelHosts.nameOf(setup, w),
             0,
             "",
             setup.slots(),
@@ -131,7 +132,8 @@ final class Model {
             GRID,
             setup.ahead(),
             GRID,
-            setup.leases());
+            setup.leases(),
+            /* keepsItems= */ false);
     return removed == null
         ? new WorkerMachine(settings).next(worker.state(), events, now)
         : new WorkerWithout(removed, settings).next(worker.state(), events, now);
@@ -169,6 +171,8 @@ final class Model {
     ProtocolInvariants.drained(this, world, before, request);
     Restarts.answered(this, world, request, applied.reply());
     Backups.supersede(this, world);
+    ModelHosts.check(setup, world);
+    world.offered |= applied.offered();
     return applied.reply();
   }
 
@@ -200,6 +204,14 @@ final class Model {
     }
     world.workers[w] = worker;
     happen(world, w, event);
+    if (world.offered) {
+      world.offered = false;
+      for (int each = 0; each < world.workers.length; each++) {
+        if (!world.workers[each].inbox().contains(new WorkerEvent.Offered())) {
+          happen(world, each, new WorkerEvent.Offered());
+        }
+      }
+    }
   }
 
   private WorkerEvent barrier(World world, ModelWorker worker, long number) {
@@ -238,7 +250,7 @@ final class Model {
 
   private void step(World world, int w, List<WorkerEvent> events) {
     ModelWorker worker = world.workers[w];
-    WorkerMachine.Next next = next(worker, events, world.now);
+    WorkerMachine.Next next = next(w, worker, events, world.now);
     world.workers[w] = worker.step(next.state(), next.wakeAt());
     next.effects().stream().filter(e -> !stops(e)).forEach(e -> carryOut(world, w, e));
     // A handler's end is an event of its own: it comes behind all that this step has sent.

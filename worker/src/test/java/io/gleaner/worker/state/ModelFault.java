@@ -64,6 +64,10 @@ enum ModelFault {
   SUSPEND,
   /** Somebody suspends the Job once its running items have ended. */
   DRAIN,
+  /** From now on, every attempt on the first worker's host fails. */
+  BAD_HOST,
+  /** Gleaner's own work for an attempt fails. */
+  HOST_FAILURE,
   /** Somebody cancels an item. */
   CANCEL,
   /** The leader makes a dead letter of a cancelled item before a worker has claimed it. */

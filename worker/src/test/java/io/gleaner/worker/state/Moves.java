@@ -124,7 +124,7 @@ final class Moves {
     for (Grant grant : worker.handlers().keySet()) {
       add(
           () -> id + " handler ends " + grant,
-          world -> model.endHandler(world, w, grant, AttemptOutcome.Kind.DONE));
+          world -> model.endHandler(world, w, grant, ModelHosts.usualEnd(model.setup, world, w)));
     }
     if (worker.life() == Life.FROZEN) {
       add(() -> id + " thaws", world -> model.thaw(world, w));
@@ -141,6 +141,9 @@ final class Moves {
   }
 
   private void ofWorkers() {
+    if (from.ledger.workers.size() == from.workers.length) {
+      fault(ModelFault.BAD_HOST, () -> "the first host breaks", world -> {});
+    }
     fault(
         ModelFault.PAUSE, () -> "all workers are paused", world -> Outages.pauseAll(model, world));
     for (int i = 0; i < from.workers.length; i++) {
@@ -334,6 +337,10 @@ final class Moves {
           ModelFault.FAILURE,
           () -> worker.id() + " handler fails " + grant,
           world -> model.endHandler(world, w, grant, AttemptOutcome.Kind.FAILED));
+      fault(
+          ModelFault.HOST_FAILURE,
+          () -> worker.id() + " cannot prepare " + grant,
+          world -> model.endHandler(world, w, grant, AttemptOutcome.Kind.HOST_FAILED));
       fault(
           ModelFault.REFUND,
           () -> worker.id() + " handler fails blamelessly " + grant,

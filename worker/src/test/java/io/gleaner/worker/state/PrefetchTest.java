@@ -75,7 +75,19 @@ class PrefetchTest {
   void manySlotsTakeMoreAheadUnlessAsManyChunksWouldNotFitTheHeap() {
     WorkerSettings eight =
         new WorkerSettings(
-            "worker", "", 1, "", 8, 0, 0, WorkerSettings.UNLIMITED, 0, 512, 250, LeaseTerms.FIXED);
+            "worker",
+            "",
+            1,
+            "",
+            8,
+            0,
+            0,
+            WorkerSettings.UNLIMITED,
+            0,
+            512,
+            250,
+            LeaseTerms.FIXED,
+            /* keepsItems= */ false);
     assertThat(grown(Prefetch.UNKNOWN.ended(1, 3_000, 64, 0), eight).ahead()).isEqualTo(256);
     assertThat(grown(Prefetch.UNKNOWN.ended(1, 3_000, 1_024, 0), eight).ahead()).isEqualTo(64);
   }
@@ -188,7 +200,8 @@ class PrefetchTest {
         0,
         maxAhead,
         BATCH_MILLIS,
-        LeaseTerms.FIXED);
+        LeaseTerms.FIXED,
+        /* keepsItems= */ false);
   }
 
   private void run(int items, LongUnaryOperator micros) {

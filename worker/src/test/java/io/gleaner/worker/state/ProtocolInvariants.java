@@ -277,6 +277,7 @@ final class ProtocolInvariants {
             && state.spec != null
             && state.view != null
             && !state.view.phase().terminal()
+            && world.now >= state.hostPausedUntil
             && state.stopBy == WorkerState.NEVER
             && state.items.count(Step.WAITING) == 0;
     if (idle && !world.ready.isEmpty() && worker.laneWithCredit() == 0) {

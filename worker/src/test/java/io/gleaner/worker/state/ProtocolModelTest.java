@@ -1,5 +1,6 @@
 package io.gleaner.worker.state;
 
+import static io.gleaner.worker.state.ModelFault.BAD_HOST;
 import static io.gleaner.worker.state.ModelFault.BURY;
 import static io.gleaner.worker.state.ModelFault.CANCEL;
 import static io.gleaner.worker.state.ModelFault.CHECKPOINT;
@@ -12,6 +13,7 @@ import static io.gleaner.worker.state.ModelFault.FAILURE;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
 import static io.gleaner.worker.state.ModelFault.FREEZE;
 import static io.gleaner.worker.state.ModelFault.HASTY_SEAL;
+import static io.gleaner.worker.state.ModelFault.HOST_FAILURE;
 import static io.gleaner.worker.state.ModelFault.LEAD_LOST;
 import static io.gleaner.worker.state.ModelFault.OLD_COPY;
 import static io.gleaner.worker.state.ModelFault.PARTITION;
@@ -136,6 +138,16 @@ class ProtocolModelTest {
         // A slot takes its next item while the last one waits for the disk.
         Setup.of(2, ROLLBACK, REDELIVERY).workers(1).onSlowDisk(),
         Setup.of(2, CRASH).onSlowDisk(),
+        // Items go to another host, with or without their deliveries.
+        Setup.of(1, BAD_HOST).attempts(2),
+        Setup.of(2, BAD_HOST).attempts(1),
+        Setup.of(1, HOST_FAILURE, CRASH).attempts(1),
+        Setup.of(2, BAD_HOST).attempts(2),
+        Setup.of(1, BAD_HOST, REDELIVERY, CUT).attempts(2),
+        Setup.of(1, BAD_HOST, ROLLBACK).attempts(2),
+        Setup.of(1, BAD_HOST, FAILURE).attempts(3),
+        Setup.of(1, BAD_HOST, CRASH).attempts(2).finding(1),
+        Setup.of(2, BAD_HOST).attempts(2).inChunksOf(2),
         // An idle worker starts what runs long a second time.
         Setup.of(1, REDELIVERY, CUT).speculating(),
         Setup.of(1, CRASH, FAILURE).attempts(2).speculating().relaunching(),

@@ -1,5 +1,6 @@
 package io.gleaner.worker.state;
 
+import static io.gleaner.worker.state.ModelFault.BAD_HOST;
 import static io.gleaner.worker.state.ModelFault.CRASH;
 import static io.gleaner.worker.state.ModelFault.CUT;
 import static io.gleaner.worker.state.ModelFault.DRAIN;
@@ -67,6 +68,12 @@ class ProtocolRulesFaultIT {
             LedgerRule.SETTLING_IS_NOT_QUIESCENT,
             Setup.of(1, ROLLBACK, EARLY_EXPIRY, REDELIVERY),
             ProtocolInvariants.QUIET_END),
+        Arguments.of(
+            LedgerRule.FAILING_HOSTS_PAUSE, Setup.of(2, BAD_HOST).attempts(2), ModelHosts.HARMLESS),
+        Arguments.of(
+            LedgerRule.THE_LAST_HOST_WORKS,
+            Setup.of(1, BAD_HOST, CRASH).attempts(2).finding(1),
+            ProtocolInvariants.LIVE_END),
         Arguments.of(
             LedgerRule.SEAL_NEEDS_THE_MARK,
             Setup.of(1, HASTY_SEAL).overlapping(),

@@ -63,7 +63,20 @@ class SlowBarrierTest {
   @Test
   void theLastItemsOfAShareAreAskedForToo() {
     WorkerSettings settings =
-        new WorkerSettings("a", "host", 1, "", 1, 0, 200, 3, 500, 8, 250, LeaseTerms.FIXED);
+        new WorkerSettings(
+            "a",
+            "host",
+            1,
+            "",
+            1,
+            0,
+            200,
+            3,
+            500,
+            8,
+            250,
+            LeaseTerms.FIXED,
+            /* keepsItems= */ false);
     OneItem worker = new OneItem(settings, PrefetchingWorkers.of(8, true));
     worker.register();
     assertThat(worker.effects()).containsExactly(new WorkerEffect.OpenLane(1, 3));

@@ -94,6 +94,9 @@ final class WorkerPrint extends Print {
     time(state.renewDue);
     time(state.seekDue);
     time(state.turnAt);
+    time(state.hostPausedUntil);
+    add(state.offersAnnounced);
+    add(state.awaited.contains(LedgerRequest.TakeOffers.class));
     add(state.awaited.contains(LedgerRequest.SeekStraggler.class));
     add(state.awaited.contains(LedgerRequest.Recover.class));
     add(state.toResend.size());
@@ -175,6 +178,7 @@ final class WorkerPrint extends Print {
     add(item.deliveredAgain);
     add(item.suspect);
     add(item.isolated);
+    add(item.offered);
     add(item.batch);
     grant(item.grant);
     add(item.attempt);

@@ -79,6 +79,11 @@ final class World {
   /** Redis came back with an old copy. */
   boolean oldCopy;
 
+  /**
+   * Whether the current move has offered an item. It is not copied, so a lost reply loses the hint.
+   */
+  boolean offered;
+
   @Nullable String violation;
 
   World(ModelWorker[] workers, ModelFiller[] fillers, int[] faults) {

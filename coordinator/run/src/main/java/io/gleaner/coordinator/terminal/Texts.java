@@ -2,6 +2,9 @@ package io.gleaner.coordinator.terminal;
 
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.process.ThisHost;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -78,5 +81,12 @@ public final class Texts {
     }
     long hours = minutes / 60;
     return String.format(Locale.US, "%s d %02d h", hours / 24, hours % 24);
+  }
+
+  /** Returns a phrase such as ", on a, b", or nothing if no host but this machine is listed. */
+  public static String onHosts(List<String> hosts) {
+    return hosts.stream().allMatch(ThisHost.name()::equals)
+        ? ""
+        : ", on " + OneLine.of(String.join(", ", new LinkedHashSet<>(hosts)), LONGEST_REASON);
   }
 }

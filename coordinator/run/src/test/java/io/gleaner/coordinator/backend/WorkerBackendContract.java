@@ -205,7 +205,8 @@ public abstract class WorkerBackendContract {
         0,
         List.of(),
         0,
-        0);
+        0,
+        List.of());
   }
 
   private record Report(String worker, WorkerEnd end) {}

@@ -3,11 +3,8 @@ package io.gleaner.faults.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.gleaner.faults.proxy.TcpProxy;
 import io.gleaner.faults.terminal.PseudoTerminal;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -223,27 +220,19 @@ class SshE2E {
         "GLEANER_TEST_BROKER and GLEANER_TEST_LEDGER are not both set");
     try (TestHosts hosts = TestHosts.start(2, folder)) {
       Workspace here = hosts.here;
-      String thisMachine = here.sh("ssh host2 'echo ${SSH_CLIENT%% *}'");
-      InetAddress address = InetAddress.getByName(thisMachine);
-      try (TcpProxy toBroker = TcpProxy.to(URI.create(broker).getPort(), address);
-          TcpProxy toLedger = TcpProxy.to(URI.create(ledger).getPort(), address)) {
-        here.write(
-            "broker", broker.replaceFirst("@[^/?]*", "@" + thisMachine + ":" + toBroker.port()));
-        here.write(
-            "ledger", ledger.replaceFirst("@[^/?]*", "@" + thisMachine + ":" + toLedger.port()));
-        writeFiles(here, AWKWARD.size());
-        String job = "ssh-" + UUID.randomUUID();
-        String servers = "--broker-file broker --ledger-file ledger";
+      hosts.expose(broker, "broker");
+      hosts.expose(ledger, "ledger");
+      writeFiles(here, AWKWARD.size());
+      String job = "ssh-" + UUID.randomUUID();
+      String servers = "--broker-file broker --ledger-file ledger";
 
-        String line =
-            "--job %s --ssh 10/host2 %s %s".formatted(job, servers, LONG_LEASE + copying());
-        Process killed = here.begin(line);
-        awaitStarts(hosts, "host2", AWKWARD.size());
-        killed.destroyForcibly().onExit().join();
-        hosts.asRoot("host2", "touch /tmp/go");
-        here.run(0, line);
-        here.sh("gleaner delete %s %s".formatted(job, servers));
-      }
+      String line = "--job %s --ssh 10/host2 %s %s".formatted(job, servers, LONG_LEASE + copying());
+      Process killed = here.begin(line);
+      awaitStarts(hosts, "host2", AWKWARD.size());
+      killed.destroyForcibly().onExit().join();
+      hosts.asRoot("host2", "touch /tmp/go");
+      here.run(0, line);
+      here.sh("gleaner delete %s %s".formatted(job, servers));
       assertEveryFileCameBackOnce(here, AWKWARD.size());
       assertThat(starts(hosts, "host2")).isEqualTo(AWKWARD.size());
     }

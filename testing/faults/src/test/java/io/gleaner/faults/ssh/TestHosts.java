@@ -1,8 +1,13 @@
 package io.gleaner.faults.ssh;
 
+import io.gleaner.faults.proxy.TcpProxy;
 import io.gleaner.faults.servers.Rigs;
 import io.gleaner.servers.Promised;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -13,6 +18,7 @@ import java.util.List;
  */
 final class TestHosts implements AutoCloseable {
   final Workspace here;
+  private final List<TcpProxy> proxies = new ArrayList<>();
 
   private TestHosts(Workspace here) {
     this.here = here;
@@ -37,6 +43,14 @@ final class TestHosts implements AutoCloseable {
   /** Runs a line as root on a host, and returns what it prints. */
   String asRoot(String host, String line) {
     return here.sh("%s root %s sh -c '%s'".formatted(Rigs.HOSTS, host, line.replace("'", "'\\''")));
+  }
+
+  /** Lets the hosts reach a server on this machine, and writes its URI for them to a file. */
+  void expose(String uri, String file) throws IOException {
+    String thisMachine = here.sh("ssh host2 'echo ${SSH_CLIENT%% *}'");
+    TcpProxy proxy = TcpProxy.to(URI.create(uri).getPort(), InetAddress.getByName(thisMachine));
+    proxies.add(proxy);
+    here.write(file, uri.replaceFirst("@[^/?]*", "@" + thisMachine + ":" + proxy.port()));
   }
 
   /** Adds a line to the configuration of a host's sshd. */
@@ -65,6 +79,7 @@ final class TestHosts implements AutoCloseable {
   @Override
   public void close() {
     here.close();
+    proxies.forEach(TcpProxy::close);
     control("down");
   }
 }

@@ -90,7 +90,7 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
                       stopped));
     } catch (IOException e) {
       String error = "its --output, '%s', cannot be written: %s";
-      outcome = watch.failed(error.formatted(name.text(), DiskSpace.reason(e)));
+      outcome = watch.hostFailed(error.formatted(name.text(), DiskSpace.reason(e)));
     }
     if (settings.sent() || outcome.kind() != Kind.DONE) {
       privateFile.remove();

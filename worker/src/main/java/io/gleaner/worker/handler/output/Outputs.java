@@ -192,7 +192,8 @@ public final class Outputs {
             ? "stopped before its output was stored"
             : "its output cannot be stored in %s: %s"
                 .formatted(folder == null ? TEMPORARY : folder.path(), DiskSpace.reason(cause));
-    return watch.failed(Kind.FAILED, 1, error, errorTail);
+    Kind kind = cause instanceof InterruptedIOException ? Kind.FAILED : Kind.HOST_FAILED;
+    return watch.failed(kind, 1, error, errorTail);
   }
 
   static String streamName(long index, long token, String part) {

@@ -116,7 +116,7 @@ class OutputsTest {
     AttemptOutcome outcome =
         deliver(outputs(SizeLimits.UNLIMITED, new AttemptFolder(gone)), random(INLINE + 1));
 
-    assertThat(outcome.kind()).isEqualTo(Kind.FAILED);
+    assertThat(outcome.kind()).isEqualTo(Kind.HOST_FAILED);
     assertThat(outcome.error())
         .isEqualTo("its output cannot be stored in " + gone + ": no such file or folder");
   }

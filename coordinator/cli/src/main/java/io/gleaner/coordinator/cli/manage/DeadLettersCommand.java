@@ -53,12 +53,13 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
 
   private static String row(NumberedDeadLetter numbered) {
     DeadLetter letter = numbered.letter();
-    return "%s\t%s\t%s, exit %s\t%s"
+    return "%s\t%s\t%s, exit %s%s\t%s"
         .formatted(
             numbered.index() + 1,
             OneLine.of(letter.body().text(), 80),
             Texts.count(letter.attempts(), "attempt"),
             letter.exitCode(),
+            Texts.onHosts(letter.hosts()),
             Texts.reason(letter.error(), letter.errorTail()));
   }
 
@@ -73,7 +74,8 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
     ArrayNode failures = json.putArray("failures");
     for (FailedAttempt failure : letter.failures()) {
       ObjectNode one = failures.addObject().put("attempt", failure.attempt());
-      one.put("worker", failure.worker()).put("exitCode", failure.exitCode());
+      one.put("worker", failure.worker()).put("host", failure.host());
+      one.put("exitCode", failure.exitCode());
       one.put("endedAt", Instant.ofEpochMilli(failure.endedAtMillis()).toString());
       one.put("durationMillis", failure.durationMillis()).put("error", failure.error());
     }

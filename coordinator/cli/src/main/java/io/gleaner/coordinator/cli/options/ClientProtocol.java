@@ -83,7 +83,7 @@ final class ClientProtocol {
    * error and the item. A successful result has neither of those, and its error's size is -1.
    */
   static Decoration frame(ItemResult result) {
-    Bytes error = result.done() ? Bytes.EMPTY : Bytes.utf8(result.error());
+    Bytes error = result.done() ? Bytes.EMPTY : Bytes.utf8(reason(result));
     Bytes item = result.done() ? Bytes.EMPTY : result.item();
     ByteBuffer header =
         ByteBuffer.allocate(HEADER_BYTES + error.size() + item.size())
@@ -94,5 +94,10 @@ final class ClientProtocol {
             .put(error.array())
             .put(item.array());
     return new Decoration(Bytes.wrap(header.array()), null);
+  }
+
+  /** Returns the error and a last line with the hosts, which an older package shows as text. */
+  private static String reason(ItemResult result) {
+    return result.error() + "\nhosts: " + String.join("\t", result.hosts());
   }
 }

@@ -55,6 +55,7 @@ public final class PollingLoop implements WorkerListener {
   private StopToken pacing = this::awaitEvent;
   private @Nullable WorkerPool pool;
   private @Nullable LiveScaling scaling;
+  private @Nullable BadHosts badHosts;
   private Supplier<OptionalLong> inputTotal = OptionalLong::empty;
   private @Nullable Thread filling;
   private volatile boolean filled;
@@ -102,6 +103,8 @@ public final class PollingLoop implements WorkerListener {
    * steps is thrown after all workers have ended.
    */
   public RunEnd run(Filler items, Results results, WorkerPool workers) {
+    badHosts = new BadHosts(session, notices);
+    badHosts.begin();
     StopSignal over = new StopSignal();
     Collector collector = new Collector(session, results, this::failed);
     inputTotal = items::total;
@@ -178,6 +181,9 @@ public final class PollingLoop implements WorkerListener {
           scaling.reconcile(session, job, workers, time.instant(), notices);
         }
         workers.tick(job, ready, time.instant());
+        if (badHosts != null) {
+          badHosts.reconcile(job, workers);
+        }
       }
       WorkerPool.Status status = workers.status();
       if (status.failure().isPresent() && !job.ended()) {

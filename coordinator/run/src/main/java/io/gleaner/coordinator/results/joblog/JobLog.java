@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of {@code --joblog}, in GNU parallel's columns: Seq (index + 1), Host (the worker),
- * Starttime (seconds since 1970), JobRuntime (seconds), Send (always 0), Receive (bytes of output),
- * Exitval, Signal, Command (newlines as NUL bytes).
+ * The file of {@code --joblog}, in GNU parallel's columns: Seq (index + 1), Host (or the worker, if
+ * the host is unknown), Starttime (seconds since 1970), JobRuntime (seconds), Send (always 0),
+ * Receive (bytes of output), Exitval, Signal, Command (newlines as NUL bytes).
  *
  * <p>Exitval is 0 for done items only: -1 for one that failed although its command exited with 0.
  * For a command ended by a signal, Exitval is 128 + Signal. With {@code parallelExitValues} it is 0
@@ -154,7 +154,8 @@ public final class JobLog implements ResultSink {
     String runtime = seconds(outcome.durationMillis());
     String padded = " ".repeat(Math.max(0, 10 - runtime.length())) + runtime;
     String started = seconds(outcome.startedAt());
-    return (outcome.index() + 1) + "\t" + outcome.worker() + "\t" + started + "\t" + padded + "\t";
+    String host = outcome.host().isEmpty() ? outcome.worker() : outcome.host();
+    return (outcome.index() + 1) + "\t" + host + "\t" + started + "\t" + padded + "\t";
   }
 
   private static String seconds(long millis) {

@@ -48,6 +48,7 @@ final class ResultEncoder {
   private final byte[] beforeNumber;
   private final byte[] beforeItem;
   private @Nullable String worker;
+  private String host = "";
   private byte[] beforeExitCode = {};
   private byte[] line = {};
   private int size;
@@ -66,7 +67,7 @@ final class ResultEncoder {
     put(beforeNumber).number(outcome.number());
     put(beforeItem).bytes(outcome.item());
     put(ATTEMPT).number(outcome.attempt());
-    put(beforeExitCode(outcome.worker())).number(outcome.exitCode());
+    put(beforeExitCode(outcome)).number(outcome.exitCode());
     put(STARTED_AT).number(outcome.startedAt());
     put(DURATION).number(outcome.durationMillis());
     if (outcome.large().isThere()) {
@@ -96,16 +97,28 @@ final class ResultEncoder {
   }
 
   /**
-   * Returns the encoded worker field. It is cached, because consecutive results often share a
-   * worker.
+   * Returns the encoded worker and host fields. They are cached, because consecutive results often
+   * share a worker.
    */
-  private byte[] beforeExitCode(String id) {
-    if (!id.equals(worker)) {
-      worker = id;
-      String escaped = new String(JsonStringEncoder.getInstance().quoteAsString(id));
-      beforeExitCode = utf8(",\"worker\":\"" + escaped + "\",\"exitCode\":");
+  private byte[] beforeExitCode(ItemResult outcome) {
+    if (!outcome.worker().equals(worker) || !outcome.host().equals(host)) {
+      worker = outcome.worker();
+      host = outcome.host();
+      beforeExitCode =
+          utf8(
+              field("worker", worker)
+                  + (host.isEmpty() ? "" : field("host", host))
+                  + ",\"exitCode\":");
     }
     return beforeExitCode;
+  }
+
+  private static String field(String name, String value) {
+    return ",\""
+        + name
+        + "\":\""
+        + new String(JsonStringEncoder.getInstance().quoteAsString(value))
+        + "\"";
   }
 
   private void number(long number) {

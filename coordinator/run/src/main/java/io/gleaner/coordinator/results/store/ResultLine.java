@@ -100,7 +100,10 @@ record ResultLine(String uid, long index, long number, String status) {
       Bytes item = bytes(at("item", json));
       int attempt = at("attempt", json).getIntValue();
       String worker = at("worker", json).getText();
-      int code = at("exitCode", json).getIntValue();
+      json.nextValue();
+      String host = "host".equals(json.currentName()) ? json.getText() : "";
+      int code =
+          ("exitCode".equals(json.currentName()) ? json : at("exitCode", json)).getIntValue();
       long start = at("startedAtMillis", json).getLongValue();
       long millis = at("durationMillis", json).getLongValue();
       Bytes output = Bytes.EMPTY;
@@ -138,6 +141,7 @@ record ResultLine(String uid, long index, long number, String status) {
           item,
           attempt,
           worker,
+          host,
           done,
           code,
           start,

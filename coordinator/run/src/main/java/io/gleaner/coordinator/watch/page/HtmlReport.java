@@ -114,7 +114,8 @@ public final class HtmlReport {
       all.addArray()
           .add(lane.worker())
           .addPOJO(lane.blocks().stream().map(block -> fields(block, from)).toList())
-          .addPOJO(lane.blocks().stream().map(HtmlReport::name).toList());
+          .addPOJO(lane.blocks().stream().map(HtmlReport::name).toList())
+          .add(lane.host());
     }
   }
 

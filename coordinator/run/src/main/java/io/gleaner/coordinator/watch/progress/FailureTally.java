@@ -45,10 +45,11 @@ public final class FailureTally implements Consumer<ItemResult> {
       say.accept(new WorkItem(outcome.index(), outcome.item()) + " was cancelled.");
     } else if (count <= NAMED) {
       say.accept(
-          "%s has failed, attempt %s: %s"
+          "%s has failed, attempt %s%s: %s"
               .formatted(
                   new WorkItem(outcome.index(), outcome.item()),
                   outcome.attempt(),
+                  Texts.onHosts(outcome.hosts()),
                   Texts.reason(error, errorTail.apply(outcome.index()))));
     } else if (count == NAMED + 1) {
       say.accept("more items have failed; further failures are only counted.");

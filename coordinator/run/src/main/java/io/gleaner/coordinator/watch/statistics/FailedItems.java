@@ -45,6 +45,7 @@ public record FailedItems(List<FailedItem> items, long others) {
    * @param exitCode the exit code, -1 if there was none, or -2 if the item was cancelled
    * @param errorTail the end of its standard error
    * @param endedAt when it failed, in milliseconds since the epoch, or 0 if that is unknown
+   * @param hosts the hosts on which it failed
    */
   public record FailedItem(
       long index,
@@ -53,7 +54,8 @@ public record FailedItems(List<FailedItem> items, long others) {
       int exitCode,
       String error,
       String errorTail,
-      long endedAt) {
+      long endedAt,
+      List<String> hosts) {
     private static final int LONGEST = 200;
 
     /** Keeps only what is displayed of a dead letter, whose item may be large. */
@@ -66,7 +68,8 @@ public record FailedItems(List<FailedItem> items, long others) {
           letter.error().equals(DeadLetter.CANCELLED) ? CANCELLED : letter.exitCode(),
           letter.error(),
           letter.errorTail(),
-          letter.failures().stream().mapToLong(FailedAttempt::endedAtMillis).max().orElse(0));
+          letter.failures().stream().mapToLong(FailedAttempt::endedAtMillis).max().orElse(0),
+          letter.hosts());
     }
 
     /**

@@ -6,6 +6,7 @@ import io.gleaner.ledger.ItemResult;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ public final class Timeline {
   private static final String OTHERS = "";
 
   private final Map<String, List<List<Block>>> workers = new LinkedHashMap<>();
+  private final Map<String, String> hosts = new HashMap<>();
   private int lanes;
   private int blocks;
 
@@ -53,7 +55,7 @@ public final class Timeline {
             ? item
             : Bytes.wrap(Arrays.copyOf(item.array(), MAX_NAME_BYTES));
     Block last = new Block(from, from + took, took, index, done, 0, 1 - done, 0, 0, false, name);
-    add(outcome.worker(), last);
+    add(outcome.worker(), outcome.host(), last);
     for (FailedAttempt earlier : outcome.earlier()) {
       long to = earlier.endedAtMillis();
       long busy = earlier.durationMillis();
@@ -62,12 +64,16 @@ public final class Timeline {
       int retried = 1 - lost - outrun;
       add(
           earlier.worker(),
+          earlier.host(),
           new Block(to - busy, to, busy, index, 0, retried, 0, lost, outrun, false, name));
     }
   }
 
-  private void add(String worker, Block block) {
+  private void add(String worker, String host, Block block) {
     put(laneFor(lanes < MAX_LANES || workers.containsKey(worker) ? worker : OTHERS, block), block);
+    if (!host.isEmpty() && workers.containsKey(worker)) {
+      hosts.put(worker, host);
+    }
     while (blocks > MAX_BLOCKS) {
       resolution *= 2;
       workers.values().forEach(all -> all.forEach(this::merge));
@@ -145,7 +151,10 @@ public final class Timeline {
       worker.items().forEach(item -> run(shown, worker.id(), item, now));
     }
     List<Lane> all = new ArrayList<>();
-    shown.forEach((worker, own) -> own.forEach(blocks -> all.add(new Lane(worker, blocks))));
+    shown.forEach(
+        (worker, own) ->
+            own.forEach(
+                blocks -> all.add(new Lane(worker, hosts.getOrDefault(worker, ""), blocks))));
     return all;
   }
 
@@ -186,9 +195,10 @@ public final class Timeline {
 
   /**
    * Attempts that a worker ran one after the other. A worker has one lane for each item that it ran
-   * at once. An empty worker id marks the lane shared by workers that got none of their own.
+   * at once. An empty worker id marks the lane shared by workers that got none of their own. The
+   * host is empty until one of its attempts has ended.
    */
-  public record Lane(String worker, List<Block> blocks) {}
+  public record Lane(String worker, String host, List<Block> blocks) {}
 
   /**
    * One attempt, or several short attempts that lie close together.

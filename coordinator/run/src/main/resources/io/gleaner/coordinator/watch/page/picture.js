@@ -40,8 +40,20 @@ function rate(perSecond) {
   return perSecond * 60 >= 1 ? digits(perSecond * 60) + ' a minute' : digits(perSecond * 3600) + ' an hour';
 }
 
-/** What workers are called here: "worker 2" where that tells them apart, else their ids. */
-function workerNames(ids) {
+/**
+ * Names the workers, given as a map from id to host. With several hosts, a worker is named after its host. Otherwise it
+ * is "worker 2" where that tells the workers apart, or else its id.
+ */
+function workerNames(hosts) {
+  const ids = [...hosts.keys()];
+  if (new Set([...hosts.values()].filter(Boolean)).size > 1) {
+    const counts = new Map();
+    return new Map([...hosts].map(([id, host]) => {
+      const count = (counts.get(host) || 0) + 1;
+      counts.set(host, count);
+      return [id, !host ? id || 'others' : count === 1 ? host : `${host} (${count})`];
+    }));
+  }
   const short = ids.map(id => 'worker ' + (/-(\d+)-[0-9a-f]{4}$/.exec(id) || [])[1]);
   const clear = new Set(short).size === ids.length && !short.includes('worker undefined');
   return new Map(ids.map((id, i) => [id, id === '' ? 'others' : clear ? short[i] : id]));
@@ -55,7 +67,7 @@ let failedItems = [];
 function show(picture) {
   shown = picture;
   failedItems = picture.failures.items || failedItems;
-  names = workerNames([...new Set([...picture.lanes.map(lane => lane[0]), ...picture.workers.map(w => w.id)])]);
+  names = workerNames(new Map([...picture.lanes.map(lane => [lane[0], lane[3]]), ...picture.workers.map(w => [w.id, w.host])]));
   $('job').textContent = picture.job;
   $('status').textContent = picture.status;
   $('status').className = 'status ' + picture.status;
@@ -136,9 +148,10 @@ function showFailed({failures: failed}) {
     return details;
   };
   const last = text => element('span', {className: 'last', textContent: text, title: text});
+  const where = item => item.hosts.length ? ' on ' + item.hosts.join(', ') : '';
   const one = item => folded('item ' + item.index, [element('b', {textContent: item.index + 1}), last(item.item)], () => [
     element('pre', {textContent: item.errorTail || item.error, tabIndex: 0}),
-    element('p', {className: 'none', textContent: `${item.error}; ${item.attempts} attempt${item.attempts === 1 ? '' : 's'}. `}, logLink(item.index, 'Open its log', ''))]);
+    element('p', {className: 'none', textContent: `${item.error}; ${item.attempts} attempt${item.attempts === 1 ? '' : 's'}${where(item)}. `}, logLink(item.index, 'Open its log', ''))]);
   $('groups').replaceChildren(
     ...failed.groups.map(group => folded('code ' + group.exitCode,
       [element('b', {textContent: `${number(group.count)} × ${ending(group.exitCode)}`}), last(group.lastLine)],

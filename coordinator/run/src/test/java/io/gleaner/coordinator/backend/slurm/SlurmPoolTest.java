@@ -805,7 +805,8 @@ class SlurmPoolTest implements WorkerListener {
         0,
         List.copyOf(registered.values()),
         0,
-        0);
+        0,
+        List.of());
   }
 
   @Override

@@ -134,7 +134,8 @@ class FillingPolicyTest {
           now,
           workers,
           0,
-          0);
+          0,
+          List.of());
     }
 
     private static RegisteredWorker worker(int running, long seenAt) {

@@ -45,9 +45,19 @@ class ResultLogTest {
             "worker":"w1","exitCode":0,"startedAtMillis":1795303437742,"durationMillis":12,"output":"3.14\\n"}
             {"index":1,"status":"failed" ,"uid":"u-1","number":1,"job":"pi","item":"item 1",\
             "attempt":3,"worker":"w2","exitCode":7,"startedAtMillis":1795303437743,"durationMillis":1500,\
-            "output":"","error":"exited with 7","earlier":[{"attempt":2,"worker":"w1","exitCode":-1,\
+            "output":"","error":"exited with 7","earlier":[{"attempt":2,"worker":"w1","host":"","exitCode":-1,\
             "endedAtMillis":1795303437000,"durationMillis":15000,"error":"lost with its worker"}]}
             """);
+  }
+
+  @Test
+  void hostsAreReadBackAndMayBeMissing() throws IOException {
+    write(ItemResults.failed(1, 7, ""));
+    String old = Files.readString(file()).replace("\"host\":\"\",", "");
+    String current = old.replaceAll("\"worker\":\"w(.)\"", "$0,\"host\":\"lab$1\"");
+    assertThat(ResultLine.decode(Bytes.utf8(old).array()).hosts()).isEmpty();
+    assertThat(ResultLine.decode(Bytes.utf8(current).array()).hosts())
+        .containsExactly("lab1", "lab2");
   }
 
   @Test

@@ -154,6 +154,7 @@ class JobMetricsTest {
         now,
         List.of(worker),
         0,
-        0);
+        0,
+        List.of());
   }
 }

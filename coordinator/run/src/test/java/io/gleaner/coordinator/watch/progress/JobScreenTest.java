@@ -124,8 +124,10 @@ class JobScreenTest {
             60_000,
             workers,
             0,
-            0);
-    FailedItem failed = new FailedItem(7, "x", 1, 1, "exited with 1", "a\nno such file\n", 0);
+            0,
+            List.of());
+    FailedItem failed =
+        new FailedItem(7, "x", 1, 1, "exited with 1", "a\nno such file\n", 0, List.of());
     return JobOverview.of(
         job,
         OptionalLong.empty(),

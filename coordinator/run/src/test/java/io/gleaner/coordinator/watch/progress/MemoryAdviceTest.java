@@ -65,6 +65,7 @@ class MemoryAdviceTest {
             Bytes.utf8("x"),
             1,
             "w",
+            "host",
             error.isEmpty(),
             0,
             0,

@@ -303,7 +303,8 @@ class ProgressTest {
         0,
         List.of(new RegisteredWorker(worker, 0, 0)),
         0,
-        0);
+        0,
+        List.of());
   }
 
   private static void update(Progress progress, JobSummary job) {

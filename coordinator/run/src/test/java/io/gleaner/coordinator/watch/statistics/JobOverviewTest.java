@@ -169,7 +169,8 @@ class JobOverviewTest {
                     0,
                     NOW)),
             0,
-            0);
+            0,
+            List.of());
     return JobOverview.of(
         job, OptionalLong.empty(), leasedItems, FailedItems.NONE, OptionalDouble.of(0), history);
   }
@@ -179,6 +180,7 @@ class JobOverviewTest {
   }
 
   private static FailedItem failed(long index, int exitCode, String errorTail) {
-    return new FailedItem(index, "item", 3, exitCode, "exited with " + exitCode, errorTail, 0);
+    return new FailedItem(
+        index, "item", 3, exitCode, "exited with " + exitCode, errorTail, 0, List.of());
   }
 }

@@ -173,6 +173,12 @@ final class AnyImagePool implements WorkerPool {
   }
 
   @Override
+  public boolean expectsHosts(JobSummary seen) {
+    KubernetesWorkerPool pool = workers;
+    return pool != null && pool.expectsHosts(seen);
+  }
+
+  @Override
   public Status status() {
     KubernetesWorkerPool pool = workers;
     return pool == null ? new Status(0, over, Optional.empty()) : pool.status();

@@ -157,6 +157,11 @@ final class KubernetesWorkerPool implements WorkerPool {
   }
 
   @Override
+  public boolean expectsHosts(JobSummary seen) {
+    return watcher.snapshot().notEnded() > Math.max(1, seen.workers().size());
+  }
+
+  @Override
   public Status status() {
     JobSnapshot snapshot = watcher.snapshot();
     // While the Job is being deleted its controller may still replace a pod that has stopped.

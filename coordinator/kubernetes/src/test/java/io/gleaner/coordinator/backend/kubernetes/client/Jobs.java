@@ -68,7 +68,8 @@ final class Jobs {
         0,
         List.of(),
         0,
-        0);
+        0,
+        List.of());
   }
 
   static HandlerSettings handler() {

@@ -1,0 +1,123 @@
+-- What the ledger knows about hosts, and which of them get no items (model: Hosts). This file follows prelude.lua, and
+-- reads no arguments. No host has a record while job.failureLimit is 0, as it is in a Job with one host.
+--
+-- A script may have only 200 local variables, so this file and the two that build on it each export one table.
+local Hosts = {}
+do
+  Hosts.FIRST_FAILURE_LIMIT = 5
+  local HOST_UNIT = math.min(job.leaseMillis or 0, 15000)
+  Hosts.PAUSE = math.floor(HOST_UNIT / 3) -- a host's first pause, and the time after which a refused worker asks again
+  Hosts.WAIT = 8 * HOST_UNIT -- how long an item or a host waits for another host
+
+  -- Turns the rules about hosts on.
+  function Hosts.watch()
+    if job.failureLimit == 0 then
+      put('failureLimit', Hosts.FIRST_FAILURE_LIMIT)
+    end
+  end
+
+  -- Hosts.get returns a host's record, whose fields HostRecord describes. Hosts.put stores the changes made to it.
+  local HOST = '>i4i4i4BBi8i8I4c0'
+  local NEW_HOST = struct.pack(HOST, 0, 0, 0, 0, 0, 0, 0, 0, '')
+  local hostRecords = {}
+  function Hosts.get(name)
+    if not hostRecords[name] then
+      local failures, streak, probes, probing, leftOut, resumeAt, goodChunk, error =
+        struct.unpack(HOST, redis.call('HGET', HOSTS, name) or NEW_HOST)
+      hostRecords[name] = {
+        name = name, failures = failures, streak = streak, probes = probes, probing = probing == 1, leftOut = leftOut == 1,
+        resumeAt = resumeAt, goodChunk = goodChunk, error = error}
+    end
+    return hostRecords[name]
+  end
+
+  function Hosts.put(host)
+    redis.call('HSET', HOSTS, host.name, struct.pack(
+      HOST, host.failures, host.streak, host.probes, host.probing and 1 or 0, host.leftOut and 1 or 0, host.resumeAt,
+      host.goodChunk, #host.error, host.error))
+  end
+
+  function Hosts.each(act)
+    for _, name in ipairs(job.failureLimit > 0 and redis.call('HKEYS', HOSTS) or {}) do
+      act(Hosts.get(name))
+    end
+  end
+
+  -- Returns the record of a worker's host, or nil if the worker is not registered or the rules are off.
+  function Hosts.of(worker)
+    local name = job.failureLimit > 0 and describedWorker(worker).host
+    return name and Hosts.get(name) or nil
+  end
+
+  function Hosts.isUsable(host)
+    return not host.leftOut
+  end
+
+  function Hosts.isHealthy(host)
+    return not host.leftOut and host.failures < job.failureLimit
+  end
+
+  -- Wakes the workers, because items may now go to other hosts than before.
+  function Hosts.announce()
+    changed, offered = true, true
+  end
+
+  -- Forgets a host's failures, and lets it work again if it was left out.
+  function Hosts.clear(host)
+    if not Hosts.isHealthy(host) then
+      Hosts.announce()
+    end
+    host.failures, host.streak, host.leftOut = 0, host.streak + 1, false
+    host.probes, host.probing, host.resumeAt = 0, false, 0
+    Hosts.put(host)
+  end
+
+  -- Hosts.anyUp returns true if a host that passes the test is up, which means that it has a live worker that takes items.
+  -- It reads no more workers than it must, and none of them twice.
+  local hostsUp, unreadWorkers = {}, nil
+  function Hosts.anyUp(test)
+    for _, host in pairs(hostsUp) do
+      if test(host) then
+        return true
+      end
+    end
+    unreadWorkers = unreadWorkers or redis.call('HKEYS', WORKERS)
+    while #unreadWorkers > 0 do
+      local id = table.remove(unreadWorkers)
+      local it = describedWorker(id)
+      if it.host and not hostsUp[it.host] and it.slots > 0 and it.state ~= 'stopping' and live(id) then
+        hostsUp[it.host] = Hosts.get(it.host)
+        if test(hostsUp[it.host]) then
+          return true
+        end
+      end
+    end
+    return false
+  end
+
+  -- Returns true if more hosts are starting, and the Job has not waited too long for them. job.expectedUntil is -1 until
+  -- that wait begins.
+  function Hosts.moreExpected()
+    return job.expectedUntil < 0 or now < job.expectedUntil
+  end
+
+  -- Returns true if a host is paused or left out, and another host can do its work.
+  function Hosts.isHeldBack(host)
+    if host.leftOut then
+      return now < host.resumeAt or Hosts.moreExpected() or Hosts.anyUp(Hosts.isUsable)
+    end
+    return not Hosts.isHealthy(host) and (Hosts.moreExpected() or Hosts.anyUp(Hosts.isHealthy))
+  end
+
+  -- Takes note of the host of a worker that is about to register. A host that was left out gets another chance when its
+  -- workers are started anew (model: Hosts.arrive).
+  function Hosts.arrive(name)
+    if job.failureLimit == 0 then
+      if Hosts.anyUp(function(host) return host.name ~= name end) then
+        Hosts.watch()
+      end
+    elseif Hosts.get(name).leftOut and not Hosts.anyUp(function(host) return host.name == name end) then
+      Hosts.clear(Hosts.get(name))
+    end
+  end
+end

@@ -1,0 +1,37 @@
+package io.gleaner.faults.slurm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.faults.ssh.ExclusiveHosts;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Tests a run on a real Slurm whose first node fails every item. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("slurm")
+@ExtendWith(ExclusiveHosts.class)
+class BadNodeE2E {
+  private static final String COMMAND =
+      " -- sh -c '[ $SLURMD_NODENAME != node1 ] || { echo $SLURM_JOB_ID >>bad; exit 1; };"
+          + " until [ -e bad ]; do sleep 0.2; done; sleep 2; echo $0'";
+
+  @Test
+  void theNodeIsExcludedAndAllItemsSucceed() throws IOException {
+    TestCluster cluster = TestCluster.inNewFolder(TestCluster.install());
+    try {
+      cluster.begin(60, "-p 12 --slurm '-p long' --joblog log" + COMMAND);
+      cluster.awaitExit(0);
+
+      assertThat(cluster.lines("out")).hasSize(60).doesNotHaveDuplicates();
+      assertThat(cluster.read("err")).containsOnlyOnce("node1 is left out of this run");
+      assertThat(cluster.sh("sort -u bad").lines()).as("the allocations on node1").hasSize(1);
+      assertThat(cluster.sh("cut -f2 log").lines()).isSubsetOf("Host", "node2", "node3");
+    } finally {
+      cluster.clear();
+    }
+  }
+}
