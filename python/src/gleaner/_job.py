@@ -40,6 +40,7 @@ class Job:
         self._fingerprints: dict[str, str] = {}
         self._old_tasks: list[Path] = []
         self._has_failed = False
+        self._keeps_task = False
 
     def exists(self) -> bool:
         """Returns whether this package has started the Job on this machine."""
@@ -58,7 +59,9 @@ class Job:
                 raise self._foreign()
             changes = self._changes()
             has_checkpoints = (self.folder.parent / "checkpoint-folders").exists()
-            nothing_to_keep = status and not (status["done"] or status["leader"] or has_checkpoints)
+            self._keeps_task = bool(status and status["running"] and not changes)
+            has_work = has_checkpoints or self._keeps_task
+            nothing_to_keep = status and not (status["done"] or status["leader"] or has_work)
             if nothing_to_keep or (changes and if_changed == "recompute"):
                 self.delete()
                 self._take_lock()
@@ -79,8 +82,12 @@ class Job:
         if self._has_failed:
             _program.call("retry", self.name)
         self._old_tasks = list(self.folder.glob("task-*"))
-        folder = Path(tempfile.mkdtemp(prefix="task-", dir=self.folder))
-        task.write(folder)
+        if self._keeps_task and len(self._old_tasks) == 1:
+            # The run adopts the workers of a killed one only if their task is the same.
+            folder = self._old_tasks.pop()
+        else:
+            folder = Path(tempfile.mkdtemp(prefix="task-", dir=self.folder))
+            task.write(folder)
         resuming = [] if self.is_new else ["--new-command"]
         return [f"--job={self.name}", *resuming, *command_line(options, folder)]
 
