@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,7 +18,9 @@ import java.util.stream.Collectors;
 
 /** Tells the user about hosts that are silent while they hold extended leases. */
 public final class LostHosts {
-  private final Set<String> reported = new HashSet<>();
+  /** The hosts that were lost at the last poll, with their silent workers. */
+  private Map<String, List<RegisteredWorker>> reported = Map.of();
+
   private long polledAt;
   private long watchingSince;
 
@@ -36,20 +37,24 @@ public final class LostHosts {
     Map<String, List<RegisteredWorker>> lost = holders(job, job::isSilent);
     lost.forEach(
         (host, workers) -> {
-          if (!reported.contains(host)) {
+          if (!reported.containsKey(host)) {
             sentences.add(waiting(job, host, workers));
           }
         });
-    for (RegisteredWorker worker : job.workers()) {
-      String host = worker.info().host();
-      boolean wasThere = job.now() - worker.registeredAt() >= job.spec().shortLeaseMillis();
-      if (wasThere && !job.isSilent(worker) && !lost.containsKey(host) && reported.remove(host)) {
-        sentences.add(host + " answers again.");
-      }
-    }
-    reported.clear();
-    reported.addAll(lost.keySet());
+    reported.forEach(
+        (host, workers) -> {
+          if (!lost.containsKey(host) && anyAnswers(job, workers)) {
+            sentences.add(host + " answers again.");
+          }
+        });
+    reported = lost;
     return sentences;
+  }
+
+  /** Other workers on the same host do not count, because they may have answered all along. */
+  private static boolean anyAnswers(JobSummary job, List<RegisteredWorker> lost) {
+    Set<String> ids = lost.stream().map(it -> it.info().id()).collect(Collectors.toSet());
+    return job.workers().stream().anyMatch(it -> ids.contains(it.info().id()) && !job.isSilent(it));
   }
 
   /** Returns a sentence for each host that is lost now. */
