@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  *     soon as it is granted
  * @param isolated true if the worker promises to run no other item at the same time, as {@link
  *     ClaimOutcome.Isolate} demands
- * @param yielding true if another worker's expired lease is not to be taken over, because that
- *     worker may have been paused together with this one
+ * @param pausable true if the handler is paused, not stopped, when its lease expires. The first
+ *     claim that finds the lease expired then prolongs it by a heartbeat interval, because the
+ *     claimant may have been paused together with the holder.
  */
 public record Claim(
     long index,
@@ -23,8 +24,8 @@ public record Claim(
     @Nullable Bytes body,
     boolean batch,
     boolean isolated,
-    boolean yielding) {
-  /** Creates a claim that takes over an expired lease. */
+    boolean pausable) {
+  /** Creates a claim whose handler is stopped when its lease expires. */
   public Claim(long index, int jitter, @Nullable Bytes body, boolean batch, boolean isolated) {
     this(index, jitter, body, batch, isolated, false);
   }

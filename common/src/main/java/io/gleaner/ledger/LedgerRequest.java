@@ -299,15 +299,15 @@ public sealed interface LedgerRequest {
    * @param live false if the lease has expired by the worker's own clock. The grant is still listed
    *     while its handler is being killed, but the lease is never regained, because the item may
    *     have gone to another worker in a grant that Redis has lost.
-   * @param paused true if a lease that is not live is to be renewed all the same, unless the ledger
-   *     has ended it
+   * @param pausable as {@link Claim#pausable}. Such a lease is renewed even if it is not live,
+   *     unless the ledger has ended it
    * @param extendMillis the length of the extended lease that the worker asks for, or 0 for none. A
    *     Redis restart keeps such a lease, so the worker may rely on it after a barrier. It is never
    *     given for a chunk, or in a Job with backup attempts.
    */
   record Held(
-      Grant grant, int attempt, boolean batch, boolean live, boolean paused, long extendMillis) {
-    /** Lists a grant that is neither paused nor to be extended. */
+      Grant grant, int attempt, boolean batch, boolean live, boolean pausable, long extendMillis) {
+    /** Lists a grant that is neither pausable nor to be extended. */
     public Held(Grant grant, int attempt, boolean batch, boolean live) {
       this(grant, attempt, batch, live, false, 0);
     }

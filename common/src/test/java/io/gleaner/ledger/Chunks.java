@@ -155,7 +155,9 @@ final class Chunks {
       // Refused or not, its handler may still run: it is listed until the worker gives it back.
       draft.state.grants = draft.state.grants.plus(new Grant(index, token), commit.worker());
       if (mine) {
-        Lease own = new Lease(commit.worker(), token, 1, false, until);
+        Lease own =
+            new Lease(commit.worker(), token, 1, false, until)
+                .pausable(lease != null && lease.pausable());
         draft.state.leases = draft.state.leases.plus(index, own);
       }
     }

@@ -13,17 +13,36 @@ final class Claiming {
   private Claiming() {}
 
   static ClaimOutcome claim(LedgerDraft draft, String worker, Claim claim, boolean keeps) {
+    reprieve(draft, worker, claim.index());
+    ClaimOutcome outcome = answer(draft, worker, claim, keeps);
+    Lease lease = draft.state.leases.get(claim.index());
+    if (outcome instanceof ClaimOutcome.Granted granted
+        && lease != null
+        && lease.token() == granted.token()) {
+      draft.state.leases = draft.state.leases.plus(claim.index(), lease.pausable(claim.pausable()));
+    }
+    return outcome;
+  }
+
+  /** Prolongs an expired lease once, if its holder may have been paused with the claimant. */
+  private static void reprieve(LedgerDraft draft, String worker, long index) {
+    Lease lease = draft.state.leases.get(index);
+    if (lease != null
+        && lease.pausable()
+        && !lease.worker().equals(worker)
+        && draft.now >= lease.expiresAt()
+        && draft.has(LedgerRule.PAUSED_GET_A_REPRIEVE)) {
+      long until = draft.now + draft.state.spec.shortLeaseMillis() / 3;
+      Lease prolonged =
+          new Lease(lease.worker(), lease.token(), lease.attempt(), lease.batch(), until);
+      draft.state.leases = draft.state.leases.plus(index, prolonged);
+    }
+  }
+
+  private static ClaimOutcome answer(LedgerDraft draft, String worker, Claim claim, boolean keeps) {
     long index = claim.index();
     if (draft.state.phase.terminal()) {
       return new ClaimOutcome.Ended();
-    }
-    Lease lease = draft.state.leases.get(index);
-    if (claim.yielding()
-        && lease != null
-        && !lease.worker().equals(worker)
-        && draft.now >= lease.expiresAt()
-        && draft.has(LedgerRule.CLAIMS_CAN_YIELD)) {
-      return new ClaimOutcome.HeldByAnother(draft.state.spec.shortLeaseMillis() / 3);
     }
     if (Chunk.is(index)) {
       return Chunks.claim(draft, worker, index);
@@ -37,6 +56,7 @@ final class Claiming {
     if (draft.state.total >= 0 && index >= draft.state.total) {
       return new ClaimOutcome.NotAnItem();
     }
+    Lease lease = draft.state.leases.get(index);
     if (lease != null && draft.now >= lease.expiresAt() && draft.backup(index) != null) {
       Speculating.lose(draft, index, lease, lease.expiresAt());
       lease = draft.state.leases.get(index);

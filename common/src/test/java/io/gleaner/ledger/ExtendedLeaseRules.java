@@ -63,17 +63,18 @@ abstract class ExtendedLeaseRules extends HostRules {
     Ledger ledger = sealedJob(SPEC, 2);
     List<LedgerRequest.Held> held =
         List.of(paused(granted(ledger, "a", 0)), paused(granted(ledger, "a", 1)));
+    renew(ledger, "a", held, true);
     pass(2 * LEASE);
 
-    assertThat(claimed(ledger, "b", new Claim(0, 0, null, false, false, /* yielding= */ true)))
-        .isInstanceOf(ClaimOutcome.HeldByAnother.class);
+    assertThat(claimed(ledger, "b", claim(1))).isEqualTo(new ClaimOutcome.HeldByAnother(5_000));
+    pass(5_000);
     granted(ledger, "b", 1);
 
     assertThat(renew(ledger, "a", held, true).held()).containsExactly(true, false);
   }
 
   private static LedgerRequest.Held paused(Grant grant) {
-    return new LedgerRequest.Held(grant, 1, false, /* live= */ false, /* paused= */ true, 0);
+    return new LedgerRequest.Held(grant, 1, false, /* live= */ false, /* pausable= */ true, 0);
   }
 
   private static void extend(Ledger ledger, Grant grant) {

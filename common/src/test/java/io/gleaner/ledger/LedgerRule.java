@@ -18,8 +18,8 @@ public enum LedgerRule {
   EXTENDED_LEASES_KEEP_WORKERS_LIVE,
   /** A paused handler never regains a dropped lease, because a newer grant may have been lost. */
   PAUSED_REGAIN_NOTHING,
-  /** A worker that was paused leaves the expired leases of others alone. */
-  CLAIMS_CAN_YIELD,
+  /** The expired lease of a worker that may be paused is prolonged once. */
+  PAUSED_GET_A_REPRIEVE,
   /** A lease that recovery dropped is taken up again only under its own token or a newer one. */
   SUPERSEDED_TAKE_UP_NOTHING,
   /** A worker is told of a restart even if another client has already recovered the ledger. */

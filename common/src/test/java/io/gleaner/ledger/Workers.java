@@ -76,14 +76,15 @@ final class Workers {
     Grant grant = held.grant();
     long index = grant.index();
     Lease lease = draft.state.leases.get(index);
-    if (draft.terminal(index) || !(held.live() || held.paused())) {
+    if (draft.terminal(index) || !(held.live() || held.pausable())) {
       return false;
     }
     boolean extended = held.extendMillis() > 0 && !draft.state.spec.speculate() && !Chunk.is(index);
     long until =
         draft.now + Math.max(draft.state.spec.leaseMillis(), extended ? held.extendMillis() : 0);
     if (lease != null && lease.token() == grant.token()) {
-      draft.state.leases = draft.state.leases.plus(index, lease.renewed(until, extended));
+      draft.state.leases =
+          draft.state.leases.plus(index, lease.renewed(until, extended).pausable(held.pausable()));
       return true;
     }
     Lease backup = draft.backup(index);
@@ -104,7 +105,14 @@ final class Workers {
       draft.state.leases =
           draft.state.leases.plus(
               index,
-              new Lease(worker, grant.token(), held.attempt(), held.batch(), until, extended));
+              new Lease(
+                  worker,
+                  grant.token(),
+                  held.attempt(),
+                  held.batch(),
+                  until,
+                  extended,
+                  held.pausable()));
       int size = draft.state.spec.chunk();
       if (size > 0 && !Chunk.is(index) && draft.has(TAKING_UP_AN_ITEM_LOOSENS_ITS_CHUNK)) {
         // A worker that has regained the chunk as well is about to commit it.

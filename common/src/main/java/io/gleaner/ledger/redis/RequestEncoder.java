@@ -100,7 +100,7 @@ final class RequestEncoder {
     call.number(exchange.claims().size());
     for (Claim claim : exchange.claims()) {
       call.number(claim.index()).number(claim.jitter()).flag(claim.batch());
-      call.flag(claim.isolated()).flag(claim.yielding()).flag(claim.body() != null);
+      call.flag(claim.isolated()).flag(claim.pausable()).flag(claim.body() != null);
       if (claim.body() != null) {
         call.blob(claim.body().array());
       }
@@ -132,7 +132,7 @@ final class RequestEncoder {
     call.number(renew.held().size());
     for (LedgerRequest.Held held : renew.held()) {
       grant(call, held.grant()).number(held.attempt()).flag(held.batch()).flag(held.live());
-      call.flag(held.paused()).number(held.extendMillis());
+      call.flag(held.pausable()).number(held.extendMillis());
     }
     return call;
   }

@@ -24,7 +24,7 @@ for _, index in ipairs(texts()) do
   -- released.
   redis.call('ZADD', GRANTS, 0, worker .. ' ' .. index .. ' ' .. token)
   if mine then
-    putLease(LEASES, index, token, 1, now + job.leaseMillis, false, worker)
+    putLease(LEASES, index, token, 1, now + job.leaseMillis, false, worker, false, lease.pausable)
   end
 end
 giveBack(worker, chunk, token)

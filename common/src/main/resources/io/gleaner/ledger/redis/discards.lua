@@ -5,7 +5,7 @@
 -- Returns how long the attempt under a lease had run at a given time, or nil if it may never have started.
 local function workUntil(index, lease, time)
   local SHORTEST_IN_BATCH = 2000 -- milliseconds; no prefetched item waits this long for a slot
-  local millis = math.max(0, time - math.floor(tonumber(lease.token) / 1000))
+  local millis = math.max(0, math.min(time, lease.expiresAt) - math.floor(tonumber(lease.token) / 1000))
   return not isChunk(index) and (not lease.batch or millis >= SHORTEST_IN_BATCH) and millis or nil
 end
 

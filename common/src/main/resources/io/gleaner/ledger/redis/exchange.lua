@@ -5,12 +5,13 @@
 --       the number of commits, and for each: index, token, kind of outcome, result (see ResultBlob), attempt, jitter,
 --       pause in milliseconds, end of standard error, number of found items, their bodies;
 --       the number of claims, and for each: index, jitter, 1 if in a batch, 1 if no other item will run at the same
---       time, 1 if an expired lease is not to be taken over, 1 if the body follows, the body
+--       time, 1 if its handler is paused at expiry, 1 if the body follows, the body
 -- Returns: the time, 'exchanged', the commit outcomes, the claim outcomes, the view. Each outcome is an array of its
 --          name and its fields (see CommitOutcome and ClaimOutcome).
 local OUTRUN = 'another attempt was done first'
 
 local worker, keeps = text(), text() == '1'
+local pausable -- whether the handler of the claim that is being answered is paused when its lease expires
 
 -- continue frees an item whose attempt was stopped after it had saved a checkpoint, at no cost. It returns false if the
 -- item has continued too often, so that every item ends (model: Continuations.take).
@@ -168,7 +169,7 @@ end
 -- Stores a lease in the hash `key`, lists the grant under the worker, and returns the 'granted' outcome. `history` is
 -- the item's history, if the caller has read it already.
 local function grant(key, index, token, attempt, batch, history)
-  putLease(key, index, token, attempt, now + job.leaseMillis, batch, worker)
+  putLease(key, index, token, attempt, now + job.leaseMillis, batch, worker, false, key == LEASES and pausable)
   redis.call('ZADD', GRANTS, 0, worker .. ' ' .. index .. ' ' .. token)
   return {'granted', tonumber(token), attempt, timesOutOfMemory((history or historyOf(index)).failures)}
 end
@@ -346,10 +347,14 @@ local function claim(index, jitter, batch, isolated, body)
   return outcome
 end
 
--- Answers a claim that leaves another worker's expired lease alone. Returns nil if there is no such lease.
-local function yield(index)
-  local lease = not ended() and leaseOf(index)
-  return lease and lease.worker ~= worker and now >= lease.expiresAt and {'held', math.floor(shortLease() / 3)} or nil
+-- Prolongs another worker's expired lease once, if that worker may only have been paused together with this one (model:
+-- Claiming.reprieve).
+local function reprieve(index, lease)
+  if lease and lease.pausable and lease.worker ~= worker and now >= lease.expiresAt then
+    lease.expiresAt = now + math.floor(shortLease() / 3)
+    putLease(LEASES, index, lease.token, lease.attempt, lease.expiresAt, lease.batch, lease.worker)
+    changed = true -- makes the holder send a heartbeat now
+  end
 end
 
 local committed, claimed, granted = {}, {}, false
@@ -360,8 +365,10 @@ for i = 1, number() do
 end
 for i = 1, number() do
   local index, jitter, batch, isolated = text(), number(), text() == '1', text() == '1'
-  local yielding, body = text() == '1', text() == '1' and text() or nil
-  claimed[i] = yielding and yield(index) or claim(index, jitter, batch, isolated, body)
+  pausable = text() == '1'
+  local body = text() == '1' and text() or nil
+  reprieve(index, leaseOf(index))
+  claimed[i] = claim(index, jitter, batch, isolated, body)
   granted = granted or claimed[i][1] == 'granted'
 end
 -- With backup attempts, a worker that gets a grant may lose the race and still be running when the Job ends. The end

@@ -27,7 +27,8 @@ do
         putHistory(index, before, {attempts = before.attempts - 1})
         if lease then
           local attempt = math.max(1, lease.attempt - 1)
-          putLease(LEASES, index, lease.token, attempt, lease.expiresAt, lease.batch, lease.worker, lease.extended)
+          putLease(
+            LEASES, index, lease.token, attempt, lease.expiresAt, lease.batch, lease.worker, lease.extended, lease.pausable)
         end
         failure.attempts = failure.attempts - 1
         Placements.put(index, place)

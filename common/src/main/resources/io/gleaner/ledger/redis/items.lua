@@ -21,8 +21,8 @@ local function forgetCancelling(index)
 end
 
 -- Stores a lease in the hash `key`, which is LEASES or BACKUPS.
-local function putLease(key, index, token, attempt, expiresAt, batch, worker, extended)
-  local flags = extended and (batch and ' 3 ' or ' 2 ') or (batch and ' 1 ' or ' 0 ')
+local function putLease(key, index, token, attempt, expiresAt, batch, worker, extended, pausable)
+  local flags = ' ' .. digits((batch and 1 or 0) + (extended and 2 or 0) + (pausable and 4 or 0)) .. ' '
   redis.call('HSET', key, index, token .. ' ' .. digits(attempt) .. ' ' .. digits(expiresAt) .. flags .. worker)
 end
 
@@ -168,7 +168,7 @@ local function goOn(index, first, second, secondEnded, counts, before, given)
   local left = secondEnded and first or second
   local number = first.attempt
   left.attempt = counts and number + 1 or number
-  putLease(LEASES, index, left.token, left.attempt, left.expiresAt, left.batch, left.worker)
+  putLease(LEASES, index, left.token, left.attempt, left.expiresAt, left.batch, left.worker, left.extended, left.pausable)
   if secondEnded then
     redis.call('HSET', BACKUPS, index, 'spent')
   else

@@ -6,7 +6,7 @@
 --    1 job        hash: the fields in FIELDS, plus spec, digest and dropped, which only some scripts read
 --    2 done       bitmap: one bit for each item, set when the item is done
 --    3 leases     hash: index -> "token attempt expiresAt flags worker", where flags is the sum of 1 for a grant in a
---                 batch and 2 for an extended lease
+--                 batch, 2 for an extended lease, and 4 if its holder may be paused and has not had a reprieve
 --    4 histories  hash: index -> "attempts notBefore releases suspicion token errorLength error failures", only for
 --                 unfinished items that were granted before; suspicion is 0, 1 or 2 (see items.lua)
 --    5 dead       hash: index -> dead letter (see LedgerBlobs)
@@ -180,8 +180,8 @@ local function leaseIn(value)
   end
   local token, attempt, expiresAt, flags, worker = string.match(value, '^(%d+) (%d+) (%d+) (%d) (.*)$')
   return token and {
-    token = token, attempt = tonumber(attempt), expiresAt = tonumber(expiresAt), batch = flags == '1' or flags == '3',
-    extended = flags == '2' or flags == '3', worker = worker}
+    token = token, attempt = tonumber(attempt), expiresAt = tonumber(expiresAt), batch = flags % 2 == 1,
+    extended = flags % 4 >= 2, pausable = flags % 8 >= 4, worker = worker}
 end
 
 local function leaseOf(index)

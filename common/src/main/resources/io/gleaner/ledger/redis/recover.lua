@@ -23,7 +23,9 @@ if job.runId ~= runId then
   eachLease(function(index, lease)
     if lease.extended and not alone and restartedAt < lease.expiresAt then
       -- The time that the ledger has skipped did not pass for the holder.
-      putLease(LEASES, index, lease.token, lease.attempt, lease.expiresAt + now - restartedAt, lease.batch, lease.worker, true)
+      putLease(
+        LEASES, index, lease.token, lease.attempt, lease.expiresAt + now - restartedAt, lease.batch, lease.worker, true,
+        lease.pausable)
     else
       noteDropped(index, lease, lastUsed, alone and 'the previous run was killed' or 'its lease ended while Redis was down')
       dropAfterRestart(index, lease, alone)

@@ -3,15 +3,16 @@
 -- KEYS  see prelude.lua
 -- ARGV  uid; epoch (see holder.lua); worker; its description (see LedgerBlobs); 1 if it holds no grants besides the
 --       listed ones; the number of grants, and for each: index, token, attempt, 1 if in a batch, 1 if the lease is
---       still valid by the worker's clock, 1 if its handler is paused, the length of the extended lease to ask for or 0
+--       still valid by the worker's clock, 1 if its handler is paused at expiry,
+--       the length of the extended lease to ask for or 0
 -- Returns: the time, 'renewed', an array with 1 for each grant that is still held and 0 for each that is not, the
 --          indexes of the held items and chunks that are to be cancelled, the view
 local worker, description = text(), text()
 local complete = text() == '1'
 
 -- Renews or restores one lease. Returns 1 if the worker holds it now, and otherwise 0.
-local function renew(index, token, attempt, batch, live, paused, wanted)
-  if not live and not paused then
+local function renew(index, token, attempt, batch, live, pausable, wanted)
+  if not live and not pausable then
     return 0
   end
   local extended = wanted > 0 and job.speculate == 0 and not isChunk(index)
@@ -22,7 +23,7 @@ local function renew(index, token, attempt, batch, live, paused, wanted)
   if own and own.token == token then
     putLease(
       first and LEASES or BACKUPS, index, token, own.attempt, math.max(expiresAt, own.expiresAt), own.batch, own.worker,
-      extended or own.extended)
+      extended or own.extended, first and pausable)
     return 1
   end
   -- The holder of a lease that a restart dropped may regain it during the settling period, when nothing is granted to
@@ -30,7 +31,7 @@ local function renew(index, token, attempt, batch, live, paused, wanted)
   local newer = not lease or tonumber(lease.token) < tonumber(token)
   if live and settling() and epoch == job.epoch and newer and tonumber(token) >= tonumber(historyOf(index).token)
     and not terminal(index) then
-    putLease(LEASES, index, token, attempt, expiresAt, batch, worker, extended)
+    putLease(LEASES, index, token, attempt, expiresAt, batch, worker, extended, pausable)
     if historyOf(index).token == token then
       noteRegained(index, leaseOf(index))
     end

@@ -137,9 +137,10 @@ final class RedisDump {
         parts[4],
         Long.parseLong(parts[0]),
         Integer.parseInt(parts[1]),
-        parts[3].matches("[13]"),
+        parts[3].matches("[1357]"),
         Long.parseLong(parts[2]),
-        parts[3].matches("[23]"));
+        parts[3].matches("[2367]"),
+        parts[3].matches("[4-7]"));
   }
 
   private static Backup backup(byte[] value) {

@@ -65,9 +65,6 @@ public final class Worker {
    */
   private @Nullable Long warnAt;
 
-  /** When the ledger last replied, on the wall clock, which also counts a suspension. */
-  private long answeredAtMillis = System.currentTimeMillis();
-
   private @Nullable ItemConsumer consumer;
   private WorkerEffect.@Nullable Exit exit;
   private IntUnaryOperator slotLimit = IntUnaryOperator.identity();
@@ -208,7 +205,7 @@ public final class Worker {
     for (; task != null; task = mailbox.poll()) {
       task.run();
     }
-    noteContact();
+
     List<WorkerEvent> events =
         arrived.isEmpty() ? List.of(new WorkerEvent.Tick()) : List.copyOf(arrived);
     arrived.clear();
@@ -231,19 +228,6 @@ public final class Worker {
     }
     next.effects().forEach(this::carryOut);
     memory.recount(state::uncommittedBytes);
-  }
-
-  private void noteContact() {
-    long now = System.currentTimeMillis();
-    LedgerSpec spec = state.spec();
-    if (spec != null && now - answeredAtMillis > spec.shortLeaseMillis() * 2 / 3) {
-      arrived.add(new WorkerEvent.OutOfTouch());
-    }
-    for (WorkerEvent event : arrived) {
-      if (event instanceof WorkerEvent.Answered) {
-        answeredAtMillis = now;
-      }
-    }
   }
 
   private void carryOut(WorkerEffect effect) {

@@ -50,7 +50,7 @@ final class Exchanges {
       for (InFlightItem item : waiting) {
         bytes += item.bodyWanted ? item.work.body().size() : 0;
         if (claims.size() < room && (bytes <= MAX_REQUEST_BYTES || claims.isEmpty())) {
-          claims.add(claim(item, batch, draft.now < draft.state.yieldUntil));
+          claims.add(claim(item, batch, Pauses.apply(draft)));
           draft.items.put(item.forAnotherClaim(Step.CLAIMING, item.bodyWanted, batch));
         }
       }
@@ -119,7 +119,7 @@ final class Exchanges {
     return new Commit(grant, item.attempt, item.work.body(), outcome, jitter, pause);
   }
 
-  private static Claim claim(InFlightItem item, boolean batch, boolean yielding) {
+  private static Claim claim(InFlightItem item, boolean batch, boolean pausable) {
     long index = item.index();
     return new Claim(
         index,
@@ -127,7 +127,7 @@ final class Exchanges {
         item.bodyWanted ? item.work.body() : null,
         batch,
         item.isolated,
-        yielding);
+        pausable);
   }
 
   /**

@@ -124,7 +124,7 @@ final class Leases {
                 item.attempt,
                 item.batch,
                 live,
-                !live && Pauses.mayResume(draft, item),
+                Pauses.mayResume(draft, item),
                 LeaseExtension.wantedMillis(draft, item)));
       }
     }

@@ -11,14 +11,9 @@ import io.gleaner.worker.state.LeaseTerms.Expiry;
 final class Pauses {
   private Pauses() {}
 
-  /** Renews the worker's leases at once, and gives the run's other workers time to do the same. */
-  static void outOfTouch(WorkerDraft draft) {
-    if (draft.settings.leases().expiry() != Expiry.STOP) {
-      if (draft.now >= draft.state.yieldUntil) {
-        draft.state.renewDue = Leases.AT_ONCE;
-      }
-      draft.state.yieldUntil = draft.now + draft.shortLeaseMillis();
-    }
+  /** Returns whether this worker's handlers can outlast the expiry of their leases. */
+  static boolean apply(WorkerDraft draft) {
+    return draft.settings.leases().expiry() != Expiry.STOP;
   }
 
   /**
@@ -27,10 +22,7 @@ final class Pauses {
    */
   static boolean mayResume(WorkerDraft draft, InFlightItem item) {
     JobView view = draft.state.view;
-    return draft.settings.leases().expiry() != Expiry.STOP
-        && !item.killed
-        && !draft.ended()
-        && (view == null || !view.suspended());
+    return apply(draft) && !item.killed && !draft.ended() && (view == null || !view.suspended());
   }
 
   /** Decides whether to spare a handler that was due to be stopped at {@code stopAt}. */

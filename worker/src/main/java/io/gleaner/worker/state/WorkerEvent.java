@@ -90,9 +90,6 @@ public sealed interface WorkerEvent {
    */
   record Resized(int slots) implements WorkerEvent {}
 
-  /** The worker has not heard from the ledger for most of a lease, perhaps because of a pause. */
-  record OutOfTouch() implements WorkerEvent {}
-
   /** The worker has lost sight of its run, or has found it again. */
   record Orphaned(boolean orphaned) implements WorkerEvent {}
 

@@ -130,8 +130,7 @@ public record WorkerMachine(WorkerSettings settings) {
       draft.state.renewDue = draft.now;
     } else if (event instanceof WorkerEvent.ClaimsPaused paused) {
       draft.state.claimsPausedUntil = paused.until();
-    } else if (event instanceof WorkerEvent.OutOfTouch) {
-      Pauses.outOfTouch(draft);
+
     } else if (event instanceof WorkerEvent.Orphaned run) {
       draft.state.orphaned = run.orphaned();
     } else if (event instanceof WorkerEvent.Resized resized) {

@@ -82,9 +82,6 @@ public final class WorkerState implements Cloneable {
   /** The number of the barrier that the latest extension of a lease waits for. */
   long extensionBarrier;
 
-  /** Until this time the worker takes over no expired lease, because it was paused itself. */
-  long yieldUntil;
-
   /** True while the worker's run is out of sight, so that it takes no new items. */
   boolean orphaned;
 

@@ -91,7 +91,7 @@ class LeaseExtensionTest {
 
     void pause(long seconds) {
       now += seconds * 1000;
-      step(new WorkerEvent.OutOfTouch());
+      step(new WorkerEvent.Tick());
     }
 
     void runInContact(long seconds, boolean barriersPass) {

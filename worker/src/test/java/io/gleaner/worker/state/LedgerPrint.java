@@ -113,6 +113,7 @@ final class LedgerPrint extends Print {
     add(lease.attempt());
     add(lease.batch());
     add(lease.extended());
+    add(lease.pausable());
     time(lease.expiresAt());
   }
 

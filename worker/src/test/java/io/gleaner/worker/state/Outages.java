@@ -27,7 +27,7 @@ final class Outages {
     world.asked = 0;
     for (int w = 0; w < world.workers.length; w++) {
       Broker.loseQueue(world, w);
-      for (WorkerEvent event : List.of(new WorkerEvent.OutOfTouch(), DOWN, UP)) {
+      for (WorkerEvent event : List.of(DOWN, UP)) {
         model.happen(world, w, event);
       }
     }

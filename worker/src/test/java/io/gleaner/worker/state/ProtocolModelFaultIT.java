@@ -11,7 +11,6 @@ import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
 import static io.gleaner.worker.state.ModelFault.FREEZE;
 import static io.gleaner.worker.state.ModelFault.LEAD_LOST;
 import static io.gleaner.worker.state.ModelFault.PARTITION;
-import static io.gleaner.worker.state.ModelFault.PAUSE;
 import static io.gleaner.worker.state.ModelFault.REDELIVERY;
 import static io.gleaner.worker.state.ModelFault.RESUME;
 import static io.gleaner.worker.state.ModelFault.RETRY;
@@ -51,7 +50,7 @@ class ProtocolModelFaultIT {
         Setup.of(1, ROLLBACK, FAILURE, STOP).growing(),
         Setup.of(1, CRASH, REVOKE, RUN_KILLED).growing(),
         Setup.of(1, PARTITION, DRAIN, RESUME).growing().pausing().relaunching(),
-        Setup.of(2, PAUSE).pausing().inChunksOf(2),
+
         // The Job is suspended and resumed.
         Setup.of(1, SUSPEND, RESUME, ROLLBACK).relaunching(),
         Setup.of(1, SUSPEND, RESUME, FREEZE).relaunching(),

@@ -80,7 +80,7 @@ class ProtocolModelTest {
         Setup.of(1, RESTART).growing().workers(1).attempts(1),
         Setup.of(1, PARTITION).pausing(),
         Setup.of(1, PAUSE).pausing().growing().attempts(1),
-        Setup.of(2, PAUSE).pausing().workers(1).inChunksOf(2).attempts(1),
+        Setup.of(2, PAUSE).pausing().inChunksOf(2).attempts(1),
         // Redis comes back with a copy from before its last sync.
         Setup.of(1, OLD_COPY, CRASH, REDELIVERY),
         // A whole run dies with its Redis.

@@ -53,7 +53,8 @@ class ProtocolRulesFaultIT {
             LedgerRule.PAUSED_REGAIN_NOTHING,
             Setup.of(1, PARTITION, ROLLBACK).pausing(),
             ProtocolInvariants.LEASE),
-        Arguments.of(LedgerRule.CLAIMS_CAN_YIELD, Setup.of(1, PAUSE).pausing(), Restarts.KEEP_WORK),
+        Arguments.of(
+            LedgerRule.PAUSED_GET_A_REPRIEVE, Setup.of(1, PAUSE).pausing(), Restarts.KEEP_WORK),
         Arguments.of(
             LedgerRule.SUPERSEDED_TAKE_UP_NOTHING,
             Setup.of(1, ROLLBACK, EARLY_EXPIRY, REDELIVERY),

@@ -106,7 +106,7 @@ final class WorkerPrint extends Print {
     add(state.endBarrier == 0 ? 99 : state.endBarrier - state.barriers);
     add(state.awaited.contains(LedgerRequest.Leave.class));
     time(state.stopBy);
-    time(state.yieldUntil - 1);
+
     add(state.extensionBarrier > state.barriers);
     add(state.slots);
     add(state.occupiedSlots);
@@ -225,7 +225,7 @@ final class WorkerPrint extends Print {
                 add(claim.body() == null);
                 add(claim.batch());
                 add(claim.isolated());
-                add(claim.yielding());
+                add(claim.pausable());
               });
     } else if (request instanceof LedgerRequest.CommitChunk commit) {
       grant(commit.chunk());
@@ -241,7 +241,7 @@ final class WorkerPrint extends Print {
                 add(held.attempt());
                 add(held.batch());
                 add(held.live());
-                add(held.paused());
+                add(held.pausable());
                 add(held.extendMillis());
               });
       add(renew.complete());

@@ -1,15 +1,16 @@
 package io.gleaner.faults.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.io.IOException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,13 +19,16 @@ import org.junit.jupiter.api.Timeout;
 /** Pauses and kills a local run while its items are running. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class RunningWorkE2E extends ShellLines {
-  private static final String ITEM = "-- sh -c 'echo $PPID >>workers; echo $$ >>starts; until [ -e go ]; do sleep 0.2; done; echo $1' sh {} ::: a b";
+  private static final String ITEM =
+      "-- sh -c 'echo $PPID >>workers; echo $$ >>starts; until [ -e go ]; do sleep 0.2; done; echo $1' sh {} ::: a b";
 
   private final String job = "running-" + UUID.randomUUID().toString().substring(0, 8);
   private final List<ProcessHandle> started = new ArrayList<>();
 
   /** Returns the options that choose the servers. Without any, a run starts its own. */
-  String servers() { return ""; }
+  String servers() {
+    return "";
+  }
 
   @AfterEach
   void deleteTheJob() {
@@ -60,7 +64,10 @@ class RunningWorkE2E extends ShellLines {
     assertThat(exit(run("--lease 1h -p 2"))).isZero();
 
     assertThat(lines("out")).containsExactlyInAnyOrder("a", "b");
-    assertThat(text("said")).containsOnlyOnce("discarded").contains("2 running items").doesNotContain("in use by");
+    assertThat(text("said"))
+        .containsOnlyOnce("discarded")
+        .contains("2 running items")
+        .doesNotContain("in use by");
   }
 
   @Test
@@ -89,12 +96,17 @@ class RunningWorkE2E extends ShellLines {
   private Process start(String options) {
     Process run = run(options);
     until(() -> lines("starts").size() == 2);
-    run.children().filter(child -> child.info().command().orElse("").endsWith("/java")).forEach(started::add);
+    run.children()
+        .filter(child -> child.info().command().orElse("").endsWith("/java"))
+        .forEach(started::add);
     return run;
   }
 
   private Process run(String options) {
-    Process run = shell("exec gleaner run --job %s %s %s %s >out 2>said".formatted(job, servers(), options, ITEM));
+    Process run =
+        shell(
+            "exec gleaner run --job %s %s %s %s >out 2>said"
+                .formatted(job, servers(), options, ITEM));
     started.add(run.toHandle());
     return run;
   }
@@ -103,7 +115,9 @@ class RunningWorkE2E extends ShellLines {
     return exit(shell("gleaner %s %s %s %s >shown 2>&1".formatted(verb, servers(), job, rest)));
   }
 
-  private String text(String file) { return String.join("\n", lines(file)); }
+  private String text(String file) {
+    return String.join("\n", lines(file));
+  }
 
   private static boolean isStopped(String pid) throws IOException {
     // A shell whose child was stopped just after vfork waits in state D.

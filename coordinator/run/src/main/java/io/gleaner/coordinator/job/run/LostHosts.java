@@ -76,8 +76,10 @@ public final class LostHosts {
 
   private static String waiting(JobSummary job, String host, List<RegisteredWorker> workers) {
     String word = host.matches("[\\w.@:-]+") ? host : "'" + host.replace("'", "'\\''") + "'";
-    return "%s does not answer, and holds %s. If you know that nothing runs there any more, end the wait with: gleaner declare-dead %s %s"
-        .formatted(host, holding(job, workers), job.job(), word);
+    boolean partly =
+        job.workers().stream().anyMatch(it -> it.info().host().equals(host) && !job.isSilent(it));
+    return "%s does not answer, and holds %s. If you know that it is dead, end the wait with: gleaner declare-dead %s %s"
+        .formatted(partly ? "a worker on " + host : host, holding(job, workers), job.job(), word);
   }
 
   private static Map<String, List<RegisteredWorker>> holders(
