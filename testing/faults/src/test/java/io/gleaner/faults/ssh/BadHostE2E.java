@@ -17,11 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ssh")
 @ExtendWith(ExclusiveHosts.class)
 class BadHostE2E {
-  /**
-   * Each host waits for /tmp/go. On the bad one, nothing can be written to the folder of inputs.
-   */
+  /** Each host is ready only once it has the file /tmp/go. */
   private static final String HOSTS =
-      "--ssh 2/host1,2/host2,2/host3 -k --setup 'until [ -e /tmp/go ]; do sleep 0.2; done; [ ! -e /tmp/bad ] || mkdir -p -m 500 in' ";
+      "--ssh 2/host1,2/host2,2/host3 -k --setup 'until [ -e /tmp/go ]; do sleep 0.2; done' ";
 
   private static final String STALE =
       " -- sh -c '[ ! -e /tmp/bad ] || { echo Stale file handle >&2; exit 1; }; sleep 0.2; echo $0' ::: $(seq 60)";
@@ -56,9 +54,10 @@ class BadHostE2E {
   void aHostToWhichInputsCannotBeCopiedCostsNoAttempt() {
     try (TestHosts hosts = TestHosts.start(3, folder)) {
       hosts.here.sh("mkdir in; for n in $(seq 60); do echo $n >in/$n; done");
+      // The first item on the bad host leaves the folder of inputs read-only.
       assertAllSucceed(
           hosts,
-          "--max-attempts 1 --send-input {} -- cat ::: $(seq -f in/%g 60)",
+          "--max-attempts 1 --send-input {} -- sh -c '[ ! -e /tmp/bad ] || chmod 500 in; cat $0' ::: $(seq -f in/%g 60)",
           "cannot be copied to the worker");
     }
   }
