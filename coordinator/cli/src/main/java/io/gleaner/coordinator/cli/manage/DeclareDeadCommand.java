@@ -5,6 +5,8 @@ import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.job.control.DeadHost;
 import io.gleaner.coordinator.job.control.JobAttachment;
 import io.gleaner.coordinator.terminal.Texts;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -18,21 +20,21 @@ import picocli.CommandLine.Parameters;
     footer = "  gleaner declare-dead train lab2")
 public final class DeclareDeadCommand extends CommonOptions implements Runnable {
   @Parameters(index = "0", paramLabel = "NAME", description = "The Job's name.")
-  private String name = "";
+  private @Nullable JobName name;
 
   @Parameters(
       index = "1",
       paramLabel = "HOST",
       description = "The host or node, as the run and gleaner status name it.")
-  private String host = "";
+  private @Nullable String host;
 
   @Override
   public void run() {
-    locator().attach(new JobName(name), "declare-dead", this::declare);
+    locator().attach(Objects.requireNonNull(name), "declare-dead", this::declare);
   }
 
   private void declare(JobAttachment job) {
-    int freed = DeadHost.declare(job.session(), host);
+    int freed = DeadHost.declare(job.session(), Objects.requireNonNull(host));
     context.say(
         "%s is declared dead, which frees %s.%s"
             .formatted(host, Texts.count(freed, "item"), job.servers().toGoOn()));

@@ -337,7 +337,9 @@ public final class JobRun implements AutoCloseable {
     }
     boolean ended = session().summary().ended();
     String cause =
-        ended ? "the Job has ended" : "the command, its settings or its hosts have changed";
+        ended
+            ? "the Job has ended"
+            : "this run has another command, other settings or other machines";
     Leftovers unreached =
         earlier
             .without(left -> !ended && backend.adopts(pipeline.job(), left))

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -101,9 +102,10 @@ record ResultLine(String uid, long index, long number, String status) {
       int attempt = at("attempt", json).getIntValue();
       String worker = at("worker", json).getText();
       json.nextValue();
-      String host = "host".equals(json.currentName()) ? json.getText() : "";
+      String host = Objects.equals(json.currentName(), "host") ? json.getText() : "";
       int code =
-          ("exitCode".equals(json.currentName()) ? json : at("exitCode", json)).getIntValue();
+          (Objects.equals(json.currentName(), "exitCode") ? json : at("exitCode", json))
+              .getIntValue();
       long start = at("startedAtMillis", json).getLongValue();
       long millis = at("durationMillis", json).getLongValue();
       Bytes output = Bytes.EMPTY;
