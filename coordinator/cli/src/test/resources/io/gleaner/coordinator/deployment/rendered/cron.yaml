@@ -69,6 +69,12 @@ rules:
 - apiGroups:
   - ""
   resources:
+  - pods
+  verbs:
+  - watch
+- apiGroups:
+  - ""
+  resources:
   - limitranges
   - resourcequotas
   verbs:

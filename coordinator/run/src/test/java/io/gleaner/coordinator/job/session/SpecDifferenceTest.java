@@ -50,16 +50,18 @@ class SpecDifferenceTest {
   /** Returns settings in which this one has a value other than its default. */
   private static <T> Settings withSample(Setting<T> setting) {
     String text =
-        switch (setting.type().fieldType()) {
-          case "boolean" -> "true";
-          case "duration" -> "7s";
-          case "rate" -> "7/s";
-          case "[]ExitRule" -> "7=Ignore";
-          default ->
-              setting.equals(JobSettings.ITEM_USE)
-                  ? "OMITTED"
-                  : setting.equals(JobSettings.HANDLER) ? "stream" : "16";
-        };
+        setting.equals(JobSettings.WARN_SIGNAL)
+            ? "USR1@7s"
+            : switch (setting.type().fieldType()) {
+              case "boolean" -> "true";
+              case "duration" -> "7s";
+              case "rate" -> "7/s";
+              case "[]ExitRule" -> "7=Ignore";
+              default ->
+                  setting.equals(JobSettings.ITEM_USE)
+                      ? "OMITTED"
+                      : setting.equals(JobSettings.HANDLER) ? "stream" : "16";
+            };
     return Settings.NONE.with(setting, setting.type().fromField(List.of(text)));
   }
 
