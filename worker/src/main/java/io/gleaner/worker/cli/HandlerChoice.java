@@ -59,7 +59,8 @@ public interface HandlerChoice {
               settings.handler(),
               exec(settings, worker, outputs),
               HandlerChoice::halt,
-              inputs);
+              inputs,
+              guard::pausedNanos);
     }
     if (settings.isStream()) {
       List<Bytes> words = CommandLine.ofStream(command, settings.style(), System.getenv());

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * runtime. It also listens to the ledger and the queue, and logs when they connect or disconnect.
  */
 final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
-  private static final long NANOS_PER_MILLI = 1_000_000;
+
   private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
 
   /**
@@ -34,7 +34,7 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
 
   /** Returns the current time of the worker's monotonic clock, in milliseconds. */
   static long now() {
-    return Math.floorDiv(System.nanoTime(), NANOS_PER_MILLI);
+    return LeaseClock.SYSTEM.millis();
   }
 
   /** Queues an event for the state machine. May be called from any thread. */

@@ -209,6 +209,7 @@ public final class Worker {
     List<WorkerEvent> events =
         arrived.isEmpty() ? List.of(new WorkerEvent.Tick()) : List.copyOf(arrived);
     arrived.clear();
+    LeaseClock.SYSTEM.catchUp();
     WorkerMachine.Next next = machine.next(state, events, Mailbox.now());
     state = next.state();
     wakeAt = next.wakeAt();

@@ -12,13 +12,13 @@ import io.gleaner.worker.handler.WorkHandler;
 import io.gleaner.worker.handler.exec.ExecSettings;
 import io.gleaner.worker.transfer.InputFiles;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,13 +36,15 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   private final WorkHandler handler;
   private final @Nullable InputFiles inputs;
   private final ScheduledThreadPoolExecutor timer;
+  private final LongSupplier pausedNanos;
 
   private JavaHandler(
       ExecSettings settings,
       Consumer<String> unstoppable,
       HandlerClassPath classPath,
       WorkHandler handler,
-      @Nullable InputFiles inputs) {
+      @Nullable InputFiles inputs,
+      LongSupplier pausedNanos) {
     super(
         "handler",
         thread -> {
@@ -55,6 +57,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     this.classPath = classPath;
     this.handler = handler;
     this.inputs = inputs;
+    this.pausedNanos = pausedNanos;
     this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("handler-timer"));
     timer.setRemoveOnCancelPolicy(true);
   }
@@ -66,6 +69,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
    * @param unstoppable receives a message for the user when a handler ignores an interrupt; it must
    *     not block, and must halt the process before the item's lease expires
    * @param inputs fetches each item's files, or is null if none are sent to this worker
+   * @param pausedNanos gives the time for which the worker has been paused, which no timeout counts
    * @throws io.gleaner.failure.GleanerException a configuration error if the handler cannot be
    *     found or loaded
    */
@@ -74,10 +78,12 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       @Nullable String name,
       ExecSettings settings,
       Consumer<String> unstoppable,
-      @Nullable InputFiles inputs) {
+      @Nullable InputFiles inputs,
+      LongSupplier pausedNanos) {
     HandlerClassPath classPath = HandlerClassPath.open(entries);
     try {
-      return new JavaHandler(settings, unstoppable, classPath, classPath.find(name), inputs);
+      return new JavaHandler(
+          settings, unstoppable, classPath, classPath.find(name), inputs, pausedNanos);
     } catch (RuntimeException e) {
       classPath.close();
       throw e;
@@ -110,29 +116,15 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   private AttemptOutcome runInTime(JavaAttempt run, Bytes item, Stopwatch watch) {
-    Duration timeout = settings.timeout();
-    @Nullable Future<?> alarm =
-        timeout == null
-            ? null
-            : timer.schedule(
-                () -> run.timeOut(settings.timedOut()), timeout.toNanos(), TimeUnit.NANOSECONDS);
-    Duration untilWarning = settings.untilWarning();
-    @Nullable Future<?> warning =
-        untilWarning == null
-            ? null
-            : timer.schedule(run::warnOfTimeout, untilWarning.toNanos(), TimeUnit.NANOSECONDS);
-    try {
+    try (Alarm timeout =
+            Alarm.set(
+                timer, pausedNanos, settings.timeout(), () -> run.timeOut(settings.timedOut()));
+        Alarm warning =
+            Alarm.set(timer, pausedNanos, settings.untilWarning(), run::warnOfTimeout)) {
       return call(run, item, watch);
     } catch (Throwable e) {
       // The exception's own getMessage() or toString() is user code too, and may throw.
       return failed(watch, Kind.FAILED, "the handler threw " + e.getClass().getName(), null);
-    } finally {
-      if (alarm != null) {
-        alarm.cancel(false);
-      }
-      if (warning != null) {
-        warning.cancel(false);
-      }
     }
   }
 

@@ -266,7 +266,7 @@ class JavaHandlerTest {
       Path classes, @Nullable String name, @Nullable Duration timeout, int maxResult) {
     ExecSettings settings =
         new ExecSettings("w1", timeout, Duration.ofMillis(100), maxResult, Set.of());
-    return JavaHandler.load(List.of(classes), name, settings, unstoppable::add, null);
+    return JavaHandler.load(List.of(classes), name, settings, unstoppable::add, null, () -> 0);
   }
 
   private static AttemptOutcome run(JavaHandler handler, String item) throws Exception {
