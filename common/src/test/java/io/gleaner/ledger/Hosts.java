@@ -59,9 +59,9 @@ record Hosts(LedgerDraft draft) {
 
   boolean anyUp(Predicate<String> test) {
     return draft.state.workers.values().stream()
+        .filter(it -> draft.now < it.seenAt() + draft.state.spec.shortLeaseMillis())
         .map(JobSummary.RegisteredWorker::info)
-        .filter(
-            it -> it.slots() > 0 && !it.state().equals(WorkerInfo.STOPPING) && draft.live(it.id()))
+        .filter(it -> it.slots() > 0 && !it.state().equals(WorkerInfo.STOPPING))
         .map(WorkerInfo::host)
         .anyMatch(test);
   }
@@ -113,6 +113,9 @@ record Hosts(LedgerDraft draft) {
 
   LedgerReply forget() {
     draft.state.hosts.keySet().forEach(this::clear);
+    draft.state.placements.forEach(
+        (index, place) ->
+            draft.state.placements = draft.state.placements.plus(index, place.waitingUntil(0)));
     draft.state.failureLimit = Math.min(draft.state.failureLimit, FIRST_FAILURE_LIMIT);
     return expect(false);
   }

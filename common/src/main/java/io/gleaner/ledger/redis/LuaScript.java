@@ -12,7 +12,7 @@ import java.util.Map;
 enum LuaScript {
   OPEN("prelude", "spec", "open"),
   LEAD("prelude", "request", "discards", "lead"),
-  LEADING("prelude", "discards", "items", "hosts", "spec", "result-heads", "leading"),
+  LEADING("prelude", "discards", "items", "hosts", "placements", "spec", "result-heads", "leading"),
   REGISTER("prelude", "hosts", "register"),
   SEEK_STRAGGLER("prelude", "request", "discards", "items", "seek-straggler"),
   EXCHANGE(

@@ -72,7 +72,8 @@ do
     Hosts.put(host)
   end
 
-  -- Hosts.anyUp returns true if a host that passes the test is up, which means that it has a live worker that takes items.
+  -- Hosts.anyUp returns true if a host that passes the test is up, which means that it has a worker that answers and
+  -- takes items.
   -- It reads no more workers than it must, and none of them twice.
   local hostsUp, unreadWorkers = {}, nil
   function Hosts.anyUp(test)
@@ -85,7 +86,7 @@ do
     while #unreadWorkers > 0 do
       local id = table.remove(unreadWorkers)
       local it = describedWorker(id)
-      if it.host and not hostsUp[it.host] and it.slots > 0 and it.state ~= 'stopping' and live(id) then
+      if it.host and not hostsUp[it.host] and it.slots > 0 and it.state ~= 'stopping' and now < seenAt(id) + shortLease() then
         hostsUp[it.host] = Hosts.get(it.host)
         if test(hostsUp[it.host]) then
           return true

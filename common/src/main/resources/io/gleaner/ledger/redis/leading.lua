@@ -102,10 +102,15 @@ function requests.ExpectHosts()
   end
 end
 
--- Gives every host another chance (model: Hosts.forget).
+-- Gives every host another chance, and restarts the waits of items for a better host (model: Hosts.forget).
 function requests.ForgetHosts()
   if job.failureLimit > 0 then
     Hosts.each(Hosts.clear)
+    for _, index in ipairs(redis.call('HKEYS', PLACEMENTS)) do
+      local place = Placements.of(index)
+      place.waitUntil = 0
+      Placements.put(index, place)
+    end
     putAll({failureLimit = Hosts.FIRST_FAILURE_LIMIT, expectedUntil = 0})
   end
 end
