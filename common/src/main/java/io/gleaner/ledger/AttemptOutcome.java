@@ -69,6 +69,8 @@ public record AttemptOutcome(
     /** The item has no such folder, or the attempt has succeeded. */
     NONE,
     UNCHANGED,
+    /** The attempt left the folder unchanged, and ran out of time. */
+    STUCK,
     CHANGED
   }
 

@@ -2,15 +2,19 @@ package io.gleaner.worker.cli;
 
 import io.gleaner.config.CheckpointFolder;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import io.gleaner.process.RawArguments;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
+import io.gleaner.settings.OutputSettings;
 import io.gleaner.settings.PythonHandler;
 import io.gleaner.settings.Setting.Resuming;
+import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Checkpoints;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.runtime.CheckpointSweeper;
@@ -47,10 +51,18 @@ final class CheckpointSetup implements JobListener {
     try {
       Files.createDirectories(folder.path());
     } catch (IOException e) {
-      throw GleanerException.configuration(
-          "Checkpoints cannot be kept in %s (%s). Name a writable folder with --checkpoint-dir."
-              .formatted(parent, DiskSpace.reason(e)),
-          e);
+      // A usage error on one node of a cluster would end the run. Its attempts fail instead, which
+      // pauses only that node.
+      boolean onNode =
+          !run.uid().isEmpty()
+              && run.attempts() == null
+              && !run.handling().get(JobSettings.LOCAL_CHECKPOINTS);
+      if (!onNode) {
+        throw GleanerException.configuration(
+            "Checkpoints cannot be kept in %s (%s). Name a writable folder with --checkpoint-dir."
+                .formatted(parent, DiskSpace.reason(e)),
+            e);
+      }
     }
     sweeper =
         CheckpointSweeper.start(
@@ -61,8 +73,29 @@ final class CheckpointSetup implements JobListener {
                     run.endpoints().ledger(),
                     run.job().value(),
                     "gleaner-checkpoints-" + run.id()));
+    String command = digest(run.handling(), run.command());
     handler.keep(
-        new Checkpoints(folder, digest(run.handling(), run.command()), sweeper::watch, notices));
+        new Checkpoints(folder, item -> command + inputVersion(item), sweeper::watch, notices));
+  }
+
+  /** Returns a suffix that changes with an item's --when-newer file, or nothing if it has none. */
+  private String inputVersion(Assignment assignment) {
+    OutputSettings output = run.handling().output();
+    try {
+      Bytes source =
+          output == null
+              ? null
+              : output.source(
+                  new ReplacementValues(assignment.item(), assignment.index(), assignment.slot()));
+      if (source == null) {
+        return "";
+      }
+      Path file = RawPath.of(source);
+      return "-" + Files.size(file) + "-" + Files.getLastModifiedTime(file).toMillis();
+    } catch (IOException | GleanerException | IllegalArgumentException e) {
+      // The attempt itself reports a file or a column that is missing.
+      return "";
+    }
   }
 
   @Override

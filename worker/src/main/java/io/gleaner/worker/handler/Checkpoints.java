@@ -21,13 +21,16 @@ import java.util.function.LongConsumer;
  * Gives each attempt its item's checkpoint folder, and finds out whether the attempt has changed
  * it.
  *
- * @param command a digest of the command. Each command has its own folder for an item, so that it
- *     never continues from another's state.
+ * @param version names what an item's state depends on, such as its command. Each version has its
+ *     own folder, so that it never continues from another's state.
  * @param attempted receives an item's index after each attempt
  * @param notices receives lines for the user
  */
 public record Checkpoints(
-    CheckpointFolder folder, String command, LongConsumer attempted, Consumer<String> notices) {
+    CheckpointFolder folder,
+    Function<Assignment, String> version,
+    LongConsumer attempted,
+    Consumer<String> notices) {
   /** Runs an attempt. If it has saved something and then run out of time, it has not failed. */
   AttemptOutcome run(
       Assignment assignment,
@@ -35,11 +38,11 @@ public record Checkpoints(
       Stopwatch watch,
       Function<Assignment, AttemptOutcome> handler) {
     Path ofItem = folder.item(assignment.index());
-    Path own = ofItem.resolve(command);
+    Path own = ofItem.resolve(version.apply(assignment));
     try {
       if (!Files.isDirectory(own) && !versions(ofItem).isEmpty()) {
         notices.accept(
-            "[%s] starts from the beginning, because its checkpoint was saved by another command"
+            "[%s] starts from the beginning, because its checkpoint was saved by another command or for an older input"
                 .formatted(assignment.workItem()));
       }
       Files.createDirectories(own);
@@ -49,7 +52,7 @@ public record Checkpoints(
         return outcome;
       }
       if (versions(own).equals(before)) {
-        return outcome.leaving(Checkpoint.UNCHANGED);
+        return outcome.leaving(attempt.ranOutOfTime() ? Checkpoint.STUCK : Checkpoint.UNCHANGED);
       }
       return (attempt.ranOutOfTime() ? outcome.as(Kind.CHECKPOINTED) : outcome)
           .leaving(Checkpoint.CHANGED);

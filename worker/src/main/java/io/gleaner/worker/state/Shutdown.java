@@ -99,12 +99,13 @@ final class Shutdown {
   }
 
   /**
-   * Applies the Job's exit code rules (--on-exit) to a failed attempt. Successes and permanent
-   * failures are returned unchanged.
+   * Applies the Job's exit code rules (--on-exit) to a failed attempt. They do not apply to
+   * permanent failures, to failures of Gleaner's own work, or to an attempt that ran out of time
+   * without saving a checkpoint.
    */
   static AttemptOutcome applyExitCodeRules(WorkerDraft draft, AttemptOutcome outcome) {
     if (outcome.kind() != AttemptOutcome.Kind.FAILED
-        && outcome.kind() != AttemptOutcome.Kind.HOST_FAILED) {
+        || outcome.checkpoint() == AttemptOutcome.Checkpoint.STUCK) {
       return outcome;
     }
     FailureAction action = draft.spec().retry().failures().of(outcome.exitCode());
@@ -175,6 +176,12 @@ final class Shutdown {
       boolean over = draft.state.view != null && draft.state.view.isOver();
       if (settled && !awaitsReply && over && draft.state.endBarrier == 0) {
         draft.state.endBarrier = draft.state.barriers + 1;
+      } else if (!over
+          && !awaitsReply
+          && draft.items.isEmpty()
+          && draft.stopping()
+          && Objects.requireNonNull(draft.state.view).reason().equals(JobView.CANCELLED)) {
+        stopped(draft, "Stopped without waiting for the other workers of the cancelled Job.");
       }
     } else if (draft.stopping()) {
       if (draft.items.isEmpty() && !awaitsReply) {

@@ -45,6 +45,7 @@ class CheckpointsIT {
           dies) : >saved ;;
           stays) trap '' USR1; : >saved ;;
           fails) : >saved; exit 1 ;;
+          stuck) trap 'exit 99' USR1 ;;
         esac
         sleep 600 & wait
         """);
@@ -52,7 +53,7 @@ class CheckpointsIT {
     assertThat(
             run(
                 3,
-                "-p5 --item-timeout=3s --warn-signal=USR1@1s -- sh program ::: exits dies stays fails stuck"))
+                "-p5 --on-exit=99=Ignore --item-timeout=3s --warn-signal=USR1@1s -- sh program ::: exits dies stays fails stuck"))
         .contains(
             "exits continued in attempt 1",
             "dies continued in attempt 1",
@@ -108,6 +109,23 @@ class CheckpointsIT {
     first.waitFor();
 
     assertThat(run(0, line)).contains("continued");
+    here.gleaner("delete", job);
+  }
+
+  @Test
+  void aCheckpointOfAnOlderInputIsNotContinued() {
+    here.write(
+        "program.sh", "cp -n $1 $GLEANER_CHECKPOINT; test -e go && cp $GLEANER_CHECKPOINT/$1 $2");
+    here.write("a", "old");
+    String line = "--output={}.out --when-newer={} -- sh program.sh {} {output} ::: a";
+    run(3, line);
+
+    here.write("a", "edited");
+    here.write("go", "");
+    here.gleaner("retry", job);
+    run(0, line);
+
+    assertThat(here.lines("a.out")).containsExactly("edited");
     here.gleaner("delete", job);
   }
 

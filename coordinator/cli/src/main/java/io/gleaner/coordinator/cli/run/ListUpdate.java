@@ -111,6 +111,10 @@ record ListUpdate(
         return false;
       }
       if (list.isPresent() && list.equals(files.folder().note(CHECKSUM)) && !existing.hasEnded()) {
+        if (stale.filter(existing::hasAny).isPresent()) {
+          context.say(
+              "some finished items have stale outputs. This run only continues the interrupted update, so that its checkpoints are kept: repeat the command afterwards to make them again.");
+        }
         return false;
       }
       existing.replace(
