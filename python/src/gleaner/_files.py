@@ -1,5 +1,6 @@
 """Writes files so that they survive a crash."""
 
+import filecmp
 import os
 from pathlib import Path
 
@@ -20,3 +21,16 @@ def write_durably(file: Path, content: bytes) -> None:
         os.fsync(folder)
     finally:
         os.close(folder)
+
+
+def have_same_files(one: Path, other: Path) -> bool:
+    """Returns whether two folders have files of the same names and contents, bytecode aside."""
+    names = _source_names(one)
+    return names == _source_names(other) and all(
+        filecmp.cmp(one / name, other / name, shallow=False) for name in names
+    )
+
+
+def _source_names(folder: Path) -> set[Path]:
+    files = (file.relative_to(folder) for file in folder.rglob("*") if file.is_file())
+    return {file for file in files if "__pycache__" not in file.parts}

@@ -14,7 +14,7 @@ from typing import BinaryIO
 
 from . import _program
 from ._errors import GleanerError, JobChangedError
-from ._files import write_durably
+from ._files import have_same_files, write_durably
 from ._options import Options, command_line
 from ._task import Task
 
@@ -40,7 +40,6 @@ class Job:
         self._fingerprints: dict[str, str] = {}
         self._old_tasks: list[Path] = []
         self._has_failed = False
-        self._keeps_task = False
 
     def exists(self) -> bool:
         """Returns whether this package has started the Job on this machine."""
@@ -59,8 +58,7 @@ class Job:
                 raise self._foreign()
             changes = self._changes()
             has_checkpoints = (self.folder.parent / "checkpoint-folders").exists()
-            self._keeps_task = bool(status and status["running"] and not changes)
-            has_work = has_checkpoints or self._keeps_task
+            has_work = has_checkpoints or (self._has_remote_workers() and not changes)
             nothing_to_keep = status and not (status["done"] or status["leader"] or has_work)
             if nothing_to_keep or (changes and if_changed == "recompute"):
                 self.delete()
@@ -82,12 +80,15 @@ class Job:
         if self._has_failed:
             _program.call("retry", self.name)
         self._old_tasks = list(self.folder.glob("task-*"))
-        if self._keeps_task and len(self._old_tasks) == 1:
-            # The run adopts the workers of a killed one only if their task is the same.
-            folder = self._old_tasks.pop()
-        else:
-            folder = Path(tempfile.mkdtemp(prefix="task-", dir=self.folder))
-            task.write(folder)
+        folder = Path(tempfile.mkdtemp(prefix="task-", dir=self.folder))
+        task.write(folder)
+        for old in self._old_tasks if self._has_remote_workers() else ():
+            if have_same_files(old, folder):
+                # The run adopts the workers of a killed one only if their task has the same path.
+                shutil.rmtree(folder)
+                self._old_tasks.remove(old)
+                folder = old
+                break
         resuming = [] if self.is_new else ["--new-command"]
         return [f"--job={self.name}", *resuming, *command_line(options, folder)]
 
@@ -130,6 +131,12 @@ class Job:
                 f"Another process is running job {self.name}. Follow it with"
                 f" gleaner.results({self.name!r}), or choose another job name."
             ) from None
+
+    def _has_remote_workers(self) -> bool:
+        """Returns whether a killed run may have left workers on SSH hosts or on Slurm."""
+        return any(
+            name.startswith(("ssh-", "slurm-run-")) for name in os.listdir(self.folder.parent)
+        )
 
     def _has_collected(self, uid: str) -> bool:
         return (self.folder.parent / f"results-{uid}").exists()

@@ -27,7 +27,8 @@ public final class WorkDigest {
     List<String> terms = new ArrayList<>(job.handler().withConcurrency(1).workerOptions());
     terms.removeIf(option -> option.startsWith("--max-lease="));
     terms.add(Path.of("").toAbsolutePath().toString());
-    terms.add(CommandSources.of(job, env).toString());
+    terms.add(CommandSources.withSentFiles(job, env).toString());
+    terms.add(CommandSources.exported(job, env).toString());
     terms.addAll(backendTerms);
     List<Bytes> words =
         Stream.concat(job.command().stream(), terms.stream().map(Bytes::utf8)).toList();

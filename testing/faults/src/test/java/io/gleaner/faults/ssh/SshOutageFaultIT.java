@@ -80,6 +80,9 @@ class SshOutageFaultIT {
     finishItem();
 
     here.write("one.rc", "");
+    here.write("wrong", "b\n");
+    here.awaitExit(here.begin(JOB + "--ssh 1/one -a wrong -- ./work"), 2);
+
     assertCompletes(here.begin(JOB + "--ssh 2/one --max-lease 2h" + ITEM), "1");
     assertThat(here.text("err")).contains("continuing with the workers of the previous run");
   }
@@ -139,8 +142,10 @@ class SshOutageFaultIT {
   @Test
   @Tag("soak")
   void aCancelledRunDoesNotWaitForALostHostWhoseWorkersCanBeStoppedLater() {
-    Process run = begin(JOB + "--ssh 1/one" + ITEM);
-    disconnect();
+    kill(begin(JOB + "--ssh 1/one" + ITEM));
+    here.write("one.error", "Network is unreachable");
+    Process run = here.begin(JOB + "--ssh 1/one,1/two" + ITEM);
+    here.await(() -> here.text("err").contains("one does not answer"));
 
     here.sh("gleaner cancel j");
     here.awaitExit(run, 3);

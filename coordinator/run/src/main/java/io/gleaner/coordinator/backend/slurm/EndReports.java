@@ -74,11 +74,13 @@ final class EndReports {
    */
   Optional<GleanerException> checkConnection(Allocation allocation, Instant now) {
     Instant since = allocation.unreachableSince;
+    // A network file system may show a node the new run's address only after a minute.
+    Duration patience = allocation.adopted ? RunSetup.ORPHAN_TIMEOUT : PROBE_TIME;
     if (!allocation.report.unreachable()) {
       allocation.unreachableSince = null;
     } else if (since == null) {
       allocation.unreachableSince = now;
-    } else if (!anyConnected && now.isAfter(since.plus(PROBE_TIME))) {
+    } else if (!anyConnected && now.isAfter(since.plus(patience))) {
       return notConnected(allocation, now);
     }
     return Optional.empty();
@@ -132,6 +134,10 @@ final class EndReports {
       explainStop(allocation);
     }
     unsettled.put(allocation.worker, needed && !well && !misconfigured);
+    if (stopped) {
+      // A worker that gave up waiting for its run could not return its items.
+      listener.gone(allocation.worker, EXCUSE);
+    }
     listener.exited(allocation.worker, code);
     return misconfigured
         ? refusal("No worker can run until that is fixed. No item has failed because of it.")

@@ -13,20 +13,18 @@ import io.gleaner.coordinator.backend.bundle.JavaRuntime;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.Executables;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -138,7 +136,7 @@ public final class SshBackend implements WorkerBackend {
             bundle,
             software.launch(),
             description.command(),
-            exported(),
+            CommandSources.exported(description, env),
             privateRedis,
             new ConcurrentHashMap<>());
     return (origin, agents) ->
@@ -176,7 +174,7 @@ public final class SshBackend implements WorkerBackend {
     if (digest == null) {
       List<String> terms = new ArrayList<>(software.launch());
       terms.addAll(List.of(job.uid(), program().files().hash(), settings.setup()));
-      terms.add(new TreeMap<>(exported()).toString());
+
       if (settings.fixedConcurrency()) {
         terms.add(Integer.toString(description.handler().concurrency()));
       }
@@ -186,19 +184,6 @@ public final class SshBackend implements WorkerBackend {
       digest = WorkDigest.of(description, env, terms);
     }
     return digest;
-  }
-
-  /** Returns the variables and exported bash functions that the user has named for the hosts. */
-  private Map<String, String> exported() {
-    Map<String, String> callers = new HashMap<>(env);
-    CallerEnvironment.restore(callers);
-    List<String> names =
-        description.handler().setup().exported().stream()
-            .flatMap(list -> Stream.of(list.split(",", -1)))
-            .flatMap(name -> Stream.of(name, "BASH_FUNC_" + name + "%%"))
-            .toList();
-    callers.keySet().retainAll(names);
-    return callers;
   }
 
   private static void warnOfLoopback(Endpoints servers, Consumer<String> notices) {

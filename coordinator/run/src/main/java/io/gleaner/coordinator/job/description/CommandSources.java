@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gleaner.coordinator.items.input.ItemDigest;
 import io.gleaner.item.Bytes;
+import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.Executables;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.PythonHandler;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
@@ -74,6 +76,26 @@ public final class CommandSources {
       List.of(handler.classpath().split(File.pathSeparator, -1)).forEach(it -> add(it, sources));
     }
     handler.send().files().forEach(path -> add(path, sources));
+    return sources;
+  }
+
+  /** Returns the variables and exported bash functions that the user has named for the workers. */
+  public static Map<String, String> exported(JobDescription job, Map<String, String> env) {
+    Map<String, String> callers = new TreeMap<>(env);
+    CallerEnvironment.restore(callers);
+    List<String> names =
+        job.handler().setup().exported().stream()
+            .flatMap(list -> Stream.of(list.split(",", -1)))
+            .flatMap(name -> Stream.of(name, "BASH_FUNC_" + name + "%%"))
+            .toList();
+    callers.keySet().retainAll(names);
+    return callers;
+  }
+
+  /** Returns the digests of {@link #of}, and those of the files that the Python package sends. */
+  public static Map<String, String> withSentFiles(JobDescription job, Map<String, String> env) {
+    Map<String, String> sources = of(job, env);
+    job.handler().send().files().forEach(path -> add(path, sources));
     return sources;
   }
 

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.items.input.Spool;
 import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.leftovers.Leftovers;
@@ -165,7 +166,7 @@ public final class JobRun implements AutoCloseable {
     lead();
     Results opened = openResults(owner);
     if (adopted != null) {
-      stopEarlierWorkers();
+      stopEarlierWorkers(owner);
     }
     JobSummary job = session().summary();
     found = job;
@@ -173,7 +174,7 @@ public final class JobRun implements AutoCloseable {
       MissingResults.of(opened.log(), job, adopted.handler().output()).forEach(owner::notice);
     }
     owner.found(job);
-    if (!job.ended() || owner.comparesInput()) {
+    if (input == null && (!job.ended() || owner.comparesInput())) {
       openInput(owner);
     }
     return job;
@@ -329,13 +330,20 @@ public final class JobRun implements AutoCloseable {
   }
 
   /** Stops the workers of earlier runs that the backend does not take over. */
-  private void stopEarlierWorkers() {
+  private void stopEarlierWorkers(RunOwner owner) {
     resources.add(this::stopRemainingWorkers);
     Leftovers earlier = Leftovers.in(files().folder(), env);
     if (earlier.isEmpty()) {
       return;
     }
     boolean ended = session().summary().ended();
+    if (!ended) {
+      // A wrong input must not cost running work. A pipe may take longer to read than leases last.
+      openInput(owner);
+      if (!(input() instanceof Spool)) {
+        compareInput(owner);
+      }
+    }
     String cause =
         ended
             ? "the Job has ended"

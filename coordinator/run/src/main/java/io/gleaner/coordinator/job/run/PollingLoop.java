@@ -16,6 +16,7 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
@@ -170,7 +171,8 @@ public final class PollingLoop implements WorkerListener {
     boolean keepRunning = true;
     while (true) {
       JobSummary job = pollJob();
-      stopping = !keepRunning || stop.requested() || failure != null;
+      stopping =
+          !keepRunning || stop.requested() || failure != null || isCancelledWithLostHost(job);
       if (stopping) {
         workers.dismiss(time.instant());
       } else {
@@ -224,6 +226,13 @@ public final class PollingLoop implements WorkerListener {
       throw new StoppedException();
     }
     return end;
+  }
+
+  /** Whoever cancels a run does not want to wait for the leases of a lost host. */
+  private boolean isCancelledWithLostHost(JobSummary job) {
+    return filling != null
+        && job.view().reason().equals(JobView.CANCELLED)
+        && job.workers().stream().anyMatch(it -> job.isSilent(it) && job.isLive(it));
   }
 
   private JobSummary pollJob() {
