@@ -71,8 +71,13 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
   @Override
   public void accept(QueueEvent event) {
     if (event instanceof QueueEvent.Up) {
+      if (lastProblem.isEmpty()) {
+        LOG.info("The queue is connected.");
+      } else {
+        // Whoever has seen the warning should also see that it no longer applies.
+        LOG.warn("The queue is connected again.");
+      }
       lastProblem = "";
-      LOG.info("The queue is connected.");
     } else if (event instanceof QueueEvent.Down down) {
       LOG.warn("{}", down.why());
     } else if (event instanceof QueueEvent.LaneLost lost && !lost.why().equals(lastProblem)) {

@@ -181,7 +181,11 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     List<String> columns = List.of("id", "host", "pid", "state", "done", "running");
     List<List<String>> workers = new ArrayList<>();
     for (JsonNode worker : job.path("workers")) {
-      workers.add(columns.stream().map(column -> worker.path(column).asText()).toList());
+      ObjectNode shown = worker.deepCopy();
+      if (worker.path("lost").asBoolean()) {
+        shown.put("state", "silent");
+      }
+      workers.add(columns.stream().map(column -> shown.path(column).asText()).toList());
     }
     List<String> heads = List.of("WORKER", "HOST", "PID", "STATE", "DONE", "RUNNING");
     return new Table(List.of("", ""), 0, rows).text(false, true, "")

@@ -30,11 +30,7 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
     long before = session.summary().generation();
     LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Retry(token, indexes));
     if (reply instanceof LedgerReply.Busy busy) {
-      String workers = busy.workers() == 1 ? "1 worker is" : busy.workers() + " workers are";
-      throw GleanerException.configuration(
-          ("Job %s has ended, but %s still registered or finishing: wait until all"
-                  + " workers have exited, then retry.")
-              .formatted(session.job(), workers));
+      throw GleanerException.configuration(whyBusy(busy.workers()));
     }
     if (!(reply instanceof LedgerReply.Retrying)) {
       throw JobSession.unexpected(reply);
@@ -103,5 +99,19 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
       publisher.flush();
     }
     return count;
+  }
+
+  private String whyBusy(int workers) {
+    JobSummary job = session.summary();
+    if (workers == 0) {
+      return "Job %s has ended, but its Redis has only just started, and waits for workers to reconnect. Try again in %s s."
+          .formatted(session.job(), job.spec().shortLeaseMillis() / 1000);
+    }
+    if (job.workers().stream().anyMatch(it -> job.isSilent(it) && job.isLive(it))) {
+      return "Job %1$s has ended, but a host that does not answer may still be running its items. Run gleaner status %1$s to see which host, until when, and how to end the wait."
+          .formatted(session.job());
+    }
+    return "Job %s has ended, but %s still registered or finishing: wait until all workers have exited, then retry."
+        .formatted(session.job(), workers == 1 ? "1 worker is" : workers + " workers are");
   }
 }
