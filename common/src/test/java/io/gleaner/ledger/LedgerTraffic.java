@@ -43,7 +43,9 @@ public final class LedgerTraffic {
    * quick the machine is changes nothing.
    */
   public LedgerSpec spec() {
-    return random.nextInt(3) == 0 ? hosts.spec() : random.nextBoolean() ? pairs.spec() : plain();
+    return random.nextInt(3) == 0
+        ? hosts.spec().withChunk(CHUNK)
+        : random.nextBoolean() ? pairs.spec() : plain();
   }
 
   /** In milliseconds. */
