@@ -79,7 +79,8 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
       }
       lastProblem = "";
     } else if (event instanceof QueueEvent.Down down) {
-      LOG.warn("{}", down.why());
+      lastProblem = down.why();
+      LOG.warn("{}", lastProblem);
     } else if (event instanceof QueueEvent.LaneLost lost && !lost.why().equals(lastProblem)) {
       lastProblem = lost.why();
       LOG.warn("{}", lastProblem);
