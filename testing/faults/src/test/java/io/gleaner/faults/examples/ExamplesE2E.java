@@ -50,6 +50,7 @@ class ExamplesE2E {
       gleaner logs wqj/thumbs: free; gleaner apply -f thumbs.yaml
       gleaner suspend thumbs: unapplied; gleaner fill --job thumbs -a names.txt
       gleaner suspend scans: seq 5 | gleaner fill --job scans
+      gleaner declare-dead renders: seq 1 | gleaner fill --job renders --lease 3s; gleaner worker --job renders --host lab2 -- sh -c 'kill -9 $PPID'; for try in $(seq 60); do gleaner status renders | grep -q silent && break; done
       gleaner cancel tiles: gleaner delete tiles --force; seq 50 | gleaner fill --job tiles
       gleaner suspend job/pi: gleaner delete job/pi; gleaner wait job/pi --for=delete; sed 's/print bpi(2000)/sleep 1200/' pi.yaml | gleaner apply -f -
       """;

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
       "Stop waiting for a host that does not answer, and run its items elsewhere now.",
       "Use this only if you know that nothing runs there. Otherwise an item may run twice at once, although only one result counts."
     },
-    footer = "  gleaner declare-dead train lab2")
+    footer = "  gleaner declare-dead renders lab2")
 public final class DeclareDeadCommand extends CommonOptions implements Runnable {
   @Parameters(index = "0", paramLabel = "NAME", description = "The Job's name.")
   private @Nullable JobName name;
