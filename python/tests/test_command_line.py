@@ -31,6 +31,24 @@ def test_json_and_columns_are_parsed() -> None:
     assert run("tasks:convert", "--csv", write("t.csv", "a,b\n1,x\n")) == '[{"a": "1", "b": "x"}]\n'
 
 
+def test_numbers_that_json_lacks_are_printed_as_null() -> None:
+    pytest.importorskip("numpy")
+    source = """
+        from numpy import array, float32, inf, nan
+
+        def values(item):
+            return {"NaN": [nan, -inf, float32(inf), array([0.1, nan]), "Infinity é"]}
+    """
+    assert run(write("odd.py", source) + ":values") == (
+        '{"NaN": [null, null, null, [0.1, null], "Infinity é"]}\n'
+    )
+
+
+def test_the_current_folder_is_importable_but_does_not_replace_the_runners_modules() -> None:
+    write("json.py", "raise SystemExit('the wrong json')")
+    assert run(write("tools/main.py", "from tasks import convert") + ":convert") == '["1"]\n'
+
+
 @pytest.mark.parametrize(
     ("function", "code", "message"),
     [

@@ -14,9 +14,11 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The local folder in which a Job keeps the data that must outlive its coordinator: {@code
@@ -29,6 +31,9 @@ import java.util.Set;
 public record StateFolder(JobName job, Path path) {
   private static final Set<PosixFilePermission> PRIVATE =
       PosixFilePermissions.fromString("rwx------");
+
+  /** The subfolder that belongs to the Python package. */
+  private static final String CLIENT_FILES = "python";
 
   /**
    * Returns a Job's state folder as determined by XDG_STATE_HOME or HOME. Throws a configuration
@@ -162,6 +167,33 @@ public record StateFolder(JobName job, Path path) {
       new FolderRemoval(Files::deleteIfExists).remove(path, closeFiles);
     } catch (IOException e) {
       throw notWritable(path, e);
+    }
+  }
+
+  /** Returns whether the folder holds the Python package's files and nothing else. */
+  public boolean hasOnlyClientFiles() {
+    return Files.exists(file(CLIENT_FILES)) && ownEntries().isEmpty();
+  }
+
+  /**
+   * Removes the checkpoint folders, and everything in this folder but the Python package's files.
+   */
+  public void removeOwnFiles() {
+    CheckpointFolder.listedIn(this).forEach(CheckpointFolder::remove);
+    for (Path entry : ownEntries()) {
+      try {
+        new FolderRemoval(Files::deleteIfExists).remove(entry, () -> {});
+      } catch (IOException e) {
+        throw notWritable(entry, e);
+      }
+    }
+  }
+
+  private List<Path> ownEntries() {
+    try (Stream<Path> entries = Files.list(path)) {
+      return entries.filter(entry -> !entry.endsWith(CLIENT_FILES)).toList();
+    } catch (IOException e) {
+      throw FileErrors.reading(path, e);
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -80,6 +81,11 @@ public final class ReconciledPool implements WorkerPool {
     this.ranges = plan.ranges();
     this.wanted = plan.workersFor(0);
     this.spec = JobSpec.workQueue(wanted).withBackoffLimit(backoffLimit);
+  }
+
+  @Override
+  public OptionalInt capacity() {
+    return OptionalInt.of(ranges.stream().mapToInt(SlotRange::size).sum());
   }
 
   @Override

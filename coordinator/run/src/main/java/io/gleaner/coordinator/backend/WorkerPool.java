@@ -5,6 +5,7 @@ import io.gleaner.ledger.JobSummary;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The workers of one Job on a {@link WorkerBackend}. The pool keeps them running by the rules of a
@@ -58,6 +59,11 @@ public interface WorkerPool extends AutoCloseable {
    * @param reason a clause for the user
    */
   default void leaveOut(String host, String reason) {}
+
+  /** Returns how many items may run at once on all hosts together, once that is known. */
+  default OptionalInt capacity() {
+    return OptionalInt.empty();
+  }
 
   /** Returns the pool's state as of the last call. */
   Status status();

@@ -22,8 +22,14 @@ public record StreamProgram(Bytes file, List<Bytes> words, Kind kind) {
    */
   private static final String RUNNER = "GLEANER_PYTHON_RUNNER";
 
+  /**
+   * Before any import, the current folder, which is the empty entry of the path, moves to its end.
+   */
   private static final String START_RUNNER =
-      "import os; exec(compile(os.environ.pop('" + RUNNER + "'), '<gleaner>', 'exec'))";
+      "import sys; sys.path.sort(key=lambda entry: not entry); "
+          + "import os; exec(compile(os.environ.pop('"
+          + RUNNER
+          + "'), '<gleaner>', 'exec'))";
 
   /** Who wrote the program, and what its items are. */
   public enum Kind {

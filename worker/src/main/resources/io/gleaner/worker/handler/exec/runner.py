@@ -65,12 +65,20 @@ class NamedFunction:
         if result is None or isinstance(result, bytes):
             return result or b""
         if not isinstance(result, str):
-            result = json.dumps(result, ensure_ascii=False, default=plain_value)
+            result = to_json(result)
         line: str = result if result.endswith("\n") else result + "\n"
         return line.encode(errors="surrogateescape")
 
     def failure(self, error: BaseException) -> tuple[bytes, bool]:
         return b"", True
+
+
+def to_json(value: object) -> str:
+    """Returns a value as JSON, with null for NaN and the infinities, which JSON does not have."""
+    text = json.dumps(value, ensure_ascii=False, default=plain_value)
+    if "NaN" in text or "Infinity" in text:
+        return json.dumps(json.loads(text, parse_constant=lambda _: None), ensure_ascii=False)
+    return text
 
 
 def plain_value(value: Any) -> object:

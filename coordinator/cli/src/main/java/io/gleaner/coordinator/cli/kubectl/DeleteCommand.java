@@ -1,12 +1,15 @@
 package io.gleaner.coordinator.cli.kubectl;
 
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.embedded.StateLock;
 import io.gleaner.coordinator.job.control.ControlPlane;
 import io.gleaner.coordinator.job.control.JobAttachment;
+import io.gleaner.coordinator.job.control.JobLocator;
 import io.gleaner.coordinator.job.control.JobServers;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.service.client.NamespaceRules;
@@ -58,6 +61,9 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
       description = "Delete a Job started by run or fill even if it still has registered workers.")
   private boolean force;
 
+  @Option(names = "--keep-client-files", hidden = true)
+  private boolean keepClientFiles;
+
   @Mixin private final SelectorOption selector = new SelectorOption();
 
   @Option(names = "--all", description = "Delete all applied objects of the given types.")
@@ -87,16 +93,34 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
         continue;
       }
       try {
-        if (!deletedFromCluster(name)) {
+        if (isOnNoServer(folder(name))) {
+          context.say("job " + name + " is deleted.");
+        } else if (!deletedFromCluster(name)) {
           locator().use(name, this::deleteRun);
         }
-        EmbeddedServers.forget(folder(name));
+        removeFiles(folder(name));
       } catch (GleanerException e) {
         // Like rm, the command continues with the other names.
         code = context.tell(e, verbose);
       }
     }
     return code.code();
+  }
+
+  /** Returns true for a Job of the Python package of which at most its files are left. */
+  private boolean isOnNoServer(StateFolder folder) {
+    return endpoints().isEmpty()
+        && (keepClientFiles ? !JobLocator.hasEmbeddedData(folder) : folder.hasOnlyClientFiles());
+  }
+
+  private void removeFiles(StateFolder folder) {
+    if (!keepClientFiles) {
+      EmbeddedServers.forget(folder);
+    } else if (folder.exists()) {
+      try (StateLock lock = StateLock.take(folder)) {
+        lock.folder().removeOwnFiles();
+      }
+    }
   }
 
   /**

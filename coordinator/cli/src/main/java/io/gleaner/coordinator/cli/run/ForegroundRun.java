@@ -32,6 +32,7 @@ final class ForegroundRun extends Foreground {
   private final JobSession session;
   private final JobFiles files;
   private final Function<WorkItem, Bytes> lines;
+  private final ClientReports reports;
 
   /** Whether the Job has ended and that has been reported. */
   volatile boolean ended;
@@ -49,11 +50,13 @@ final class ForegroundRun extends Foreground {
       CliContext context,
       JobRun run,
       Interruption interruption,
-      Function<WorkItem, Bytes> lines) {
+      Function<WorkItem, Bytes> lines,
+      ClientReports reports) {
     super(options, context, run, interruption);
     this.session = run.session();
     this.files = run.files();
     this.lines = lines;
+    this.reports = reports;
   }
 
   /**
@@ -64,6 +67,7 @@ final class ForegroundRun extends Foreground {
   ExitCode run(HandlerSettings handler, Supplier<String> again) {
     long began = System.nanoTime();
     JobSummary before = run.start(this);
+    reports.reportEnds(run, context.err());
     RunEnd end = run.runToEnd(this);
     if (!before.ended() && end.job().ended()) {
       MemoryAdvice.of(run.results().log(), handler.resources().memoryBytes()).ifPresent(this::say);
@@ -98,6 +102,7 @@ final class ForegroundRun extends Foreground {
   @Override
   void observe(JobSummary job) {
     observer.accept(job, run.checked());
+    reports.reportSlots(run, context.err());
   }
 
   /** A failure to delete the Job does not change the exit code. */

@@ -109,6 +109,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   @Mixin private final Backends backends = new Backends();
   @Mixin private final WorkOptions work = new WorkOptions();
   @Mixin private final ParallelOptions parallel = new ParallelOptions();
+  @Mixin private final ClientReports reports = new ClientReports();
 
   private volatile @Nullable ForegroundRun opened;
 
@@ -201,7 +202,8 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
             isNew,
             servers -> request(servers, description, backend, interruption));
     try (JobRun open = JobRun.open(home, backend, interruption.stop)) {
-      ForegroundRun run = new ForegroundRun(options, context, open, interruption, work.lines());
+      ForegroundRun run =
+          new ForegroundRun(options, context, open, interruption, work.lines(), reports);
       open.adopt(run, description, context.env(), newCommand).ifPresent(context::say);
       opened = run;
       open.discardOnClose(false);
@@ -222,8 +224,13 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
                 && !options.items.update);
         return code;
       } catch (GleanerException e) {
+        // A client that asks for reports may keep results of its own in a named Job's folder.
+        boolean hasClientFiles = reports.areWanted() && !name.isGenerated();
         open.discardOnClose(
-            !interruption.came() && !relaunch.hasDetached(name, context.env()) && run.isRefused(e));
+            !hasClientFiles
+                && !interruption.came()
+                && !relaunch.hasDetached(name, context.env())
+                && run.isRefused(e));
         throw e;
       }
     }

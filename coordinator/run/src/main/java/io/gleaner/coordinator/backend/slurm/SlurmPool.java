@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -485,6 +486,11 @@ final class SlurmPool implements WorkerPool {
       }
     }
     return slots;
+  }
+
+  @Override
+  public OptionalInt capacity() {
+    return OptionalInt.of(demand.slots());
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.gleaner.ledger.WorkerInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,9 @@ final class HostPool implements WorkerPool {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
   private static final long TIE_TIMEOUT_MILLIS = 500;
 
+  /** How long after the first host is up the capacity is reported without the slower ones. */
+  private static final Duration SLOW_HOSTS_TIMEOUT = Duration.ofSeconds(3);
+
   private final SshSettings settings;
   private final List<HostWorkers> hosts;
   private final HostLauncher launcher;
@@ -48,6 +52,8 @@ final class HostPool implements WorkerPool {
   private final Thread atExit = new Thread(() -> tieWorkers().join(), "tie-workers");
 
   private OptionalInt parallelism;
+  private OptionalInt capacity = OptionalInt.empty();
+  private @Nullable Instant firstUpAt;
   private boolean over;
   private boolean anyUsed;
   private Optional<String> failure = Optional.empty();
@@ -92,6 +98,7 @@ final class HostPool implements WorkerPool {
         provideSlots(states, live, now);
         anyUsed |= status().atWork() > 0;
       }
+      updateCapacity(states, now);
       requireHosts(states, now);
     }
     hosts.forEach(HostWorkers::announceIfLeftOut);
@@ -103,19 +110,43 @@ final class HostPool implements WorkerPool {
   }
 
   private void provideSlots(List<State> states, Map<String, WorkerInfo> heartbeats, Instant now) {
+    int[] shares = shares(states);
     if (parallelism.isPresent()) {
-      divideSlots(parallelism.getAsInt(), states, heartbeats, now);
+      divideSlots(parallelism.getAsInt(), shares, heartbeats, now);
       return;
     }
     for (int at = 0; at < hosts.size(); at++) {
-      HostWorkers workers = hosts.get(at);
-      int slots = 0;
-      if (states.get(at) instanceof Up up) {
-        HostCapacity capacity = up.connection().capacity();
-        int usual = workers.host.slots().orElse(capacity.usual());
-        slots = Math.min(settings.perHost().applyAsInt(usual), capacity.max());
+      hosts.get(at).provide(shares[at], now);
+    }
+  }
+
+  /** Returns how many slots each host should have. A host that is not up has none. */
+  private int[] shares(List<State> states) {
+    int[] shares = SlotShares.divide(parallelism.orElse(0), claims(states));
+    for (int at = 0; at < shares.length; at++) {
+      if (!(states.get(at) instanceof Up up)) {
+        shares[at] = 0;
+      } else if (parallelism.isEmpty()) {
+        HostCapacity size = up.connection().capacity();
+        int usual = hosts.get(at).host.slots().orElse(size.usual());
+        shares[at] = Math.min(settings.perHost().applyAsInt(usual), size.max());
       }
-      workers.provide(slots, now);
+    }
+    return shares;
+  }
+
+  /** Adds up the hosts' slots. While they have none, the previous sum stays. */
+  private void updateCapacity(List<State> states, Instant now) {
+    int slots = Arrays.stream(shares(states)).sum();
+    if (slots == 0) {
+      return;
+    }
+    if (firstUpAt == null) {
+      firstUpAt = now;
+    }
+    if (states.stream().noneMatch(Starting.class::isInstance)
+        || now.isAfter(firstUpAt.plus(SLOW_HOSTS_TIMEOUT))) {
+      capacity = OptionalInt.of(slots);
     }
   }
 
@@ -124,14 +155,12 @@ final class HostPool implements WorkerPool {
    * that no more than the total ever run at once.
    */
   private void divideSlots(
-      int total, List<State> states, Map<String, WorkerInfo> heartbeats, Instant now) {
-    int[] shares = SlotShares.divide(total, claims(states));
+      int total, int[] shares, Map<String, WorkerInfo> heartbeats, Instant now) {
 
     int[] held = new int[shares.length];
     int free = total;
     for (int at = 0; at < shares.length; at++) {
       HostWorkers workers = hosts.get(at);
-      shares[at] = states.get(at) instanceof Up ? shares[at] : 0;
       held[at] = Math.max(Math.min(workers.slots(), shares[at]), workers.slotsInUse(heartbeats));
       free -= held[at];
     }
@@ -262,6 +291,11 @@ final class HostPool implements WorkerPool {
   @Override
   public void leaveOut(String host, String reason) {
     hosts.stream().filter(it -> it.host.workerHost().equals(host)).forEach(it -> it.retire(reason));
+  }
+
+  @Override
+  public OptionalInt capacity() {
+    return capacity;
   }
 
   @Override

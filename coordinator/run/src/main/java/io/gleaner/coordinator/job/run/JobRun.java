@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -304,6 +305,11 @@ public final class JobRun implements AutoCloseable {
   /** Returns how many items were compared with an earlier run's input, while that is under way. */
   public OptionalLong checked() {
     return pipeline.checked();
+  }
+
+  /** Returns how many items may run at once, if known. Call it from {@link RunOwner#progress}. */
+  public OptionalInt capacity() {
+    return pipeline.capacity();
   }
 
   /** Kills the workers without waiting for them. */

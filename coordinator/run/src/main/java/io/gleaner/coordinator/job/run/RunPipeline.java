@@ -22,6 +22,7 @@ import io.gleaner.settings.SendSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -205,6 +206,11 @@ final class RunPipeline {
   OptionalLong checked() {
     Filler items = filler;
     return items == null ? OptionalLong.empty() : items.checked();
+  }
+
+  OptionalInt capacity() {
+    WorkerPool workers = pool;
+    return workers == null ? OptionalInt.empty() : workers.capacity();
   }
 
   boolean cannotReach(Leftover left) {

@@ -160,7 +160,8 @@ public final class Collector {
     notePutBack(session, results);
   }
 
-  private static void notePutBack(JobSession session, Results results) {
+  /** Marks the logged failures whose items have since been put back for a retry. */
+  public static void notePutBack(JobSession session, Results results) {
     if (results.hasFailures() && !session.summary().ended()) {
       BitSet ended = session.read(LedgerReading::settled);
       session

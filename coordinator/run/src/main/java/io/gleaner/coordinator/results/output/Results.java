@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +115,11 @@ public final class Results implements AutoCloseable {
       copy.update();
     }
     return gone.cardinality();
+  }
+
+  /** Gives a sink each current result once it is durable, beginning with the stored ones. */
+  public void reportTo(ResultSink sink) {
+    copies.add(new Copy(sink, 0, log::isNewest));
   }
 
   /** Prints the lines of running attempts as they come. Call it after {@link #printTo}. */
@@ -258,9 +264,15 @@ public final class Results implements AutoCloseable {
 
   private final class Copy {
     private final ResultSink file;
+    private final Predicate<ResultLog.Entry> wanted;
     private long at;
 
     Copy(ResultSink file, long at) {
+      this(file, at, entry -> true);
+    }
+
+    Copy(ResultSink file, long at, Predicate<ResultLog.Entry> wanted) {
+      this.wanted = wanted;
       this.file = file;
       this.at = at;
     }
@@ -270,7 +282,9 @@ public final class Results implements AutoCloseable {
           log.read(
               at,
               entry -> {
-                file.accept(entry.outcome());
+                if (wanted.test(entry)) {
+                  file.accept(entry.outcome());
+                }
                 // The offset advances with each entry, so that a retry after a failed write repeats
                 // nothing.
                 at = entry.end();

@@ -13,6 +13,7 @@ import io.gleaner.ledger.JobSummary;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -160,11 +161,8 @@ final class AnyImagePool implements WorkerPool {
   @Override
   public String scale(int count) {
     KubernetesWorkerPool pool = workers;
-    if (pool != null) {
-      return pool.scale(count);
-    }
     pods = new RunPods(pods.job().withParallelism(count), pods.settings());
-    return count + (count == 1 ? " pod" : " pods");
+    return pool != null ? pool.scale(count) : count + (count == 1 ? " pod" : " pods");
   }
 
   @Override
@@ -176,6 +174,11 @@ final class AnyImagePool implements WorkerPool {
   public boolean expectsHosts(JobSummary seen) {
     KubernetesWorkerPool pool = workers;
     return pool != null && pool.expectsHosts(seen);
+  }
+
+  @Override
+  public OptionalInt capacity() {
+    return OptionalInt.of(pods.job().parallelism() * pods.settings().handler().concurrency());
   }
 
   @Override
