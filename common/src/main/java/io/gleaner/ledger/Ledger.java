@@ -31,6 +31,13 @@ public interface Ledger extends AutoCloseable {
    */
   void subscribe(Hints listener);
 
+  /**
+   * Registers a listener that is called when results may be waiting: after connecting, when a
+   * result is added while none was waiting, and when a {@link LedgerRequest.Discard} leaves some
+   * behind. A server may refuse these notifications, so the caller must also poll.
+   */
+  void subscribeToResults(Runnable listener);
+
   /** Returns the Job's streams of bytes, which use this connection. */
   ByteStreams streams();
 

@@ -22,6 +22,8 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -260,6 +262,32 @@ public abstract class LedgerContract extends ExtendedLeaseRules {
     committed(ledger, "a", commit(granted(ledger, "a", 0)));
     committed(ledger, "a", commit(granted(ledger, "a", 1)));
     heard.await("changed");
+  }
+
+  @Test
+  void theCollectorHearsOfTheFirstWaitingResultAndOfThoseThatADiscardLeaves() {
+    Ledger worker = sealedJob(SPEC, 4);
+    Ledger collector = connected();
+    AtomicInteger wakeups = new AtomicInteger();
+    collector.subscribeToResults(wakeups::incrementAndGet);
+    IntSupplier heard =
+        () -> {
+          // A reply arrives after all earlier notifications of its connection.
+          JobSummary unused = summary(collector);
+          return wakeups.getAndSet(0);
+        };
+    assertThat(heard.getAsInt()).as("on subscribing").isOne();
+
+    committed(worker, "a", commit(granted(worker, "a", 0)));
+    assertThat(heard.getAsInt()).as("first result").isOne();
+    committed(worker, "a", commit(granted(worker, "a", 1)));
+    assertThat(heard.getAsInt()).as("second result").isZero();
+    ask(worker, new LedgerRequest.Discard(0, 1));
+    assertThat(heard.getAsInt()).as("one is left").isOne();
+    ask(worker, new LedgerRequest.Discard(0, 2));
+    assertThat(heard.getAsInt()).as("none is left").isZero();
+    committed(worker, "a", commit(granted(worker, "a", 2)));
+    assertThat(heard.getAsInt()).as("next result").isOne();
   }
 
   @Test

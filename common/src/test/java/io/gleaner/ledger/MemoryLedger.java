@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryLedger implements Ledger, LedgerReading {
   private final MemoryLedgerServer server;
   private final List<Hints> listeners = new CopyOnWriteArrayList<>();
+  private final List<Runnable> resultListeners = new CopyOnWriteArrayList<>();
   private volatile String uid = "";
 
   /** Which connection the last barrier, or before it the first answer, belongs to. */
@@ -63,6 +64,18 @@ public final class MemoryLedger implements Ledger, LedgerReading {
     if (server.up()) {
       listener.connected();
     }
+  }
+
+  @Override
+  public void subscribeToResults(Runnable listener) {
+    resultListeners.add(listener);
+    subscribe(
+        new Hints() {
+          @Override
+          public void connected() {
+            listener.run();
+          }
+        });
   }
 
   @Override
@@ -184,6 +197,10 @@ public final class MemoryLedger implements Ledger, LedgerReading {
     state.dead.keySet().forEach(set);
     state.republish.keySet().forEach(set);
     return settled;
+  }
+
+  void announceResults() {
+    resultListeners.forEach(Runnable::run);
   }
 
   void hint(Consumer<Hints> hint) {

@@ -203,6 +203,10 @@ public final class MemoryLedgerServer {
     if (changed) {
       all.forEach(connection -> connection.hint(Ledger.Hints::changed));
     }
+    if (!after.results.isEmpty()
+        && (before.results.isEmpty() || after.resultsFrom > before.resultsFrom)) {
+      all.forEach(MemoryLedger::announceResults);
+    }
     for (long index : after.cancelling.minusAll(before.cancelling)) {
       all.forEach(connection -> connection.hint(hints -> hints.freed(index)));
     }

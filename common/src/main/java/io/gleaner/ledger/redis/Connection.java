@@ -15,6 +15,7 @@ import io.lettuce.core.protocol.ProtocolKeyword;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -195,7 +196,9 @@ final class Connection {
         new RedisPubSubAdapter<>() {
           @Override
           public void message(byte[] from, byte[] message) {
-            onHint.accept(Bytes.wrap(message).text());
+            if (Arrays.equals(from, channel)) {
+              onHint.accept(Bytes.wrap(message).text());
+            }
           }
         });
     return command(redis -> redis.subscribe(channel));

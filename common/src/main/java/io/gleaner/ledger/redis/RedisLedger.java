@@ -106,6 +106,23 @@ public final class RedisLedger implements Ledger, LedgerReading {
   }
 
   @Override
+  public void subscribeToResults(Runnable listener) {
+    byte[] channel = keys.named("results");
+    keeper.subscribe(
+        new Hints() {
+          @Override
+          public void connected() {
+            var unused =
+                keeper
+                    .call(
+                        session ->
+                            session.connection().subscribe(channel, message -> listener.run()))
+                    .whenComplete((subscribed, refused) -> listener.run());
+          }
+        });
+  }
+
+  @Override
   public ByteStreams streams() {
     return new RedisByteStreams(keeper, () -> uid);
   }

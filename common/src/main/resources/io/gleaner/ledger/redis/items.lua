@@ -343,7 +343,9 @@ end
 -- they count towards the limit on uncollected results (see ResultBlob).
 local function addResult(value)
   local count, bytes = struct.unpack('>I4I4', value)
-  redis.call('RPUSH', RESULTS, value)
+  if redis.call('RPUSH', RESULTS, value) == 1 then
+    announceResults()
+  end
   redis.call('RPUSH', RESULT_HEADS, value:sub(1, 8))
   put('resultsAdded', job.resultsAdded + count)
   put('resultValues', job.resultValues + 1)

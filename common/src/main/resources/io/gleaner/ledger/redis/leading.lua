@@ -162,6 +162,9 @@ function requests.Discard()
     put('resultsFrom', from)
     put('resultBytes', job.resultBytes - weight)
     put('resultValues', job.resultValues - gone)
+    if job.resultValues > 0 then
+      announceResults()
+    end
   end
 end
 

@@ -355,6 +355,12 @@ local function hint(what)
   redis.call('PUBLISH', string.sub(JOB, 1, -4) .. 'hints', what)
 end
 
+-- Wakes the collector, on a channel that workers do not listen to. A user who may not use that channel gets no error,
+-- because the collector also polls.
+local function announceResults()
+  redis.pcall('PUBLISH', RESULTS, 'waiting')
+end
+
 -- Writes the changed fields, publishes the hints, and returns the script's reply.
 local function reply(...)
   local fields = {}

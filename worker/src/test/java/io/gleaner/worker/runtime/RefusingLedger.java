@@ -31,6 +31,9 @@ final class RefusingLedger implements Ledger {
   public void subscribe(Hints listener) {}
 
   @Override
+  public void subscribeToResults(Runnable listener) {}
+
+  @Override
   public ByteStreams streams() {
     return new MemoryByteStreams();
   }

@@ -76,6 +76,8 @@ public final class Filler {
    */
   private volatile long checked;
 
+  private volatile long itemsRead;
+
   private Runnable declared = () -> {};
   private LongConsumer marked = items -> {};
 
@@ -119,6 +121,14 @@ public final class Filler {
   /** Returns the number of items in the input, once it is known. May be called from any thread. */
   public OptionalLong total() {
     return input.total();
+  }
+
+  /**
+   * Returns how many items of the input have been read for publishing. May be called from any
+   * thread.
+   */
+  public long itemsRead() {
+    return itemsRead;
   }
 
   /**
@@ -326,6 +336,7 @@ public final class Filler {
           publisher.publish(item);
         }
         digest.add(item.body());
+        itemsRead = digest.count();
         moveMark(digest, publisher);
       }
     } while (!ended && retry.stopToken().pause(Duration.ZERO));

@@ -11,12 +11,14 @@ import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.job.run.ExcusedDeaths.Outcomes;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.collect.Collector;
+import io.gleaner.coordinator.results.collect.CollectorPace;
 import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
+import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
@@ -35,9 +37,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a Job until it ends or the run is stopped. The main loop polls the Job a few times a second
- * and drives a {@link WorkerPool}. Background threads publish the items, check for lost ones, and
- * collect and print the results.
+ * Runs a Job until it ends or the run is stopped. The main loop polls the Job a few times a second,
+ * and whenever the ledger announces a change, and drives a {@link WorkerPool}. Background threads
+ * publish the items, check for lost ones, and collect and print the results.
  */
 public final class PollingLoop implements WorkerListener {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -111,7 +113,7 @@ public final class PollingLoop implements WorkerListener {
     inputTotal = items::total;
     items.whenDeclared(this::ready);
     filling = Background.run("filler", () -> fill(items, over), this::failed);
-    collector.start();
+    collector.start(new CollectorPace(() -> backlog(items, results)));
     JobSummary end;
     try {
       end = watch(workers);
@@ -123,6 +125,15 @@ public final class PollingLoop implements WorkerListener {
       }
     }
     return new RunEnd(end, collector.finish(stop));
+  }
+
+  /** Estimates how many items have no result yet. The ledger knows that only for a sealed Job. */
+  private long backlog(Filler items, Results results) {
+    return seen.stream()
+        .filter(job -> job.total() >= 0)
+        .mapToLong(job -> job.total() - job.done() - job.failed())
+        .findAny()
+        .orElseGet(() -> items.itemsRead() - results.next());
   }
 
   /**
@@ -168,6 +179,16 @@ public final class PollingLoop implements WorkerListener {
    */
   public JobSummary watch(WorkerPool workers) {
     pool = workers;
+    session
+        .calls()
+        .subscribe(
+            new Ledger.Hints() {
+              @Override
+              public void changed() {
+                // Any event ends the wait for the next poll.
+                events.add(() -> {});
+              }
+            });
     boolean keepRunning = true;
     while (true) {
       JobSummary job = pollJob();

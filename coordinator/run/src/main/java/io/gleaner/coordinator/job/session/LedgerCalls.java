@@ -115,6 +115,11 @@ public final class LedgerCalls implements AutoCloseable {
     ledger.subscribe(listener);
   }
 
+  /** See {@link Ledger#subscribeToResults}. */
+  public void subscribeToResults(Runnable listener) {
+    ledger.subscribeToResults(listener);
+  }
+
   /** Reads from the ledger, retrying after transient errors. */
   public <T> T read(Function<LedgerReading, T> question) {
     return retry.insist(() -> question.apply(reading));

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.results.collect;
 
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.Wakeup;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException;
 import io.gleaner.coordinator.results.output.Results;
@@ -12,6 +13,7 @@ import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ResultPage;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -38,16 +40,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Collector {
   private static final long PAGE_BYTES = 4L << 20;
-  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
-  private static final long MAX_PAUSE_MILLIS = 1_000;
+
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
-  /**
-   * A round costs three requests and a disk sync however few results it finds, so a round that logs
-   * less than this is followed by a pause.
-   */
-  private static final long SMALL_ROUND_BYTES = 2L << 20;
 
   /** How many poll intervals an interrupted run waits for printing to finish before it gives up. */
   private static final int MAX_POLLS_AFTER_INTERRUPT = 40;
@@ -60,6 +55,8 @@ public final class Collector {
   private final AttemptOutputs outputs;
   private final StopSignal stopCollecting = new StopSignal();
   private final StopSignal stopPrinting = new StopSignal();
+  private final Wakeup resultsWaiting = new Wakeup();
+  private final Wakeup resultsLogged = new Wakeup();
   private volatile boolean caughtUp;
   private volatile boolean over;
   private volatile @Nullable RuntimeException printFailure;
@@ -115,19 +112,22 @@ public final class Collector {
     }
   }
 
-  public void start() {
-    collecting = Background.run("collector", this::collect, failed);
+  /** Starts collecting and printing in the background. */
+  public void start(CollectorPace pace) {
+    session.calls().subscribeToResults(resultsWaiting::signal);
+    collecting = Background.run("collector", () -> collect(pace), failed);
     receiving = Background.run("receiver", () -> receiver.receiveUntil(stopCollecting), failed);
     if (results.prints()) {
       printing = Background.run("printer", this::print, failed);
     }
   }
 
-  /** Collects until it is stopped, and polls less often while no results arrive. */
-  private void collect() {
+  /** Collects whenever the ledger announces results, until it is stopped. */
+  private void collect(CollectorPace pace) {
     catchUp();
     caughtUp = true;
-    Duration pause = MIN_PAUSE;
+    resultsLogged.signal();
+    long emptyRounds = 0;
     long sweepAt = System.nanoTime();
     while (!stopCollecting.requested()) {
       if (System.nanoTime() - sweepAt >= 0) {
@@ -136,14 +136,12 @@ public final class Collector {
       }
       long bytesBefore = results.bytes();
       if (collectOnce()) {
-        pause = MIN_PAUSE;
-        if (results.bytes() - bytesBefore < SMALL_ROUND_BYTES) {
-          stopCollecting.pause(pause);
-        }
+        emptyRounds = 0;
+        stopCollecting.pause(pace.pauseAfter(results.bytes() - bytesBefore));
       } else {
-        stopCollecting.pause(pause);
-        pause = Duration.ofMillis(Math.min(pause.toMillis() * 3 / 2, MAX_PAUSE_MILLIS));
+        emptyRounds++;
       }
+      resultsWaiting.await(pace.pollAfter(emptyRounds));
     }
   }
 
@@ -239,6 +237,7 @@ public final class Collector {
     return () -> {
       if (through > firstNew) {
         results.sync();
+        resultsLogged.signal();
       }
       files.clean(withFiles);
       outputs.clean(withFiles);
@@ -266,11 +265,14 @@ public final class Collector {
   }
 
   private void print() {
+    // Nothing announces the lines of running attempts.
+    Duration timeout = results.printsLive() ? POLL_INTERVAL : ChronoUnit.FOREVER.getDuration();
     try {
-      while (stopPrinting.pause(POLL_INTERVAL)) {
+      while (!stopPrinting.requested()) {
         if (caughtUp) {
           results.print(false);
         }
+        resultsLogged.await(timeout);
       }
       results.print(over);
     } catch (RuntimeException e) {
@@ -281,6 +283,7 @@ public final class Collector {
 
   public void stop() {
     stopCollecting.request();
+    resultsWaiting.signal();
     Background.join(collecting, Duration.ZERO);
     Background.join(receiving, Duration.ZERO);
   }
@@ -297,6 +300,7 @@ public final class Collector {
     files.finish(end.isOver());
     tidy(end);
     stopPrinting.request();
+    resultsLogged.signal();
     int polls = 0;
     while (printing != null && printing.isAlive()) {
       Background.join(printing, POLL_INTERVAL);

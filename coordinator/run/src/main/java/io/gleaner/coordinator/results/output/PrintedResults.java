@@ -57,6 +57,10 @@ final class PrintedResults implements AutoCloseable {
     live = lines;
   }
 
+  boolean printsLive() {
+    return live != null;
+  }
+
   /**
    * Prints new results. If the Job is {@code over}, it also prints those that wait for items which
    * never ended.

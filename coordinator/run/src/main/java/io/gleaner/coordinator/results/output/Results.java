@@ -241,6 +241,11 @@ public final class Results implements AutoCloseable {
     return printed != null;
   }
 
+  /** Returns whether the lines of running attempts are printed too. */
+  public boolean printsLive() {
+    return printed != null && printed.printsLive();
+  }
+
   /**
    * Prints new results. If the Job is {@code over}, it also prints those that wait for items which
    * never ended.

@@ -22,10 +22,14 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Samples;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -54,12 +58,45 @@ class CollectorTest {
           new Collector(session, results, error -> stage.notices.add(error.toString()));
       stage.server.breakBarriers(true);
       stop.request();
-      collector.start();
+      collector.start(new CollectorPace(() -> 0));
       collector.stop();
       stage.server.breakBarriers(false);
       assertThat(collector.finish(stop)).isTrue();
     }
     assertThat(out.toByteArray()).isNotEmpty();
+  }
+
+  @Test
+  void eachResultIsPrintedWithoutPollingAndSurvivesACrashOfTheLedger() throws InterruptedException {
+    BlockingQueue<Integer> printed = new LinkedBlockingQueue<>();
+    OutputStream out =
+        new OutputStream() {
+          @Override
+          public void write(int b) {
+            printed.add(b);
+          }
+        };
+    try (JobSession session = stage.open("run");
+        LedgerCalls worker = stage.connect();
+        Results results = stage.files.openResults(folder.resolve("results"))) {
+      worker.send(new LedgerRequest.Register(Samples.worker("w")));
+      results.printTo(
+          new OutputPrinter(out, false, Screen.NONE, OutputPlace.UNKNOWN), false, false);
+      Collector collector =
+          new Collector(session, results, error -> stage.notices.add(error.toString()));
+      collector.start(new CollectorPace(() -> 0, Duration.ofDays(1)));
+
+      for (int index = 0; index < 100; index++) {
+        commit(worker, index, Bytes.wrap(new byte[] {(byte) index}));
+        assertThat(printed.take()).isEqualTo(index);
+      }
+
+      collector.stop();
+      stage.server.crash();
+      assertThat(session.summary().done()).isEqualTo(100);
+      assertThat(collector.finish(new StopSignal())).isTrue();
+    }
+    assertThat(printed).isEmpty();
   }
 
   @ParameterizedTest
@@ -102,30 +139,25 @@ class CollectorTest {
     }
   }
 
+  private static void commit(LedgerCalls worker, int index, Bytes output) {
+    Exchanged claimed =
+        (Exchanged)
+            worker.send(new LedgerRequest.Exchange("w", List.of(), List.of(Samples.claim(index))));
+    Grant grant = new Grant(index, ((Granted) claimed.claims().get(0)).token());
+    AttemptOutcome outcome =
+        new AttemptOutcome(
+            AttemptOutcome.Kind.DONE, 0, output, "", "", 1, 1, List.of(), OutputFile.NONE);
+    Commit commit = new Commit(grant, 1, Bytes.utf8("item " + index), outcome, 0);
+    worker.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
+  }
+
   private void run(List<Bytes> outputs) {
     try (JobSession session = stage.open("filler");
         LedgerCalls worker = stage.connect()) {
       stage.filler(session, MemoryServers.input(outputs.size())).fill(true);
       worker.send(new LedgerRequest.Register(Samples.worker("w")));
       for (int index = 0; index < outputs.size(); index++) {
-        Exchanged claimed =
-            (Exchanged)
-                worker.send(
-                    new LedgerRequest.Exchange("w", List.of(), List.of(Samples.claim(index))));
-        Grant grant = new Grant(index, ((Granted) claimed.claims().get(0)).token());
-        AttemptOutcome outcome =
-            new AttemptOutcome(
-                AttemptOutcome.Kind.DONE,
-                0,
-                outputs.get(index),
-                "",
-                "",
-                1,
-                1,
-                List.of(),
-                OutputFile.NONE);
-        Commit commit = new Commit(grant, 1, Bytes.utf8("item " + index), outcome, 0);
-        worker.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
+        commit(worker, index, outputs.get(index));
       }
     }
   }
