@@ -22,7 +22,7 @@ SOURCE = """
             return 12
 
     LOG = logging.getLogger("x")
-    TABLE = {name: [13, pathlib.Path(name), re.compile(name)] for name in set("uvwxyz")}
+    TABLE = {name: [13, pathlib.Path(name), re.compile(name)] for name in sorted(set("uvw"))}
     COUNTS = collections.Counter({"a": 14})
     UNUSED = 99
 

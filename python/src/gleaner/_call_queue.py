@@ -6,55 +6,60 @@ import atexit
 import contextlib
 import itertools
 import os
-import pickle
 import sys
 import threading
 import time
 from collections import deque
-from concurrent.futures import BrokenExecutor, Future
-from typing import Any, NamedTuple
+from concurrent.futures import BrokenExecutor
+from typing import TYPE_CHECKING
 
-from . import _failures
-from ._calls import Dispatcher
+from . import _outcomes
+from ._batch import Batch
+from ._calls import Encoder
 from ._errors import GleanerError
-from ._job import Job
+from ._failures import Failure
+from ._items import Writer
+from ._job import Job, stop_earlier
 from ._options import Options
 from ._run import Run
 from ._task import Task
 
+if TYPE_CHECKING:
+    from ._memory import Memory
+
 _MAX_SENT = 10_000
-
-
-class Call(NamedTuple):
-    """A submitted call, with its line of the Job's input."""
-
-    future: Future[Any]
-    line: bytes
-    label: str
 
 
 class CallQueue:
     """Holds calls back until the workers are nearly ready for them, so they can be cancelled."""
 
-    def __init__(self, options: Options) -> None:
-        self.job = Job(None)
-        task = Task(Dispatcher(options.get("initializer")), options)
+    def __init__(self, name: str | None, options: Options) -> None:
+        self.task = Task(None, options)
+        stop_earlier(name)
+        self.job = Job(name)
+        self._memory: Memory | None = None
         try:
-            self.job.open(task)
+            self.job.open("executor")
+            if not self.job.is_unnamed:
+                self._recall()
             # A chunk would wait for further items, which may depend on the results of these.
-            self._run = Run("run", ["--chunk=0", *self.job.prepare_run(task, options)], options)
+            arguments = ["--chunk=0", "--client-slots", *self.job.prepare_run(self.task)]
+            self.run = Run("run", arguments, options)
         except BaseException:
-            self._remove_job()
+            self._release_job()
             raise
-        self._slots = options.get("parallelism") or os.cpu_count() or 1
-        self._changed = threading.Condition()
-        self._waiting: deque[Call] = deque()
-        self._sent: dict[int, Call] = {}
+        self._writer = Writer(self.job.folder)
+        self.encoder = Encoder(self.task, self._writer, self._memory)
+        self._lock = threading.RLock()
+        self._waiting: deque[Batch] = deque()
+        self._sent: dict[int, Batch] = {}
+        self._indexes = itertools.count()
         self._finish_times: deque[float] = deque(maxlen=_MAX_SENT)
-        self._closed = False
+        self.is_closed = False
         self._broken: str | None = None
         self._ended = threading.Event()
         self._owner = os.getpid()
+        self.job.stop_with(self.stop)
         atexit.register(self._at_exit)
         for work in (self._send, self._receive):
             threading.Thread(target=work, name="gleaner-executor", daemon=True).start()
@@ -62,114 +67,160 @@ class CallQueue:
     def check_open(self) -> None:
         if self._broken is not None:
             raise BrokenExecutor(self._broken)
-        if self._closed:
+        if self.is_closed:
             raise RuntimeError("This Executor has been shut down.")
 
-    def add(self, call: Call) -> None:
-        with self._changed:
+    def add(self, batch: Batch) -> None:
+        with self._lock:
             self.check_open()
-            self._waiting.append(call)
-            self._changed.notify()
+            self._waiting.append(batch)
+        self.run.changed.set()
+
+    def cancel(self, batch: Batch | None) -> None:
+        """Cancels those calls of a batch that have not been sent."""
+        with self._lock:
+            while batch is not None:
+                batch.future.cancel()
+                batch = batch.rest
 
     def close(self, cancel: bool = False) -> None:
         """Takes no more calls, and optionally cancels those that have not been sent."""
-        with self._changed:
-            self._closed = True
-            waiting = list(self._waiting) if cancel else []
-            self._changed.notify()
-        for call in waiting:
-            call.future.cancel()
+        with self._lock:
+            self.is_closed = True
+            cancelled = self._take_waiting() if cancel else []
+        self.run.changed.set()
+        for batch in cancelled:
+            batch.future.cancel()
+            batch.future.set_running_or_notify_cancel()
 
-    def interrupt(self) -> None:
-        """Cancels the waiting calls and stops the running ones."""
+    def stop(self) -> None:
+        """Cancels the waiting calls, stops the running ones, and waits for the workers' end."""
         self.close(cancel=True)
-        self._run.abort(GleanerError("The Executor was interrupted."))
+        if self._sent:
+            self.run.abort(GleanerError("The Executor was interrupted."))
+        self._ended.wait()
 
     def wait(self) -> None:
         """Waits until the workers are gone."""
         try:
             self._ended.wait()
         except KeyboardInterrupt:
-            self.interrupt()
-            self._ended.wait()
+            self.run.abort(GleanerError("The Executor was interrupted."))
+            self.stop()
             raise
+
+    def _recall(self) -> None:
+        from ._memory import Memory  # Some builds of Python lack sqlite3.
+
+        self._memory = Memory(self.job)
+        self._memory.take_over()
 
     def _at_exit(self) -> None:
         if os.getpid() == self._owner:
             if isinstance(getattr(sys, "last_value", None), KeyboardInterrupt):
-                self.interrupt()
+                self.stop()
             self.close()
             self.wait()
 
-    def _room(self) -> int:
-        """Returns how many more calls may be sent now.
-
-        The limit on unfinished calls is two per slot, plus as many as ended in the last 2 seconds.
-        """
+    def _has_room(self) -> bool:
+        """Limits unfinished items to two per slot, plus as many as ended in the last 2 seconds."""
         while self._finish_times and self._finish_times[0] < time.monotonic() - 2:
             self._finish_times.popleft()
-        slots = max(self._slots, self._run.counts.running)
-        return 2 * slots + len(self._finish_times) - len(self._sent)
+        slots = max(self.run.slots, self.run.counts.running, 1)
+        return len(self._sent) < 2 * slots + len(self._finish_times)
 
     def _send(self) -> None:
-        indexes = itertools.count()
-        while not self._closed or self._waiting:
-            lines = []
-            with self._changed:
-                while self._waiting and (self._room() > 0 or self._waiting[0].future.cancelled()):
-                    call = self._waiting.popleft()
-                    if call.future.set_running_or_notify_cancel():
-                        self._sent[next(indexes)] = call
-                        lines.append(call.line + b"\n")
-                if not lines and (self._waiting or not self._closed):
-                    # The number of slots can grow without a notification.
-                    self._changed.wait(0.5 if self._waiting else None)
-            self._run.send(b"".join(lines))
-        self._run.end_input()
+        try:
+            while not self.is_closed or self._waiting:
+                if not self._send_some():
+                    self.run.changed.wait()
+                    self.run.changed.clear()
+            self.run.end_input()
+        except BaseException as error:
+            self.run.abort(error)
+
+    def _send_some(self) -> bool:
+        """Starts the batches that there is room for, and returns whether the queue has moved."""
+        sent, known, waiting = [], [], self._waiting
+        with self._lock:
+            has_moved = False
+            while waiting and (
+                self._has_room() or waiting[0].future.cancelled() or not waiting[0].needs_worker()
+            ):
+                batch, has_moved = waiting.popleft(), True
+                if not batch.future.set_running_or_notify_cancel():
+                    continue
+                if batch.needs_worker() and (rest := batch.split()):
+                    waiting.appendleft(rest)
+                if batch.needs_worker():
+                    self._sent[next(self._indexes)] = batch
+                    sent.append(batch)
+                else:
+                    known.append(batch)
+        # This thread completes them, because a callback that submits more would otherwise recurse.
+        for batch in known:
+            batch.complete(self.task.scope)
+        self.run.send(b"".join(batch.line(self._writer) + b"\n" for batch in sent))
+        return has_moved
 
     def _receive(self) -> None:
         try:
-            for index, result, failure in self._run.frames():
-                with self._changed:
-                    call = self._sent.pop(index, None)
-                    self._finish_times.append(time.monotonic())
-                    self._changed.notify()
-                if call is not None and failure is not None:
-                    call.future.set_exception(_failures.decode(index, failure, result, call.label))
-                elif call is not None:
-                    _complete(call.future, result)
+            for frame in self.run.frames():
+                self._complete(*frame)
+                del frame
+            if self._memory is not None and not self._sent:
+                self._memory.sync()
         except BaseException as error:
-            self._run.abort(error)
+            self.run.abort(error)
         try:
-            self._fail_pending(str(self._run.error()))
-            self._remove_job()
+            self._fail_pending(str(self.run.error()))
+            self._release_job()
         finally:
             atexit.unregister(self._at_exit)
             self._ended.set()
 
-    def _fail_pending(self, reason: str) -> None:
-        with self._changed:
-            self._broken = None if self._closed else reason
-            self._closed = True
-            pending = list(self._sent.values())
-            pending += [it for it in self._waiting if it.future.set_running_or_notify_cancel()]
-            self._waiting.clear()
-            self._changed.notify()
-        for call in pending:
-            call.future.set_exception(BrokenExecutor(reason))
+    def _complete(self, index: int, data: bytes, failure: Failure | None) -> None:
+        result = _outcomes.parse(data)
+        if result and self._memory is not None:
+            self._memory.store(result)
+        with self._lock:
+            batch = self._sent.pop(index, None)
+            if batch is None:
+                return
+            if batch.pace is None:
+                self._finish_times.append(time.monotonic())
+            elif result:
+                batch.pace.observe(len(result.outcomes), result.seconds)
+        if self._waiting:
+            self.run.changed.set()
+        batch.seconds = result.seconds if result else 0
+        outcomes = result.outcomes if result else [(False, data)]
+        batch.complete(self.task.scope, outcomes, index, failure)
 
-    def _remove_job(self) -> None:
+    def _take_waiting(self) -> list[Batch]:
+        waiting = list(self._waiting)
+        self._waiting.clear()
+        return waiting
+
+    def _fail_pending(self, reason: str) -> None:
+        with self._lock:
+            self._broken = None if self.is_closed else reason
+            self.is_closed = True
+            pending = list(self._sent.values())
+            pending += [
+                it for it in self._take_waiting() if it.future.set_running_or_notify_cancel()
+            ]
+            self._sent.clear()
+        self.run.changed.set()
+        for batch in pending:
+            batch.future.set_exception(BrokenExecutor(reason))
+
+    def _release_job(self) -> None:
+        if self._memory is not None:
+            self._memory.close()
+            Writer(self.job.folder).keep_only(set())
         self.job.discard_if_unused()
-        if self.job.exists():
+        if self.job.is_unnamed and self.job.exists():
             with contextlib.suppress(GleanerError):
                 self.job.delete()
         self.job.unlock()
-
-
-def _complete(future: Future[Any], result: bytes) -> None:
-    try:
-        value = pickle.loads(result)
-    except Exception as error:
-        future.set_exception(error)
-    else:
-        future.set_result(value)

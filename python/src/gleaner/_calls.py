@@ -1,46 +1,116 @@
-"""The function of an Executor's Job, whose items each bring a function of their own."""
+"""Turns what is submitted to an Executor into batches."""
 
 from __future__ import annotations
 
 import functools
-import pickle
-from collections.abc import Callable, Iterable
-from typing import Any
+import threading
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping
+from types import BuiltinFunctionType, FunctionType, ModuleType
+from typing import TYPE_CHECKING, Any
 
-from ._items import Arguments
+from . import _bytecode, _items
+from ._batch import Batch, Function, Known
+from ._digest import sha256
+from ._errors import GleanerError
+from ._fingerprint import Fingerprinter, of_scalars
+from ._items import Arguments, Writer
+from ._pickling import SCALARS, is_importable
+from ._slot import LOAD_FOR_EACH, LOAD_ONCE
+from ._task import Task
 
+if TYPE_CHECKING:
+    from ._memory import Memory
 
-class Dispatcher:
-    """Calls submitted functions in a worker's process.
+Submitted = tuple[Callable[..., Any], Arguments, Mapping[str, Any]]
 
-    A function from a script is unpickled with its own copy of the script's globals. It is therefore
-    pickled together with the initializer, whose copy leads to those globals, so that the values
-    that the initializer has set up can be put there.
-    """
-
-    def __init__(self, initializer: Callable[..., object] | None) -> None:
-        self._initializer = initializer
-
-    def __call__(self, function: bytes, args: Arguments, kwargs: dict[str, Any]) -> Any:
-        return _load(self, function)(*args, **kwargs)
-
-    def share_globals(self, initializer_copy: object) -> None:
-        if initializer_copy is not self._initializer:
-            _globals(initializer_copy).update(_globals(self._initializer))
-
-
-@functools.lru_cache(maxsize=16)
-def _load(dispatcher: Dispatcher, data: bytes) -> Any:
-    function, initializer = pickle.loads(data)
-    dispatcher.share_globals(initializer)
-    return function
+_NO_ARGUMENTS = _items.plain(()) or b""
+_STORES = ("STORE_ATTR", "STORE_DEREF", "STORE_GLOBAL", "DELETE_GLOBAL")
 
 
-def _globals(function: object) -> dict[str, Any]:
-    inner = function.func if isinstance(function, functools.partial) else function
-    return getattr(inner, "__globals__", {})
+class Encoder:
+    """Pickles calls as they are submitted. Thread-safe."""
+
+    def __init__(self, task: Task, writer: Writer, memory: Memory | None) -> None:
+        self.occurrences: Counter[bytes] = Counter()
+        """How often each call has been submitted. Equal calls have keys with different numbers."""
+        self._task = task
+        self._writer = writer
+        self._memory = memory
+        self._lock = threading.RLock()
+
+    def batch(self, calls: Iterable[Submitted], context: object = None) -> Batch:
+        """Returns a batch, which runs in the context manager that ``context`` makes, if given."""
+        batch = Batch()
+        if context is not None:
+            batch.context = self._writer.line(
+                self._task.packer.pack(self._task.new_codec(), context)
+            )
+        previous: object = batch
+        for function, args, kwargs in calls:
+            if not batch.calls:
+                batch.label = _items.shorten(
+                    str(getattr(function, "__name__", type(function).__name__))
+                )
+            try:
+                line = None if kwargs else _items.plain(args)
+                if line is None:
+                    # In one pickle, the function and the arguments keep what they share.
+                    function = functools.partial(function, *args, **kwargs)
+                    line, args = _NO_ARGUMENTS, ()
+                if function is not previous:
+                    packed, previous = self._pack(function), function
+                if self._memory is None:
+                    batch.calls.append((packed, line, b""))
+                else:
+                    key = self._key(packed, args)
+                    found = self._memory.find(key)
+                    batch.calls.append(Known(packed, found[0]) if found else (packed, line, key))
+            except Exception as error:
+                batch.calls.append(Known(None, error))
+        return batch
+
+    def _pack(self, function: object) -> Function:
+        task, codec = self._task, self._task.new_codec()
+        with self._lock:
+            line = self._writer.line(task.packer.pack(codec, function))
+            reach = task.reach(codec.needs)
+        for file in reach.files:
+            if file.is_outdated():
+                raise GleanerError(
+                    f"{file.name} has changed since this Executor started, and its workers may"
+                    " have another version of it than this process has. Create a new Executor."
+                )
+        definitions, fingerprint = codec.needs.definitions, b""
+        if self._memory is not None:
+            code = Fingerprinter(task.scope)
+            parts = [task.fingerprints, reach.fingerprints, {"": code.of(function)}]
+            parts += [code.of_parts(token, definitions[token]) for token in sorted(definitions)]
+            fingerprint = sha256(ascii([sorted(it.items()) for it in parts]).encode())
+        mark = LOAD_ONCE if _is_stateless(function) else LOAD_FOR_EACH
+        return Function(mark + line, fingerprint, definitions)
+
+    def _key(self, function: Function, scalars: Arguments) -> bytes:
+        call = sha256(function.fingerprint, of_scalars(scalars))[:20]
+        with self._lock:
+            self.occurrences[call] += 1
+            return b"%b-%d" % (call.hex().encode(), self.occurrences[call])
 
 
-def call_each(function: Callable[..., Any], calls: Iterable[Arguments]) -> list[Any]:
-    """Runs one chunk of ``Executor.map``."""
-    return [function(*arguments) for arguments in calls]
+def _is_stateless(value: Any, depth: int = 3) -> bool:
+    """Returns whether calls can share one copy of a value without any of them noticing."""
+    kind = type(value)
+    if kind in SCALARS or kind is ModuleType:
+        return True
+    if kind in (type, FunctionType, BuiltinFunctionType) and is_importable(value):
+        return True
+    if (
+        kind is not FunctionType
+        or not depth
+        or vars(value)
+        or _bytecode.names(value.__code__, *_STORES)
+    ):
+        return False
+    defaults = *(value.__defaults__ or ()), *(value.__kwdefaults__ or {}).values()
+    parts = *defaults, *_bytecode.captured(value).values()
+    return all(_is_stateless(part, depth - 1) for part in parts)

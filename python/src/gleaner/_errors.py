@@ -1,4 +1,15 @@
-"""The exceptions that Gleaner raises itself."""
+"""The exceptions that Gleaner raises itself, and its warnings."""
+
+import sys
+import warnings
+
+
+def warn(message: str) -> None:
+    """Gives a RuntimeWarning that points at the line that has called this package."""
+    frame, level = sys._getframe(), 1
+    while frame.f_back and frame.f_globals.get("__name__", "").startswith("gleaner."):
+        frame, level = frame.f_back, level + 1
+    warnings.warn(message, RuntimeWarning, stacklevel=level)
 
 
 class GleanerError(Exception):

@@ -3,40 +3,48 @@
 from __future__ import annotations
 
 import concurrent.futures
-import functools
 import itertools
+import time
 import weakref
+from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Future
 from typing import TYPE_CHECKING, Any, Literal, TypeVar
 
-from . import _items, _options, _pickling
-from ._call_queue import Call, CallQueue
-from ._calls import call_each
+from . import _options, _pace
+from ._batch import Batch
+from ._call_queue import CallQueue
+from ._calls import Submitted
 from ._options import Options
+from ._pace import ChunkSize, Pace
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 R = TypeVar("R")
 
+_HINT_AFTER_CALLS = 10_000
+_HINT_BELOW_SECONDS = 2
+
 
 class Executor(concurrent.futures.Executor):
     """Runs calls on workers that are started once, and stay until ``shutdown``.
 
-    It takes the ``Options`` of ``map``; ``max_workers`` is another name for ``parallelism``. Its
-    Job cannot be resumed, and each call carries its own copy of its function.
+    It takes the ``Options`` of ``map``; ``max_workers`` is another name for ``parallelism``. Each
+    call runs on its own copy of its function and arguments. With ``job``, finished calls are
+    remembered under that name, and a later Executor answers the same calls without running them.
     """
 
     __module__ = "gleaner"
 
-    def __init__(self, max_workers: int | None = None, **options: Unpack[Options]) -> None:
+    def __init__(
+        self, max_workers: int | None = None, *, job: str | None = None, **options: Unpack[Options]
+    ) -> None:
         if max_workers is not None:
             options["parallelism"] = max_workers
         options.setdefault("progress", False)
         _options.check(options)
-        self._initializer = options.get("initializer")
-        self._queue = CallQueue(options)
+        self._queue = CallQueue(job, options)
         weakref.finalize(self, self._queue.close)
 
     @property
@@ -44,37 +52,44 @@ class Executor(concurrent.futures.Executor):
         """The Job's name, for ``gleaner logs`` and the other commands."""
         return self._queue.job.name
 
+    @property
+    def _max_workers(self) -> int:
+        """The number of slots on all hosts, by which Dask sizes its work."""
+        return self._queue.run.await_slots()
+
     def submit(self, fn: Callable[..., R], /, *args: Any, **kwargs: Any) -> Future[R]:
         """Schedules ``fn(*args, **kwargs)``, and returns its future."""
         self._queue.check_open()
-        future: Future[R] = Future()
-        label = _items.shorten(str(getattr(fn, "__name__", type(fn).__name__)))
-        try:
-            call = _pickling.dumps((fn, self._initializer)), args, kwargs
-            line = _items.encode(call, self._queue.job.folder, label)
-        except Exception as error:
-            future.set_exception(error)
+        batch = self._queue.encoder.batch([(fn, args, kwargs)])
+        batch.is_single = True
+        if batch.needs_worker():
+            self._queue.add(batch)
         else:
-            self._queue.add(Call(future, line, label))
-        return future
+            batch.complete(self._queue.task.scope)
+        return batch.future
 
     def map(
         self,
         fn: Callable[..., R],
         *iterables: Iterable[Any],
         timeout: float | None = None,
-        chunksize: int = 1,
-        **newer: Any,
+        chunksize: ChunkSize = 1,
+        buffersize: int | None = None,
     ) -> Iterator[R]:
-        """Yields the results in order. Each item of the Job has ``chunksize`` calls."""
-        if chunksize < 1:
-            raise ValueError("chunksize must be at least 1.")
-        if chunksize == 1:
-            return super().map(fn, *iterables, timeout=timeout, **newer)
-        calls = zip(*iterables)
-        chunks = iter(lambda: list(itertools.islice(calls, chunksize)), [])
-        results = super().map(functools.partial(call_each, fn), chunks, timeout=timeout, **newer)
-        return itertools.chain.from_iterable(results)
+        """Yields the results in order.
+
+        Each item of the Job has ``chunksize`` calls, and ``"auto"`` adapts that to their duration.
+        With ``buffersize``, only so many batches are submitted before their results are taken.
+        """
+        _pace.check(chunksize, self._queue.task.options)
+        if buffersize is not None and buffersize < 1:
+            raise ValueError(f"buffersize must be None or at least 1, not {buffersize}.")
+        deadline = None if timeout is None else time.monotonic() + timeout
+        calls: Iterator[Submitted] = zip(
+            itertools.repeat(fn), zip(*iterables), itertools.repeat({})
+        )
+        batches = self._submit_batches(calls, chunksize, is_buffered=buffersize is not None)
+        return self._results(deque(itertools.islice(batches, buffersize)), batches, deadline)
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
         """Takes no more calls, and lets the workers go when the pending ones have ended."""
@@ -84,6 +99,45 @@ class Executor(concurrent.futures.Executor):
 
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> Literal[False]:
         if kind is not None and issubclass(kind, KeyboardInterrupt):
-            self._queue.interrupt()
+            self._queue.stop()
         self.shutdown()
         return False
+
+    def _submit_batches(
+        self, calls: Iterator[Submitted], chunksize: ChunkSize, is_buffered: bool
+    ) -> Iterator[Batch]:
+        pace = Pace() if chunksize == "auto" else None
+        size = 1 if chunksize == "auto" else chunksize
+        self._queue.check_open()
+        while (batch := self._queue.encoder.batch(itertools.islice(calls, size))).calls:
+            batch.pace = pace
+            self._queue.add(batch)
+            yield batch
+            if pace:  # The queue splits a batch that turns out to be too large.
+                size = pace.size() if is_buffered else min(2 * size, _pace.MAX_CALLS)
+
+    def _results(
+        self, pending: deque[Batch], further: Iterator[Batch], deadline: float | None
+    ) -> Iterator[Any]:
+        singles, seconds = 0, 0.0
+        try:
+            while pending:
+                timeout = None if deadline is None else deadline - time.monotonic()
+                error = pending[0].future.exception(timeout)
+                batch = pending.popleft()
+                if batch.rest is not None:
+                    pending.appendleft(batch.rest)
+                elif error is None:
+                    pending.extend(itertools.islice(further, 1))
+                singles += len(batch.calls) == 1 and batch.seconds > 0
+                seconds += batch.seconds
+                if singles == _HINT_AFTER_CALLS and seconds < _HINT_BELOW_SECONDS:
+                    self._queue.run.suggest_batches()
+                batch.values.reverse()
+                while batch.values:  # A result that has been yielded is not kept.
+                    yield batch.values.pop()
+                if error is not None:
+                    raise error
+        finally:
+            for batch in pending:
+                self._queue.cancel(batch)

@@ -5,38 +5,52 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable, Iterator
 
+from ._batch_list import BatchList
 from ._item_list import ItemList
-from ._items import Arguments
 from ._run import Run
 
-_BATCH_BYTES = 1 << 20
-_FLUSH_SECONDS = 0.02
-# The embedded queue is in memory, so the input is read only this far ahead of the workers.
+_PIECE_BYTES = 1 << 20
+# The embedded queue is in memory, so the program gets items only this far ahead of the workers.
 _MAX_QUEUED_BYTES = 128 << 20
+_MAX_UNSENT_BYTES = 4 << 20
 _OVERHEAD_BYTES = 128
 
 
 class Feeder:
-    """One thread iterates and pickles. Another sends what is waiting while the input is slow."""
+    """One thread iterates and pickles. Another sends from the stored list, as there is room."""
 
-    def __init__(self, items: ItemList, calls: Iterator[Arguments], run: Run) -> None:
+    def __init__(self, items: ItemList, batches: BatchList | None, run: Run) -> None:
         self.total: int | None = None
-        """The number of items, once all have been read."""
+        """The number of calls, once all have been read."""
+        self.batches = batches
         self._items = items
-        self._calls = calls
         self._run = run
         self._waiting: list[bytes] = []
-        self._sent_bytes = 0
         self._lock = threading.Lock()
         self._stopped = False
-        self._start(self._feed)
+        self._wants_more = threading.Event()
+        self._stored_before = (batches or items).count
+        self._sent = 0
+        self._sent_bytes = 0
+
+    def start(self, entries: Iterator[bytes], read_now: bool) -> None:
+        """Begins to send. With ``read_now``, it returns only when all entries are stored."""
+        self._in_thread(self._send)
+        if not read_now:
+            self._in_thread(lambda: self._read(entries, self._wants_more.wait))
+            return
+        try:
+            self._read(entries, lambda: None)
+        except Exception as error:
+            self._run.abort(error)
 
     def stop(self) -> None:
         """Returns once nothing more will be added to the list. The run must have ended."""
         with self._lock:
             self._stopped = True
+        self._wants_more.set()
 
-    def _start(self, work: Callable[[], None]) -> None:
+    def _in_thread(self, work: Callable[[], None]) -> None:
         def guarded() -> None:
             try:
                 work()
@@ -45,54 +59,75 @@ class Feeder:
 
         threading.Thread(target=guarded, name="gleaner-input", daemon=True).start()
 
-    def _feed(self) -> None:
-        with open(self._items.file, "rb") as stored:
-            while data := stored.read(_BATCH_BYTES):
-                self._send(data)
-        self._start(self._flush_regularly)
-        size = 0
-        for line in self._items.encode(self._until_stopped()):
-            self._waiting.append(line)
-            size += len(line) + _OVERHEAD_BYTES
-            if size >= _BATCH_BYTES:
+    def _read(self, entries: Iterator[bytes], pause: Callable[[], object]) -> None:
+        size, waiting, changed = 0, self._waiting, self._run.changed
+        for entry in entries:
+            waiting.append(entry)
+            size += len(entry) + _OVERHEAD_BYTES
+            if len(waiting) == 1:
+                changed.set()
+            if size >= _PIECE_BYTES:
                 size = 0
-                self._flush()
-                self._await_room()
-        self._flush()
+                self._store()
+                pause()
+            if self._stopped:
+                return
+        self._store()
         with self._lock:
             if not self._stopped:
                 self._items.complete()
                 self.total = self._items.count
-                self._run.end_input()
+        changed.set()
 
-    def _until_stopped(self) -> Iterator[Arguments]:
-        for arguments in self._calls:
-            if self._stopped:
-                return
-            yield arguments
-
-    def _flush_regularly(self) -> None:
-        while self.total is None and not self._run.ended.wait(_FLUSH_SECONDS):
-            self._flush()
-
-    def _flush(self) -> None:
+    def _store(self) -> None:
         with self._lock:
-            # The other thread may append meanwhile.
-            lines = self._waiting[:]
-            del self._waiting[: len(lines)]
-            if lines and not self._stopped:
-                self._send(self._items.append(lines))
+            # The reading thread may append meanwhile.
+            entries = self._waiting[:]
+            del self._waiting[: len(entries)]
+            if entries and not self._stopped:
+                self._items.append(entries)
+                self._run.changed.set()
 
-    def _send(self, data: bytes) -> None:
-        self._sent_bytes += len(data)
-        self._run.send(data)
+    def _send(self) -> None:
+        run, items, batches = self._run, self._items, self.batches
+        with open(items.file, "rb") as file:
+            lines = batches.lines(file) if batches else file
+            while not run.ended.is_set():
+                is_complete = self.total is not None
+                self._store()
+                lacks_calls = self._plan(is_complete)
+                has_sent_all = self._send_lines(lines, (batches or items).count)
+                if is_complete and has_sent_all and file.tell() == items.size:
+                    run.end_input()
+                    return
+                if (has_sent_all and lacks_calls) or items.size - file.tell() < _MAX_UNSENT_BYTES:
+                    self._wants_more.set()
+                else:
+                    self._wants_more.clear()
+                run.changed.wait()
+                run.changed.clear()
+        self.stop()
 
-    def _await_room(self) -> None:
-        count = max(1, self._items.count)
-        room = _MAX_QUEUED_BYTES / (self._sent_bytes / count + _OVERHEAD_BYTES)
+    def _plan(self, is_complete: bool) -> bool:
+        with self._lock:
+            if self.batches is None or self._stopped:
+                return True
+            return self.batches.plan(is_complete, max(self._run.slots, self._run.counts.running, 1))
+
+    def _send_lines(self, lines: Iterator[bytes], available: int) -> bool:
+        """Sends lines while the program has room, and returns whether it has taken all."""
+        while self._sent < available and self._has_room():
+            piece = bytearray()
+            while self._sent < available and len(piece) < _PIECE_BYTES:
+                piece += next(lines)
+                self._sent += 1
+            self._sent_bytes += len(piece)
+            self._run.send(bytes(piece))
+        return self._sent == available
+
+    def _has_room(self) -> bool:
+        counts = self._run.counts
+        room = _MAX_QUEUED_BYTES / (self._sent_bytes / max(1, self._sent) + _OVERHEAD_BYTES)
         # Large items must not leave the slots of a large run idle.
-        while count - self._run.counts.finished > max(room, 2 * self._run.counts.running):
-            if self._run.ended.wait(0.1):
-                break
-        if self._run.ended.is_set():
-            self.stop()
+        limit = counts.finished + max(room, 2 * counts.running)
+        return self._sent <= max(limit, self._stored_before)

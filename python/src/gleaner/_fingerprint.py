@@ -1,212 +1,131 @@
-"""Fingerprints of functions and data that stay the same from one process to the next.
+"""Fingerprints of code and items, which decide whether a stored result still holds.
 
-Pickles do not: they depend on the order of sets, on which equal objects are shared, on file names
-and line numbers, and on random ids that cloudpickle gives to classes.
+They cover what cloudpickle copies. A definition counts as its token wherever it is used, and has a
+fingerprint of its own.
 """
 
 from __future__ import annotations
 
-import ast
 import contextlib
-import copyreg
-import dis
-import hashlib
-import io
-import pickle
-from collections.abc import Iterator
+import inspect
+import marshal
+import typing
 from types import CodeType, FunctionType, MappingProxyType, ModuleType
 from typing import Any
 
-import cloudpickle
+from . import _bytecode, _scope
+from ._digest import Digester
+from ._pickling import SCALARS, is_copy
+from ._scope import Scope
 
-from ._pickling import PROTOCOL, SCALARS, copy_code, is_copied_cache, is_importable, is_script_class
-
-# Attributes of classes that hold positions, documentation or caches.
+# Attributes of classes and copied modules that hold positions or caches.
 _INCIDENTAL = frozenset(
     {
-        "__annotations__",
-        "__annotations_cache__",
-        "__annotate_func__",
-        "__dict__",
-        "__doc__",
-        "__firstlineno__",
-        "__slotnames__",
-        "__static_attributes__",
-        "__weakref__",
-        "_abc_impl",
-        "_value2member_map_",
+        *("__annotate__", "__annotate_func__", "__annotations__", "__annotations_cache__"),
+        *("__classdictcell__", "__firstlineno__", "__slotnames__", "__static_attributes__"),
+        *("__cached__", "__loader__", "__spec__", "_abc_impl"),
     }
 )
+_SIGNATURE_FLAGS = (
+    inspect.CO_VARARGS | inspect.CO_VARKEYWORDS | inspect.CO_GENERATOR | inspect.CO_COROUTINE
+)
+# Later versions of marshal record which equal objects are shared.
+_MARSHAL_VERSION = 2
 
 
-def _hash(*parts: bytes) -> bytes:
-    digest = hashlib.sha256()
-    for part in parts:
-        digest.update(part)
-    return digest.digest()
+class Fingerprinter(Digester):
+    """Fingerprints code and what it captures. The order of a dictionary counts."""
 
+    def __init__(self, scope: Scope) -> None:
+        super().__init__()
+        self.with_dictionaries: set[str] = set()
+        """The named parts that hold a dictionary, whose order may have come from a set."""
+        self._scope = scope
+        self._dictionaries = 0
 
-def _instructions(code: CodeType) -> Iterator[dis.Instruction]:
-    yield from dis.get_instructions(code)
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            yield from _instructions(constant)
-
-
-def _behaviour(code: CodeType) -> list[object]:
-    """Returns a function's bytecode without what depends on the layout of its lines."""
-    kept: list[dis.Instruction] = []
-    positions = {}
-    for instruction in dis.get_instructions(code):
-        positions[instruction.offset] = len(kept)
-        if instruction.opname == "STORE_NAME" and instruction.argval == "__firstlineno__":
-            kept.pop()
-        elif instruction.opname not in ("NOP", "EXTENDED_ARG"):
-            kept.append(instruction)
-    steps: list[object] = []
-    for step in kept:
-        if step.opcode in dis.hasconst and step.arg is not None:
-            steps += step.opname, code.co_consts[step.arg]
-        elif step.opcode in dis.hasjrel or step.opcode in dis.hasjabs:
-            steps += step.opname, positions[step.argval]
-        else:
-            steps += step.opname, step.arg
-    for entry in getattr(dis.Bytecode(code), "exception_entries", ()):
-        steps += positions.get(entry.start), positions.get(entry.end), positions.get(entry.target)
-    return steps
-
-
-def captured(function: FunctionType) -> dict[str, Any]:
-    """Returns the globals and the closure variables that travel with a function, by name."""
-    values = {
-        step.argval: function.__globals__[step.argval]
-        for step in _instructions(function.__code__)
-        if step.opname in ("LOAD_GLOBAL", "LOAD_NAME") and step.argval in function.__globals__
-    }
-    for name, cell in zip(function.__code__.co_freevars, function.__closure__ or ()):
-        with contextlib.suppress(ValueError):  # The variable has no value yet.
-            values[name] = cell.cell_contents
-    return values
-
-
-class Fingerprinter:
-    """Computes fingerprints, and collects what the values depend on."""
-
-    def __init__(self, classes_by_name: bool = False) -> None:
-        self.modules: set[str] = set()
-        """The top-level modules that the values refer to or import."""
-        self.classes: dict[str, type] = {}
-        """The classes of the script or the notebook."""
-        self.files: set[str] = set()
-        """The files and notebook cells with the source of the copied functions."""
-        self._classes_by_name = classes_by_name
-        # The values are kept, so that their ids are not reused.
-        self._known: dict[int, tuple[object, bytes]] = {}
-        self._reducers = cloudpickle.CloudPickler(io.BytesIO()).dispatch_table
-
-    def of(self, value: object) -> str:
-        """Returns the fingerprint of a value that can be pickled."""
-        try:
-            return self._digest(value).hex()
-        except RecursionError:
-            self._known.clear()
-            return _hash(copy_code(value)).hex()
-
-    def of_function(self, function: object) -> dict[str, str]:
-        """Returns a fingerprint for each part of a function, so that a change can be named."""
-        if not isinstance(function, FunctionType) or is_importable(function):
-            return {"the function": self.of(function)}
-        own = self.of(self._definition(function))
-        values = captured(function)
-        return {"the function": own, **{f"`{name}`": self.of(values[name]) for name in values}}
-
-    def of_source(self, source: bytes) -> str:
-        """Returns the fingerprint of a module's source, without its comments and layout."""
-        tree = ast.parse(source)
-        for node in ast.walk(tree):
-            if isinstance(node, ast.Import):
-                for alias in node.names:
-                    self._uses(alias.name)
-            elif isinstance(node, ast.ImportFrom) and node.level == 0:
-                self._uses(node.module)
-        try:
-            return _hash(ast.dump(tree).encode()).hex()
-        except RecursionError:
-            return _hash(source).hex()
-
-    def _uses(self, module: str | None) -> None:
-        if module:
-            self.modules.add(module.partition(".")[0])
-
-    def _digest(self, value: Any) -> bytes:
-        kind = type(value)
-        if kind is bytes or kind is bytearray:
-            return _hash(kind.__name__.encode(), value)
-        if kind is pickle.PickleBuffer:
-            return _hash(b"bytes", value.raw())
-        if kind in SCALARS:
-            return _hash(pickle.dumps(value, PROTOCOL))
-        if id(value) not in self._known:
-            self._known[id(value)] = value, _hash(b"cycle")
-            self._known[id(value)] = value, _hash(kind.__name__.encode(), self._content(value))
-        return self._known[id(value)][1]
+    def of_parts(self, name: str, value: Any) -> dict[str, str]:
+        """Returns fingerprints of the parts of a value or a definition, under names for people."""
+        parts = {name: value}
+        if isinstance(value, FunctionType) and is_copy(self._pickler.reducer_override(value)):
+            parts = {f"`{it}` in {name}": part for it, part in _bytecode.captured(value).items()}
+            parts[name] = self._function(value)
+        elif self._scope.token(value):
+            parts[name] = self._described(value)
+        fingerprints = {}
+        for part_name, part in parts.items():
+            before = self._dictionaries
+            fingerprints[part_name] = self.of(part)
+            if self._dictionaries > before:
+                self.with_dictionaries.add(part_name)
+        return fingerprints
 
     def _content(self, value: Any) -> bytes:
         kind = type(value)
-        if kind is list or kind is tuple:
-            if {int, float}.issuperset(map(type, value)):
-                return pickle.dumps(value, PROTOCOL)
-            return b"".join(map(self._digest, value))
-        if kind is set or kind is frozenset:
-            return b"".join(sorted(map(self._digest, value)))
         if kind is dict or kind is MappingProxyType:
-            # A dictionary that was built from a set has that set's order.
-            return b"".join(sorted(self._digest(k) + self._digest(v) for k, v in value.items()))
-        return self._digest(self._parts(value))
+            self._dictionaries += len(value) > 1
+            return self._digest([list(value), list(value.values())])
+        if (kind is list or kind is tuple) and SCALARS.issuperset(map(type, value)):
+            return of_scalars(value)
+        return super()._content(value)
 
     def _parts(self, value: Any) -> object:
-        """Returns simpler values that together identify a value."""
-        if isinstance(value, ModuleType):
-            self._uses(value.__name__)
-            return value.__name__
+        return self._scope.token(value) or self._described(value)
+
+    def _described(self, value: Any) -> object:
         if isinstance(value, CodeType):
             counts = value.co_argcount, value.co_posonlyargcount, value.co_kwonlyargcount
-            return _behaviour(value), value.co_names, value.co_varnames, value.co_freevars, counts
-        if is_copied_cache(value):
-            return value.__wrapped__
-        if not isinstance(value, (type, FunctionType)):
-            return self._reduced(value)
-        if is_importable(value) or value.__module__ == "builtins":
-            self._uses(value.__module__)
+            names = value.co_names, value.co_varnames, value.co_freevars
+            return _bytecode.behaviour(value), names, counts, value.co_flags & _SIGNATURE_FLAGS
+        if isinstance(value, typing.TypeVar):
+            return repr(value), value.__bound__, value.__constraints__
+        if type(value) is ModuleType:
+            _, (name, *copied) = self._pickler.dispatch_table[ModuleType](value)
+            return name, [_members(it) for it in copied]
+        parts = self._pickler.reducer_override(value)
+        if is_copy(parts):
+            return self._copied(value, parts)
+        if parts is not NotImplemented:
+            return parts
+        if issubclass(type(value), (type, FunctionType)):
             return value.__module__, value.__qualname__
+        return self._reduced(value)
+
+    def _copied(self, value: Any, parts: Any) -> object:
         if isinstance(value, FunctionType):
-            return self._definition(value), captured(value)
-        if is_script_class(value):
-            self.classes[value.__qualname__] = value
-        if self._classes_by_name:
-            return value.__qualname__
-        members = {name: it for name, it in vars(value).items() if name not in _INCIDENTAL}
-        return value.__qualname__, value.__bases__, members
+            return self._function(value), list(_bytecode.captured(value).items())
+        # The skeleton has the bases and an Enum's values, and ends with cloudpickle's random id.
+        skeleton, members = parts[1][:-2], parts[2][0]
+        if str(members.get("__doc__")).startswith(value.__name__ + "("):
+            del members["__doc__"]  # A dataclass's generated text may have addresses and sets.
+        return skeleton, _members(members), self._annotations(value)
 
-    def _definition(self, function: FunctionType) -> object:
-        code = function.__code__
-        self.files.add(code.co_filename)
-        for step in _instructions(code):
-            if step.opname == "IMPORT_NAME":
-                self._uses(step.argval)
-        return code, function.__defaults__, function.__kwdefaults__, vars(function)
+    def _function(self, function: FunctionType) -> object:
+        defaults = function.__defaults__, function.__kwdefaults__
+        description = function.__name__, function.__doc__, self._annotations(function)
+        return function.__code__, defaults, description, vars(function)
 
-    def _reduced(self, value: Any) -> object:
-        reducer = copyreg.dispatch_table.get(type(value)) or self._reducers.get(type(value))
-        try:
-            parts = reducer(value) if reducer else value.__reduce_ex__(PROTOCOL)
-        except Exception:
-            # A class may have members that cloudpickle rebuilds instead of pickling them.
-            return type(value)
-        if isinstance(parts, str):
-            self._uses(getattr(value, "__module__", None))
-            return getattr(value, "__module__", None), parts
-        if isinstance(value, (set, frozenset)):
-            return type(value), set(value), parts[2:]
-        # The fourth and fifth parts iterate over the elements of a list or a dictionary.
-        return parts[:3], [list(elements or ()) for elements in parts[3:5]]
+    def _annotations(self, value: object) -> object:
+        with contextlib.suppress(Exception):  # Since Python 3.14, they are evaluated only now.
+            return self.of(list(value.__annotations__.items()))
+        return None
+
+
+class ItemFingerprinter(Fingerprinter):
+    """Fingerprints an item or its key. The order of its dictionaries does not count."""
+
+    def _content(self, value: Any) -> bytes:
+        return Digester._content(self, value)
+
+    def _copied(self, value: Any, parts: Any) -> object:
+        if isinstance(value, FunctionType):
+            return Fingerprinter(self._scope).of(value)
+        return _scope.label(value)
+
+
+def of_scalars(values: Any) -> bytes:
+    """Returns bytes that identify a list or a tuple of scalars."""
+    return marshal.dumps(values, _MARSHAL_VERSION)
+
+
+def _members(members: dict[str, Any]) -> list[object]:
+    return [member for member in members.items() if member[0] not in _INCIDENTAL]

@@ -1,4 +1,4 @@
-"""The list of a Job's items as they were first sent.
+"""The list of a Job's calls as they were first stored.
 
 The program resumes a Job only with the same bytes, and pickling an item again may give other bytes.
 A resumed Job therefore compares the new items with this list by value, and then sends the list.
@@ -9,112 +9,129 @@ from __future__ import annotations
 import contextlib
 import itertools
 import os
-import pickle
 from collections.abc import Callable, Iterator
 
-from . import _items, _pickling
-from ._errors import GleanerError, JobChangedError
-from ._files import write_durably
-from ._fingerprint import Fingerprinter
+from . import _format1, _items
+from ._errors import GleanerError
+from ._files import append_durably, read_whole_lines, write_durably
+from ._fingerprint import ItemFingerprinter
 from ._items import Arguments
 from ._job import Job
+from ._task import Task
 
 _KEY_BYTES = 16
 
 
-def _fingerprint(value: object) -> bytes:
-    return bytes.fromhex(Fingerprinter(classes_by_name=True).of(value))[:_KEY_BYTES]
-
-
 class ItemList:
-    """The lines of the items, and the fingerprints of their keys if there is a ``key`` function."""
+    """The lines of the items, and the fingerprints of their keys if there is a ``key`` function.
 
-    def __init__(self, job: Job, key: Callable[..., object] | None) -> None:
+    An *entry* is a line that is not stored yet, after its key's fingerprint in hexadecimal digits.
+    """
+
+    def __init__(self, job: Job, task: Task, key: Callable[..., object] | None) -> None:
         self.file = job.folder / "items"
         self.count = 0
+        self.size = 0
+        self.writer = _items.Writer(job.folder)
         self._job = job
+        self._task = task
         self._key = key
+        self._key_digits = 0 if key is None else 2 * _KEY_BYTES
         self._keys = job.folder / "keys"
         self._end_mark = job.folder / "items-complete"
-
-    def skip_stored(self, calls: Iterator[Arguments]) -> None:
-        """Consumes the calls that the list already has, and raises an error if they differ."""
         self.file.touch()
         self._keys.touch()
-        size = 0
-        with open(self.file, "r+b") as lines, open(self._keys, "r+b") as keys:
-            for line in lines:
-                if not line.endswith(b"\n") or b"\0" in line:
-                    break  # A crash has cut this line short.
-                arguments = next(calls, None)
-                if arguments is None:
-                    raise self._changed(
-                        f"the new list ends after {self.count}, which is too early."
-                    )
-                if not self._is_same(line[:-1], keys.read(_KEY_BYTES), arguments):
-                    raise self._changed(
-                        f"item {self.count + 1} is now {_items.describe(arguments)}. Items must"
-                        " come in the same order, so sort a set or a folder's files. If the"
-                        " difference does not matter, identify the items with key=."
-                    )
-                self.count += 1
-                size += len(line)
-            if self._end_mark.exists() and next(calls, None) is not None:
-                raise self._changed(f"it has only {self.count}, and now there are more.")
-            lines.truncate(size)
-            # Items that were stored without a key get zeros.
-            keys.truncate(self.count * _KEY_BYTES)
 
     def encode(self, calls: Iterator[Arguments]) -> Iterator[bytes]:
-        """Yields the lines of further calls, which the caller must pass to ``append``."""
-        folder, key = self._job.folder, self._key
-        with open(self._keys, "ab", buffering=0) as keys:
-            for number, arguments in enumerate(calls, self.count + 1):
-                if key is not None:
-                    keys.write(_fingerprint(key(*arguments)))
-                try:
-                    yield _items.encode(arguments, folder)
-                except Exception as error:
-                    raise GleanerError(
-                        f"Item {number} ({_items.describe(arguments)}) cannot be sent to the"
-                        f" workers: {error}"
-                    ) from error
+        """Yields an entry for each call."""
+        key, plain, has_labels = self._key, _items.plain, self._job.kind == "map"
+        for number, arguments in enumerate(calls, 1):
+            try:
+                line = plain(arguments) or self.writer.line(self._task.pack(arguments))
+            except Exception as error:
+                raise GleanerError(
+                    f"Item {number} ({_items.describe(arguments)}) cannot be sent to the"
+                    f" workers: {error}"
+                ) from error
+            if has_labels:
+                line = _items.labelled(line, arguments)
+            yield line if key is None else self._fingerprint(key(*arguments)) + line
 
-    def append(self, lines: list[bytes]) -> bytes:
-        """Stores lines durably, and returns them as the program reads them."""
-        data = b"\n".join(lines) + b"\n"
-        with open(self.file, "ab") as file:
-            file.write(data)
-            file.flush()
-            os.fsync(file.fileno())
-        self.count += len(lines)
-        return data
+    def skip_stored(self, entries: Iterator[bytes]) -> str | None:
+        """Consumes the entries that the list has already. Says how they differ, if they do."""
+        with open(self._keys, "rb") as keys:
+            for line in read_whole_lines(self.file):
+                entry = next(entries, None)
+                if entry is None:
+                    return f"the new list ends after {self.count}, which is too early."
+                if not self._is_same(line, keys.read(_KEY_BYTES), entry):
+                    return (
+                        f"item {self.count + 1} is now {self._describe(entry)}. Items must come in"
+                        " the same order, so sort a set or a folder's files. If the difference"
+                        " does not matter, identify the items with key=."
+                    )
+                self.count += 1
+                self.size += len(line) + 1
+        os.truncate(self._keys, self.count * _KEY_BYTES)  # Items without a key get zeros.
+        return None
+
+    def append(self, entries: list[bytes]) -> None:
+        """Stores entries durably, after the fingerprints of any code that they have brought."""
+        self._job.record(self._task)
+        if digits := self._key_digits:
+            append_durably(
+                self._keys, bytes.fromhex(b"".join(it[:digits] for it in entries).decode())
+            )
+            entries = [it[digits:] for it in entries]
+        data = b"\n".join(entries) + b"\n"
+        append_durably(self.file, data)
+        self.size += len(data)
+        self.count += len(entries)
+
+    def store_all(self, entries: Iterator[bytes]) -> None:
+        """Appends all remaining entries, and completes the list."""
+        while some := list(itertools.islice(entries, 256)):
+            self.append(some)
+        self.complete()
+
+    def is_complete(self) -> bool:
+        return self._end_mark.exists()
 
     def complete(self) -> None:
         """Records that there are no more items."""
         write_durably(self._end_mark, b"")
 
-    def store_all(self, calls: Iterator[Arguments]) -> None:
-        """Appends all remaining calls, and completes the list."""
-        lines = self.encode(calls)
-        while batch := list(itertools.islice(lines, 256)):
-            self.append(batch)
-        self.complete()
+    def reopen(self) -> None:
+        self._end_mark.unlink(missing_ok=True)
 
-    def _is_same(self, line: bytes, stored_key: bytes, arguments: Arguments) -> bool:
-        key = self._key
-        if key is not None and any(stored_key):
-            return stored_key == _fingerprint(key(*arguments))
+    def clear(self) -> None:
+        self.reopen()
+        self.file.with_name("batches").unlink(missing_ok=True)
+        for file in (self.file, self._keys):
+            write_durably(file, b"")
+        self.count = self.size = 0
+
+    def _is_same(self, line: bytes, stored_key: bytes, entry: bytes) -> bool:
+        key, new_line = entry[: self._key_digits], entry[self._key_digits :]
+        if key and any(stored_key):
+            return stored_key.hex().encode() == key
+        if line == new_line:
+            return True
         with contextlib.suppress(Exception):  # The stored item's class may no longer exist.
-            if _items.has_same_bytes(line, arguments):
+            if _items.without_label(line) == _items.without_label(new_line):
                 return True
-            stored = _items.decode(line)
-            if key is not None:
-                return _fingerprint(key(*stored)) == _fingerprint(key(*arguments))
-            # Unpickling may normalize a value, such as the memory layout of an array.
-            return _fingerprint(stored) == _fingerprint(pickle.loads(_pickling.dumps(arguments)))
+            stored = _items.decode(line, self._task.scope)
+            if self._key is not None:
+                return self._fingerprint(self._key(*stored)) == key
+            new = _items.decode(new_line, self._task.scope)
+            return self._fingerprint(stored) == self._fingerprint(new)
         return False
 
-    def _changed(self, how: str) -> JobChangedError:
-        job = self._job
-        return JobChangedError(f"Job {job.name} has other items: {how} {job.alternatives()}")
+    def _describe(self, entry: bytes) -> str:
+        with contextlib.suppress(Exception):
+            return _items.describe(_items.decode(entry[self._key_digits :], self._task.scope))
+        return "another"
+
+    def _fingerprint(self, value: object) -> bytes:
+        of = _format1.of_item if self._job.format == 1 else ItemFingerprinter(self._task.scope).of
+        return of(value)[: 2 * _KEY_BYTES].encode()

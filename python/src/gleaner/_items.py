@@ -1,68 +1,159 @@
-"""Converts the arguments of one call to a line of the Job's input, and back.
-
-A line is a whole number, the absolute path of a file with a large pickle, or a label for people
-followed by a pickle in Base64.
-"""
+"""Converts calls to lines of the Job's input, and back. See docs/internals/python.md."""
 
 from __future__ import annotations
 
 import contextlib
 import hashlib
+import mmap
 import os
 import pickle
 from binascii import a2b_base64, b2a_base64
 from pathlib import Path
 from typing import Any
 
-from . import _pickling
 from ._files import write_durably
+from ._payload import LARGE_BYTES, Payload
+from ._pickling import PROTOCOL, SCALARS
+from ._scope import Scope
 
 Arguments = tuple[Any, ...]
+Files = dict[str, Path]
 
-MAX_INLINE_BYTES = 256 << 10
-_MAX_BYTES_FOR_REPR = 16 << 10
+_MAX_INLINE_BYTES = 256 << 10
+_MIN_MAPPED_BYTES = 16 << 20
+_MAX_SEEN = 10_000
 _MAX_LABEL_LENGTH = 100
 _MAX_NUMBER = 1 << 64
-_MARK = b" #pickle:"
+_PICKLE, _PARTS, _BATCH = b" #pickle:", b" #parts:", b" #batch:"
 
 
-def encode(arguments: Arguments, files: Path, label: str | None = None) -> bytes:
-    """Returns the line for a call, without a newline. Large arguments are written to ``files``."""
-    first = arguments[0]
-    if type(first) is int and len(arguments) == 1 and 0 <= first < _MAX_NUMBER:
-        return b"%d" % first
-    data = _pickling.dumps(arguments)
-    if len(data) > MAX_INLINE_BYTES:
-        file = files / _file_name(data)
+def plain(arguments: Arguments) -> bytes | None:
+    """Returns the line, without a label, for small numbers and strings. Returns None for others."""
+    if len(arguments) == 1 and type(arguments[0]) is int and 0 <= arguments[0] < _MAX_NUMBER:
+        return b"%d" % arguments
+    if SCALARS.issuperset(map(type, arguments)):
+        data = pickle.dumps(arguments, PROTOCOL)
+        if len(data) < LARGE_BYTES:
+            return _PICKLE + b2a_base64(data, newline=False)
+    return None
+
+
+def labelled(line: bytes, arguments: Arguments) -> bytes:
+    """Puts a description for people before a line."""
+    if line.isdigit():
+        return line
+    return _label(describe(arguments) if line.startswith(_PICKLE) else _types(arguments)) + line
+
+
+def without_label(line: bytes) -> bytes:
+    """Returns the part of a line that identifies its content."""
+    body = line.partition(b"\t")[0]
+    return body[max(0, body.rfind(b" #")) :]
+
+
+def _label(text: str) -> bytes:
+    return text.lstrip("/").encode(errors="replace")
+
+
+class Writer:
+    """Makes lines, and stores each large part once, in a file that is named after its content."""
+
+    def __init__(self, folder: Path) -> None:
+        self._folder = folder
+        self._seen: set[str] = set()
+
+    def line(self, payload: Payload) -> bytes:
+        """Returns the line for a payload, without a label."""
+        parts = payload.pickles + payload.buffers
+        if len(parts) == 1 and len(parts[0]) < LARGE_BYTES:
+            return _PICKLE + b2a_base64(parts[0], newline=False)
+        if len(self._seen) > _MAX_SEEN:
+            self._seen.clear()
+        paths, room = [], _MAX_INLINE_BYTES
+        for position, part in enumerate(parts):
+            name = _file_name(part)
+            # A file costs more than a part of medium size, unless that part recurs.
+            if len(part) >= LARGE_BYTES and (len(part) > room or name in self._seen):
+                parts[position] = name
+                paths.append(self._store(name, part))
+            else:
+                parts[position] = bytes(part)
+                room -= len(part)
+            self._seen.add(name)
+        data = pickle.dumps((len(payload.pickles), parts), PROTOCOL)
+        return b"\t".join([_PARTS + b2a_base64(data, newline=False), *dict.fromkeys(paths)])
+
+    def batch(self, label: str, lines: list[bytes]) -> bytes:
+        """Joins lines that have no labels. The same lines always give the same bytes."""
+        content, paths = b",".join(lines), []
+        if b"\t" in content:
+            fields = [line.split(b"\t") for line in lines]
+            content = b",".join(it[0] for it in fields)
+            paths = [path for it in fields for path in it[1:]]
+        if len(content) > _MAX_INLINE_BYTES:
+            name = _file_name(content)
+            paths.append(self._store(name, content))
+            content = b"@" + name.encode()
+        return b"\t".join([_label(label) + _BATCH + content, *dict.fromkeys(paths)])
+
+    def files(self) -> set[Path]:
+        return set(self._folder.glob("*.part"))
+
+    def keep_only(self, files: set[Path]) -> None:
+        for file in self.files() - files:
+            file.unlink(missing_ok=True)
+
+    def _store(self, name: str, content: bytes | memoryview) -> bytes:
+        file = self._folder / name
         if not file.exists():
-            write_durably(file, data)
+            write_durably(file, content)
         return os.fsencode(file)
-    if label is None:
-        label = describe(arguments) if len(data) <= _MAX_BYTES_FOR_REPR else _types(arguments)
-    return label.lstrip("/").encode(errors="replace") + _MARK + b2a_base64(data, newline=False)
 
 
-def decode(line: bytes) -> Arguments:
-    """Returns the arguments in a line."""
+def split_batch(line: bytes) -> tuple[list[bytes], Files]:
+    """Returns the lines in a batch, and the files with which to decode them."""
+    body, files = _split_files(line)
+    content = body.rpartition(_BATCH)[2]
+    if content.startswith(b"@"):
+        content = files[content[1:].decode()].read_bytes()
+    return content.split(b","), files
+
+
+def decode(line: bytes, scope: Scope, files: Files | None = None) -> Any:
+    """Returns a new copy of the value in a line."""
     if line.isdigit():
         return (int(line),)
-    arguments: Arguments
-    if line.startswith(b"/"):
-        with open(line, "rb") as file:
-            arguments = pickle.load(file)
-    else:
-        arguments = pickle.loads(a2b_base64(line.rpartition(_MARK)[2]))
-    return arguments
+    pickles, buffers = _read(line, files)
+    is_simple = len(pickles) == 1 and not buffers
+    return scope.loads(pickles[0]) if is_simple else scope.load_last(pickles, buffers)
 
 
-def has_same_bytes(line: bytes, arguments: Arguments) -> bool:
-    """Returns whether the arguments pickle to a line's bytes. Equal values can differ in that."""
-    if line.isdigit():
-        return type(arguments[0]) is int and arguments == (int(line),)
-    data = _pickling.dumps(arguments)
-    if line.startswith(b"/"):
-        return line.endswith(_file_name(data).encode())
-    return line.endswith(_MARK + b2a_base64(data, newline=False))
+def _read(line: bytes, files: Files | None) -> Payload:
+    """Returns the payload of a line that is not a number."""
+    if line.startswith(b"/"):  # Version 0.2.0 stored a large item so.
+        return Payload([Path(os.fsdecode(line)).read_bytes()], [])
+    if b"\t" in line:
+        line, files = _split_files(line)
+    line = without_label(line)
+    if line.startswith(_PICKLE):
+        return Payload([a2b_base64(line[len(_PICKLE) :])], [])
+    count, stored = pickle.loads(a2b_base64(line[len(_PARTS) :]))
+    parts = [_mapped((files or {})[it]) if type(it) is str else bytearray(it) for it in stored]
+    return Payload(parts[:count], parts[count:])
+
+
+def _mapped(path: Path) -> memoryview:
+    """Returns a private copy of a file. Processes share its memory until they write to it."""
+    with open(path, "rb") as file:
+        # A mapping keeps a descriptor open, which is worthwhile only for a large file.
+        if os.fstat(file.fileno()).st_size < _MIN_MAPPED_BYTES:
+            return memoryview(bytearray(file.read()))
+        return memoryview(mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_COPY))
+
+
+def _split_files(line: bytes) -> tuple[bytes, Files]:
+    body, *names = line.split(b"\t")
+    return body, {path.name: path for path in map(Path, map(os.fsdecode, names))}
 
 
 def describe(arguments: Arguments) -> str:
@@ -83,5 +174,5 @@ def _types(arguments: Arguments) -> str:
     return shorten(", ".join(f"<{type(argument).__name__}>" for argument in arguments))
 
 
-def _file_name(data: bytes) -> str:
-    return hashlib.sha256(data).hexdigest() + ".pickle"
+def _file_name(data: bytes | memoryview) -> str:
+    return hashlib.sha256(data).hexdigest() + ".part"

@@ -1,4 +1,4 @@
-"""What the package keeps in a Job's state folder, and the decision whether a Job can resume."""
+"""What the package keeps in a Job's state folder."""
 
 from __future__ import annotations
 
@@ -9,16 +9,28 @@ import os
 import re
 import shutil
 import tempfile
+from collections.abc import Callable
 from pathlib import Path
-from typing import BinaryIO
+from typing import Any, BinaryIO
 
 from . import _program
-from ._errors import GleanerError, JobChangedError
+from ._errors import GleanerError, JobChangedError, warn
 from ._files import have_same_files, write_durably
-from ._options import Options, command_line
+from ._options import command_line
+from ._record import Record
+from ._slot import Kind
 from ._task import Task
 
-FORMAT = 1
+FORMAT = 2
+
+_stoppers: dict[str, Callable[[], None]] = {}
+os.register_at_fork(after_in_child=_stoppers.clear)
+
+
+def stop_earlier(name: str | None) -> None:
+    """Stops this process's run of a Job, as when a notebook's cell is executed again."""
+    if stop := _stoppers.get(name or ""):
+        stop()
 
 
 class Job:
@@ -37,51 +49,90 @@ class Job:
         self.folder = root / "gleaner/jobs" / self.name / "python"
         self.is_new = not self.exists()
         self._lock: BinaryIO | None = None
-        self._fingerprints: dict[str, str] = {}
+        self.format = FORMAT
+        self.kind: Kind = "map"
+        self.format1_fingerprints: dict[str, str] = {}
+        """Those of the new code, if the Job has that format."""
+        self._stored: dict[str, Any] = {}
+        self._status: dict[str, Any] | None = None
+        self._is_resumed = False
         self._old_tasks: list[Path] = []
-        self._has_failed = False
 
     def exists(self) -> bool:
         """Returns whether this package has started the Job on this machine."""
         return (self.folder / "job.json").exists()
 
-    def open(self, task: Task, if_changed: str = "error") -> None:
-        """Locks the Job for a run of this task, and refuses one that would mix up results."""
-        if self.folder.parent.exists() and not self.folder.exists():
-            raise self._foreign()
-        self._take_lock()
-        self._fingerprints = task.fingerprints
-        if not self.is_new:
-            status = _program.status(self.name)
-            if status and status["filled"] and not self._has_collected(status["uid"]):
-                # On shared servers, someone else may have used this name.
-                raise self._foreign()
-            changes = self._changes()
-            has_checkpoints = (self.folder.parent / "checkpoint-folders").exists()
-            has_work = has_checkpoints or (self._has_remote_workers() and not changes)
-            nothing_to_keep = status and not (status["done"] or status["leader"] or has_work)
-            if nothing_to_keep or (changes and if_changed == "recompute"):
-                self.delete()
-                self._take_lock()
-                self.is_new = True
-            elif changes and if_changed == "error":
-                raise JobChangedError(
-                    f"Job {self.name} has results from other code. What has changed: {changes}."
-                    " Pass if_changed='keep' to keep those results and compute the rest, or"
-                    " if_changed='recompute' to compute all of them again."
-                )
-            elif status:
-                self._has_failed = status["failed"] > 0 or status["phase"] == "Failed"
-        if self.is_new:
-            self._record_task()
+    def read(self) -> None:
+        """Reads the format and the kind of a Job that exists."""
+        self._stored = json.loads((self.folder / "job.json").read_bytes())
+        self.format, self.kind = self._stored["format"], self._stored.get("kind", "map")
+        if self.format > FORMAT:
+            raise GleanerError(f"Job {self.name} needs a newer version of the gleaner package.")
 
-    def prepare_run(self, task: Task, options: Options) -> list[str]:
+    def open(self, kind: Kind) -> None:
+        """Locks the Job and creates it if it is new. Refuses one that something else started."""
+        if self.folder.parent.exists() and not self.folder.exists():
+            raise self._foreign(kind)
+        self._take_lock()
+        self.is_new = not self.exists()
+        if self.is_new:
+            self._write({"format": FORMAT, "kind": kind})
+        self.read()
+        self._code = Record(self.folder / "code")
+        self._is_resumed = not self.is_new
+        status = self._status = None if self.is_new else _program.status(self.name)
+        # On shared servers, someone else may have used this name.
+        is_taken = status and status["filled"] and not self._has_collected(status["uid"])
+        if is_taken or (kind == "executor") != (self.kind == "executor"):
+            raise self._foreign(kind)
+
+    def changes(self, task: Task, known_only: bool = False) -> list[str]:
+        """Names the parts of the code that differ from those that gave the stored results."""
+        if self.format == 1:
+            differences = self._stored["fingerprints"].items() ^ self.format1_fingerprints.items()
+            return sorted({name for name, _ in differences})
+        return self._code.changes(task.fingerprints, known_only)
+
+    def record(self, task: Task) -> None:
+        """Stores the fingerprints of the code that gives results from now on."""
+        if self.format != 1:
+            self._code.update(task.fingerprints)
+        elif self.changes(task):
+            self._write(self._stored | {"fingerprints": self.format1_fingerprints})
+
+    def has_work(self, is_changed: bool) -> bool:
+        """Returns whether starting anew might discard results, checkpoints or running items."""
+        status = self._status
+        if status is None:
+            return not self._is_unused()
+        has_checkpoints = (self.folder.parent / "checkpoint-folders").exists()
+        can_adopt = self._has_remote_workers() and not is_changed
+        return bool(status["done"] or status["leader"] or has_checkpoints or can_adopt)
+
+    def start_anew(self, kind: Kind) -> None:
+        self.delete()
+        self.open(kind)
+
+    def discard_results(self) -> None:
+        """Deletes what the program has of the Job, and keeps this package's files."""
+        _program.call("delete", self.name, "--keep-client-files")
+        self._status, self._is_resumed = None, False
+        for folder in self.folder.glob("task-*"):
+            shutil.rmtree(folder)
+
+    def allow_more_items(self) -> None:
+        self._write(self._stored | {"extended": True})
+
+    def prepare_run(self, task: Task) -> list[str]:
         """Stores the task, puts failed items back, and returns the arguments of ``gleaner run``."""
-        if self._has_failed:
+        self._warn_of_circumstances(task)
+        if not self._is_resumed:
+            self.record(task)
+        if self._status and (self._status["failed"] or self._status["phase"] == "Failed"):
             _program.call("retry", self.name)
         self._old_tasks = list(self.folder.glob("task-*"))
         folder = Path(tempfile.mkdtemp(prefix="task-", dir=self.folder))
-        task.write(folder)
+        task.write(folder, self.kind)
         for old in self._old_tasks if self._has_remote_workers() else ():
             if have_same_files(old, folder):
                 # The run adopts the workers of a killed one only if their task has the same path.
@@ -89,14 +140,15 @@ class Job:
                 self._old_tasks.remove(old)
                 folder = old
                 break
-        resuming = [] if self.is_new else ["--new-command"]
-        return [f"--job={self.name}", *resuming, *command_line(options, folder)]
+        resuming = ["--new-command"] if self._is_resumed else []
+        if self._is_resumed and self._stored.get("extended"):
+            resuming.append("--client-extend")
+        return [f"--job={self.name}", *resuming, *command_line(task.options, folder)]
 
-    def started(self) -> None:
+    def started(self, task: Task) -> None:
         """Records the new task and deletes the old ones, which no run can be using any more."""
-        if not self.is_new:
-            with contextlib.suppress(FileNotFoundError):  # An unnamed Job is deleted at its end.
-                self._record_task()
+        with contextlib.suppress(FileNotFoundError):  # An unnamed Job is deleted at its end.
+            self.record(task)
         for folder in self._old_tasks:
             shutil.rmtree(folder, ignore_errors=True)
 
@@ -106,7 +158,7 @@ class Job:
 
     def discard_if_unused(self) -> None:
         """Removes the files of a new Job that the program has never opened."""
-        if self.is_new and self._lock and list(self.folder.parent.glob("*")) == [self.folder]:
+        if self.is_new and self._lock and self._is_unused():
             shutil.rmtree(self.folder.parent)
 
     def delete(self) -> None:
@@ -114,8 +166,13 @@ class Job:
         _program.call("delete", self.name)
         self.unlock()
 
+    def stop_with(self, stop: Callable[[], None]) -> None:
+        """Says what ``stop_earlier`` does while the Job is locked."""
+        _stoppers[self.name] = stop
+
     def unlock(self) -> None:
         if self._lock is not None:
+            _stoppers.pop(self.name, None)
             self._lock.close()
             self._lock = None
 
@@ -141,18 +198,25 @@ class Job:
     def _has_collected(self, uid: str) -> bool:
         return (self.folder.parent / f"results-{uid}").exists()
 
-    def _foreign(self) -> JobChangedError:
+    def _is_unused(self) -> bool:
+        return list(self.folder.parent.glob("*")) == [self.folder]
+
+    def _foreign(self, kind: Kind) -> JobChangedError:
+        starter = "an Executor" if kind == "executor" else "gleaner.map"
         return JobChangedError(
-            f"Job {self.name} exists, and gleaner.map did not start it here. {self.alternatives()}"
+            f"Job {self.name} exists, and {starter} did not start it here. {self.alternatives()}"
         )
 
-    def _record_task(self) -> None:
-        stored = {"format": FORMAT, "fingerprints": self._fingerprints}
+    def _write(self, stored: dict[str, Any]) -> None:
         write_durably(self.folder / "job.json", json.dumps(stored).encode())
+        self._stored = stored
 
-    def _changes(self) -> str:
-        stored = json.loads((self.folder / "job.json").read_bytes())
-        if stored["format"] > FORMAT:
-            raise GleanerError(f"Job {self.name} needs a newer version of the gleaner package.")
-        differences = stored["fingerprints"].items() ^ self._fingerprints.items()
-        return ", ".join(sorted({name for name, _ in differences}))
+    def _warn_of_circumstances(self, task: Task) -> None:
+        record, now = Record(self.folder / "circumstances"), task.circumstances()
+        changes = record.changes(now, known_only=True)
+        if changes and (self._is_resumed or self.kind == "executor"):
+            warn(
+                f"Job {self.name} keeps its results, although this has changed and may affect"
+                f" them: {', '.join(changes)}. To discard them, call gleaner.delete({self.name!r})."
+            )
+        record.update(now)

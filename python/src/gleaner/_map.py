@@ -3,25 +3,31 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Iterable, Sized
-from typing import TYPE_CHECKING, Any, Literal, TypeVar, cast, overload
+from collections.abc import Callable, Iterable
+from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
-from . import _options, _program, _session
+from . import _iterables, _options, _pace, _program, _resume
+from ._batch_list import BatchList
+from ._display import Counts
 from ._errors import GleanerError
 from ._feeder import Feeder
 from ._item_list import ItemList
-from ._job import Job
+from ._job import Job, stop_earlier
+from ._messages import Watcher
 from ._options import Options
+from ._pace import ChunkSize
 from ._results import Results
+from ._resume import IfChanged, Rules
 from ._run import Run
+from ._scope import Scope
 from ._session import Session
+from ._slot import Kind
 from ._task import Task
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 R = TypeVar("R")
-IfChanged = Literal["error", "keep", "recompute"]
 
 
 @overload
@@ -32,6 +38,8 @@ def map(
     job: str | None = ...,
     key: Callable[..., object] | None = ...,
     if_changed: IfChanged = ...,
+    extend: bool = ...,
+    chunksize: ChunkSize | None = ...,
     ordered: bool = ...,
     return_exceptions: Literal[False] = ...,
     detach: Literal[False] = ...,
@@ -47,6 +55,8 @@ def map(
     job: str | None = ...,
     key: Callable[..., object] | None = ...,
     if_changed: IfChanged = ...,
+    extend: bool = ...,
+    chunksize: ChunkSize | None = ...,
     ordered: bool = ...,
     return_exceptions: bool,
     detach: Literal[False] = ...,
@@ -62,6 +72,8 @@ def map(
     job: str | None = ...,
     key: Callable[..., object] | None = ...,
     if_changed: IfChanged = ...,
+    extend: bool = ...,
+    chunksize: ChunkSize | None = ...,
     detach: Literal[True],
     **options: Unpack[Options],
 ) -> str: ...
@@ -74,6 +86,8 @@ def map(
     job: str | None = None,
     key: Callable[..., object] | None = None,
     if_changed: IfChanged = "error",
+    extend: bool = False,
+    chunksize: ChunkSize | None = None,
     ordered: bool = True,
     return_exceptions: bool = False,
     detach: bool = False,
@@ -85,13 +99,17 @@ def map(
 
     Args:
         function: Gets one argument from each iterable, until the shortest one ends.
-        iterables: The items. They are read by another thread while the Job runs.
+        iterables: The items. A list or another collection is read before this function returns,
+            and an iterator is read by another thread while the Job runs.
         job: A name under which the results are kept. Another call with that name computes only
             the results that are missing or have failed.
         key: Gets the same arguments as the function, and returns what identifies the item when
             the Job resumes. By default, items are compared by their whole content.
         if_changed: What to do if the Job has results from other code: raise ``JobChangedError``,
             ``"keep"`` them, or ``"recompute"`` them.
+        extend: If true, the Job's items may be followed by new ones, which are added to it.
+        chunksize: How many calls travel and run together, or ``"auto"`` to adapt that to their
+            duration. Attempts, timeouts and logs are then those of a batch.
         ordered: If false, results come as they are completed; see ``Results.indexed``.
         return_exceptions: If true, an item's exception is yielded instead of being raised.
         detach: If true, the Job runs in the background, and its name is returned for ``results``.
@@ -102,27 +120,36 @@ def map(
     if if_changed not in ("error", "keep", "recompute"):
         raise ValueError(f"if_changed must be 'error', 'keep' or 'recompute', not {if_changed!r}.")
     _options.check(options)
-    if job is not None:
-        _session.stop_earlier(job)
+    size = 1 if chunksize is None else chunksize
+    _pace.check(size, options)
+    stop_earlier(job)
     stored = Job(job)
-    rest = zip(*iterables)
-    first = list(itertools.islice(rest, 1))
-    calls = itertools.chain(first, rest)
-    task = Task(function, options, sample=first)
+    calls = _iterables.combine(iterables)
+    task = Task(function, options)
+    kind: Kind = "map" if size == 1 else "batches"
     try:
-        stored.open(task, if_changed)
-        items = ItemList(stored, key)
-        items.skip_stored(calls)
-        arguments = stored.prepare_run(task, options)
+        rules = Rules(key, if_changed, extend)
+        items, entries = _resume.open_list(stored, task, kind, calls.arguments, rules)
+        batches = BatchList(items, size) if stored.kind == "batches" else None
         if detach:
-            items.store_all(calls)
-            return _detach(stored, items, arguments)
-        run = Run("run", _order(ordered) + arguments, options, _length(iterables), stored.started)
+            items.store_all(entries)
+            return _detach(stored, task, items, batches)
+        arguments = [*_order(ordered), "--client-slots", *_run_arguments(stored, task)]
+        watcher = _Watcher(stored, task, batches, calls.count_if_known)
+        run = Run("run", ["--client-ends", *arguments] if batches else arguments, options, watcher)
     except BaseException:
         stored.discard_if_unused()
         stored.unlock()
         raise
-    return Results(Session(stored, run, Feeder(items, calls, run), ordered, return_exceptions))
+    feeder = Feeder(items, batches, run)
+    session = Session(stored, run, task.scope, feeder, ordered, return_exceptions)
+    session.may_suggest_batches = chunksize is None
+    try:
+        feeder.start(entries, calls.read_now)
+    except BaseException:
+        session.close()
+        raise
+    return Results(session)
 
 
 def results(
@@ -144,32 +171,63 @@ def results(
             f"gleaner.map has no job {job} on this machine. The command `gleaner status` lists"
             " the Jobs."
         )
+    stored.read()
+    if stored.kind == "executor":
+        raise GleanerError(
+            f"Job {job} belongs to an Executor or to joblib. To get its results, make the same"
+            f" calls again with job={job!r}."
+        )
     run = Run("attach", [*_order(ordered), job], {"progress": progress, "show_output": show_output})
-    return Results(Session(stored, run, None, ordered, return_exceptions))
+    return Results(Session(stored, run, Scope(), None, ordered, return_exceptions))
 
 
 def delete(job: str) -> None:
     """Deletes a Job of this machine with its results and logs, if it exists."""
-    _session.stop_earlier(job)
+    stop_earlier(job)
     stored = Job(job)
     if stored.folder.parent.exists():
         stored.delete()
 
 
-def _detach(job: Job, items: ItemList, arguments: list[str]) -> str:
-    with open(items.file, "rb") as lines:
-        _program.call("run", "--detach", *arguments, stdin=lines)
-    job.started()
+class _Watcher(Watcher):
+    def __init__(self, job: Job, task: Task, batches: BatchList | None, total: int | None) -> None:
+        self._job = job
+        self._task = task
+        self._batches = batches
+        self._total = total
+
+    def on_started(self) -> None:
+        self._job.started(self._task)
+
+    def on_finished(self, index: int, seconds: float) -> None:
+        if self._batches is not None:
+            self._batches.on_finished(index, seconds)
+
+    def to_show(self, counts: Counts) -> Counts:
+        if self._batches is not None:
+            return self._batches.in_calls(counts, self._total)
+        return counts._replace(total=self._total) if counts.total is None else counts
+
+
+def _run_arguments(job: Job, task: Task) -> list[str]:
+    # A chunk would wait for further batches, whose sizes may depend on the times of these.
+    return [*(["--chunk=0"] if job.kind == "batches" else []), *job.prepare_run(task)]
+
+
+def _detach(job: Job, task: Task, items: ItemList, batches: BatchList | None) -> str:
+    file = items.file
+    if batches is not None:
+        batches.plan(is_complete=True, slots=None)
+        file = file.with_name("batch-lines")
+        file.unlink(missing_ok=True)  # An earlier run may still be reading it.
+        with open(items.file, "rb") as calls, open(file, "wb") as out:
+            out.writelines(itertools.islice(batches.lines(calls), batches.count))
+    with open(file, "rb") as lines:
+        _program.call("run", "--detach", *_run_arguments(job, task), stdin=lines)
+    job.started(task)
     job.unlock()
     return job.name
 
 
 def _order(ordered: bool) -> list[str]:
     return ["--keep-order"] if ordered else []
-
-
-def _length(iterables: tuple[Iterable[Any], ...]) -> int | None:
-    try:
-        return min(len(cast(Sized, iterable)) for iterable in iterables)
-    except (TypeError, OverflowError):
-        return None

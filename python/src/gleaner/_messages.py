@@ -6,7 +6,6 @@ import json
 import re
 import threading
 from collections import deque
-from collections.abc import Callable
 from typing import IO
 
 from ._display import Counts, Display
@@ -15,11 +14,30 @@ _ITEM_OUTPUT = re.compile(r'(?:gleaner: )?(?:\S+ )?\[item (\d+) "(.*?)"\] ?(.*)'
 _START_SECONDS = 5
 
 
+class Watcher:
+    """Follows a run's progress."""
+
+    def on_started(self) -> None:
+        """Called once the program has taken charge of the Job."""
+
+    def on_finished(self, index: int, seconds: float) -> None:
+        """Called when an item has ended, if the program was given ``--client-ends``."""
+
+    def to_show(self, counts: Counts) -> Counts:
+        """Returns the progress that the user sees."""
+        return counts
+
+
 class Messages:
     """Shows the notices of a live run, and keeps the final messages for an exception."""
 
-    def __init__(self, display: Display, total: int | None, show_output: bool) -> None:
-        self.counts = Counts(total)
+    def __init__(self, display: Display, show_output: bool, watcher: Watcher) -> None:
+        self.counts = Counts()
+        self.slots = 0
+        """The number of items that can run at once, or 0 until that is known."""
+        self.has_slots = threading.Event()
+        self.changed = threading.Event()
+        self._watcher = watcher
         self._display = display
         self._show_output = show_output
         self._lock = threading.RLock()
@@ -31,16 +49,25 @@ class Messages:
         self._timer.daemon = True
         self._timer.start()
 
-    def read(self, stream: IO[bytes], started: Callable[[], None]) -> None:
-        """Reads to the end. Calls ``started`` once the program has taken charge of the Job."""
+    def read(self, stream: IO[bytes]) -> None:
+        """Reads to the end, and sets ``changed`` after each report of progress."""
         has_started = False
         for data in stream:
             line = data.decode(errors="replace").rstrip("\n")
             if line.startswith(('{"total":', '{"ended":')):
                 if not has_started:
                     has_started = True
-                    started()
+                    self._watcher.on_started()
                 self._progress(line)
+                self.changed.set()
+            elif line.startswith('{"finished":'):
+                fields = json.loads(line)
+                self._watcher.on_finished(fields["finished"], fields["millis"] / 1000)
+                self.changed.set()
+            elif line.startswith('{"slots":'):
+                self.slots = json.loads(line)["slots"]
+                self.has_slots.set()
+                self.changed.set()
             elif output := _ITEM_OUTPUT.match(line):
                 if self._show_output:
                     label = output[2].partition(" #")[0]
@@ -68,14 +95,17 @@ class Messages:
             return
         self._go_live()
         before = self.counts
-        total = before.total if fields["total"] is None else fields["total"]
         self.counts = Counts(
-            total, fields["done"], fields["failed"], fields["running"], fields["perSecond"]
+            fields["total"],
+            fields["done"],
+            fields["failed"],
+            fields["running"],
+            fields["perSecond"],
         )
         if self.counts.finished > before.finished > 0:
             with self._lock:
                 self._held.clear()
-        self._display.update(self.counts)
+        self._display.update(self._watcher.to_show(self.counts))
 
     def _go_live(self) -> None:
         with self._lock:

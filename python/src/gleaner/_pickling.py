@@ -1,49 +1,56 @@
-"""Pickles items and results.
-
-cloudpickle copies a class of a script or a notebook by value, so after a restart a stored result
-would have a different class from the caller's, and neither ``==`` nor ``except`` would match it.
-Here such a class is looked up by its name first, and its copy is only the fallback.
-"""
+"""Pickles with cloudpickle, marks definitions with their tokens, and notes what a value needs."""
 
 from __future__ import annotations
 
+import contextlib
 import functools
+import hashlib
+import importlib
 import io
 import pickle
 import sys
+from collections.abc import Callable
+from types import FunctionType, ModuleType
 from typing import Any
 
 import cloudpickle
 
+from . import _bytecode, _scope
+from ._scope import Scope
+
 PROTOCOL = 5
 SCALARS = frozenset({type(None), bool, int, float, complex, str, bytes})
+CACHED_FUNCTION = type(functools.cache(abs))
 
-_CACHED_FUNCTION = type(functools.cache(abs))
-
-_copies: dict[type, bytes] = {}
-_loaded: dict[bytes, type] = {}
+# The generators behind functions such as random.random. Each process must use its own.
+_GLOBAL_GENERATORS = {"random": "_inst", "numpy.random.mtrand": "_rand"}
 
 
-def script_class(name: str, copy: bytes) -> type:
-    """Returns the class of this name in ``__main__``, or else unpickles its copy.
-
-    Stored Jobs refer to this function, so its module and its name must not change.
-    """
-    found = getattr(sys.modules["__main__"], name, None)
+def script_class(name: str, copy: bytes) -> Any:
+    """Returns a class in an item or a result that version 0.2.0 has stored."""
+    found = vars(sys.modules["__main__"]).get(name)
     if isinstance(found, type):
         return found
-    if copy not in _loaded:
-        _loaded[copy] = pickle.loads(copy)
-    return _loaded[copy]
+    known = list(_scope.current.get().definitions.values())
+    matches = [it for it in known if isinstance(it, type) and it.__qualname__ == name]
+    return matches[0] if len(matches) == 1 else _load_once(copy)
+
+
+_load_once = functools.cache(pickle.loads)
 
 
 def cached_function(function: Any, parameters: dict[str, Any]) -> Any:
-    """Gives a function an empty cache. Stored Jobs refer to this function too."""
+    """Gives a function an empty cache. Stored Jobs refer to this function."""
     return functools.lru_cache(**parameters)(function)
 
 
+def global_generator(module: str) -> Any:
+    """Returns this process's random generator. Stored Jobs refer to this function."""
+    return getattr(importlib.import_module(module), _GLOBAL_GENERATORS[module])
+
+
 def is_importable(value: Any) -> bool:
-    """Returns whether cloudpickle refers to a function or a class by name instead of copying it."""
+    """Returns whether a module other than the script has a function or a class under its name."""
     found = sys.modules.get(value.__module__)
     for name in value.__qualname__.split("."):
         found = getattr(found, name, None)
@@ -52,52 +59,176 @@ def is_importable(value: Any) -> bool:
 
 def is_copied_cache(value: Any) -> bool:
     """Returns whether a value has ``functools.lru_cache``, and workers cannot import it."""
-    return type(value) is _CACHED_FUNCTION and not (
+    return type(value) is CACHED_FUNCTION and not (
         hasattr(value, "__qualname__") and is_importable(value)
     )
 
 
-def is_script_class(value: object) -> bool:
-    """Returns whether a value is a class from the top level of a script or a notebook."""
-    return (
-        isinstance(value, type) and value.__module__ == "__main__" and "." not in value.__qualname__
-    )
+class CodePickler(cloudpickle.CloudPickler):  # type: ignore[misc]
+    """Adds to cloudpickle what it cannot copy, or must not."""
 
-
-def forget_classes() -> None:
-    """Drops the cached copies of classes, because the globals that they use may have changed."""
-    _copies.clear()
-
-
-class _CodePickler(cloudpickle.CloudPickler):  # type: ignore[misc]
     def reducer_override(self, value: Any) -> Any:
+        kind = type(value)
         if is_copied_cache(value):
             return cached_function, (value.__wrapped__, value.cache_parameters())
-        return super().reducer_override(value)
+        if kind is functools.cached_property:
+            return kind, (value.func,), {"attrname": value.attrname}
+        if kind.__name__ in ("Random", "RandomState"):
+            for module, name in _GLOBAL_GENERATORS.items():
+                if value is getattr(sys.modules.get(module), name, None):
+                    return global_generator, (module,)
+        parts = super().reducer_override(value)
+        if issubclass(kind, type) and is_copy(parts):
+            members = parts[2][0]
+            for name in vars(value):  # cloudpickle sorts them, but their order can matter.
+                if name in members:
+                    members[name] = members.pop(name)
+        return parts
 
 
-def copy_code(value: Any) -> bytes:
-    """Pickles a value with copies of all the script's functions and classes that it uses."""
-    buffer = io.BytesIO()
-    _CodePickler(buffer, PROTOCOL).dump(value)
-    return buffer.getvalue()
+def is_copy(parts: Any) -> bool:
+    """Returns whether ``reducer_override`` has described a class or a function by its content."""
+    return parts is not NotImplemented and len(parts) == 6
 
 
-class _Pickler(_CodePickler):
+class Needs:
+    """What pickled values refer to."""
+
+    def __init__(self) -> None:
+        self.modules: set[str] = set()
+        """The modules that they name or import."""
+        self.names: set[str] = set()
+        """The globals and attributes that their code mentions."""
+        self.assigned: set[str] = set()
+        """The globals that their code assigns to."""
+        self.files: set[str] = set()
+        """The files and notebook cells with the source of their code."""
+        self.definitions: dict[str, Any] = {}
+
+    def size(self) -> int:
+        """Returns a number that grows with each new need."""
+        return len(self.modules) + len(self.names) + len(self.definitions)
+
+    def add_reference(self, value: Any) -> None:
+        if isinstance(value, ModuleType):
+            self.modules.add(value.__name__)
+        elif callable(value):
+            with contextlib.suppress(Exception):  # An object may define __getattr__ in any way.
+                self.modules.add(str(value.__module__))
+                self.names.add(value.__name__)
+
+    def add_code(self, function: FunctionType) -> None:
+        code = function.__code__
+        self.files.add(code.co_filename)
+        self.names.update(_bytecode.names(code))
+        self.assigned.update(_bytecode.names(code, "STORE_GLOBAL"))
+        if imports := _bytecode.names(code, "IMPORT_NAME"):
+            self.modules.update(imports, [function.__globals__.get("__package__") or ""])
+
+
+class _Globals(dict[str, Any]):
+    """Stands for the globals that all copied functions of a module share in a worker."""
+
+    def __init__(self, name: str) -> None:
+        self._name = name
+
+    def __reduce__(self) -> Any:
+        return _scope.namespace, (self._name, dict(self))
+
+
+class Codec:
+    """Pickles values for a scope."""
+
+    def __init__(
+        self,
+        scope: Scope,
+        needs: Needs | None = None,
+        copy: Callable[[str, Any], object] | None = None,
+        shared_globals: object = None,
+    ) -> None:
+        """Creates a codec that adds to ``needs``.
+
+        With ``copy``, a definition is pickled as its token and the bytes that this function returns
+        for it. ``shared_globals`` are treated like those of a module, even if they belong to none.
+        """
+        self.scope = scope
+        self.needs = needs or Needs()
+        self.copy = copy
+        self.shared_globals = shared_globals
+
+    def dumps(self, value: Any) -> bytes:
+        """Pickles a value for ``Scope.loads``."""
+        kind = type(value)
+        if kind in SCALARS or (kind is tuple and SCALARS.issuperset(map(type, value))):
+            return pickle.dumps(value, PROTOCOL)
+        buffer = io.BytesIO()
+        Pickler(self, buffer).dump(value)
+        return buffer.getvalue()
+
+    def measure(self, value: object, limit: float) -> tuple[int, bytes] | None:
+        """Returns the size and hash of a value's pickle, or None if it fails or is too large."""
+        with contextlib.suppress(Exception):
+            sink = _HashSink(limit)
+            Pickler(self, sink).dump(value)
+            return sink.size, sink.hash.digest()
+        return None
+
+
+class _HashSink:
+    def __init__(self, limit: float) -> None:
+        self.size = 0
+        self.hash = hashlib.sha256()
+        self._limit = limit
+
+    def write(self, data: Any) -> None:
+        view = pickle.PickleBuffer(data).raw()
+        self.size += view.nbytes
+        if self.size > self._limit:
+            raise OverflowError
+        self.hash.update(view)
+
+
+class Pickler(CodePickler):
+    """The pickler of a codec."""
+
+    def __init__(self, codec: Codec, file: object, buffer_callback: object = None) -> None:
+        super().__init__(file, PROTOCOL, buffer_callback)
+        self._codec = codec
+
     def reducer_override(self, value: Any) -> Any:
-        if not is_script_class(value):
-            return super().reducer_override(value)
-        copy = _copies.get(value)
-        if copy is None:
-            copy = _copies[value] = copy_code(value)
-        return script_class, (value.__qualname__, copy)
+        codec, kind = self._codec, type(value)
+        token = codec.scope.token(value)
+        if token and codec.copy:
+            return _scope.resolve, (token, codec.copy(token, value))
+        if kind is FunctionType:
+            self._share(value.__globals__)
+        parts = super().reducer_override(value)
+        has_state = is_copy(parts)
+        if not has_state and not is_copied_cache(value):
+            codec.needs.add_reference(value)
+            return parts
+        if issubclass(kind, type) or _scope.is_script_global(value):
+            token = codec.scope.admit(value)
+        if token and codec.copy:
+            return _scope.resolve, (token, codec.copy(token, value))
+        if kind is FunctionType:
+            codec.needs.add_code(value)
+        make = parts[:2]
+        if token:
+            codec.needs.definitions[token] = value
+            make = _scope.define, (token, *make, has_state)
+        return (*make, (parts[5], parts[2]), None, None, _scope.fill) if has_state else make
+
+    def _share(self, namespace: dict[str, Any]) -> None:
+        if id(namespace) not in self.globals_ref:
+            name = namespace.get("__name__", "")
+            if namespace is getattr(sys.modules.get(name), "__dict__", None):
+                self.globals_ref[id(namespace)] = _Globals(name)
+            elif namespace is self._codec.shared_globals:
+                self.globals_ref[id(namespace)] = _Globals("")
 
 
-def dumps(value: Any) -> bytes:
-    """Pickles a value for ``pickle.loads``."""
-    kind = type(value)
-    if kind in SCALARS or (kind is tuple and SCALARS.issuperset(map(type, value))):
-        return pickle.dumps(value, PROTOCOL)
-    buffer = io.BytesIO()
-    _Pickler(buffer, PROTOCOL).dump(value)
-    return buffer.getvalue()
+def globals_of(function: object) -> dict[str, Any] | None:
+    """Returns the globals of a function, a method or a partial function."""
+    inner = function.func if isinstance(function, functools.partial) else function
+    return getattr(inner, "__globals__", None)

@@ -9,12 +9,12 @@ import select
 import struct
 import subprocess
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from typing import IO, Any, cast
 
 from . import _display, _program
 from ._failures import Failure
-from ._messages import Messages
+from ._messages import Messages, Watcher
 from ._options import Options
 
 _HEADER = struct.Struct(">qqii")
@@ -54,18 +54,15 @@ class Run:
     """The running program. It stops by itself if this process dies."""
 
     def __init__(
-        self,
-        command: str,
-        arguments: list[str],
-        options: Options,
-        total: int | None = None,
-        started: Callable[[], None] = lambda: None,
+        self, command: str, arguments: list[str], options: Options, watcher: Watcher | None = None
     ) -> None:
         self.ended = threading.Event()
         self.display = _display.choose(options.get("progress"))
         show_output = bool(options.get("show_output"))
-        self._messages = Messages(self.display, total, show_output)
-        self._started = started
+        self._messages = Messages(self.display, show_output, watcher or Watcher())
+        self.changed = self._messages.changed
+        """Wakes the thread that sends items. The run sets it on any progress, and at its end."""
+        self._has_suggested = False
         self._cause: BaseException | None = None
         self._input_lock = threading.Lock()
         client = [f"--client={os.getpid()}", *(["--line-buffer"] if show_output else [])]
@@ -86,6 +83,22 @@ class Run:
     @property
     def counts(self) -> _display.Counts:
         return self._messages.counts
+
+    @property
+    def slots(self) -> int:
+        return self._messages.slots
+
+    def await_slots(self) -> int:
+        """Returns the number of slots once it is known. The program needs ``--client-slots``."""
+        self._messages.has_slots.wait()
+        return max(1, self.slots)
+
+    def suggest_batches(self) -> None:
+        if not self._has_suggested:
+            self._has_suggested = True
+            self.display.say(
+                'gleaner: tracking these calls takes longer than they do. Pass chunksize="auto".'
+            )
 
     def send(self, data: bytes) -> None:
         """Writes lines of items, or drops them if the program has ended."""
@@ -111,6 +124,7 @@ class Run:
             if len(result) < size:
                 return
             yield index, result, failure
+            del result  # It may be large, and the next one may be far off.
 
     def abort(self, cause: BaseException) -> None:
         """Asks the program to stop because of an exception, which ``error`` then returns."""
@@ -129,7 +143,7 @@ class Run:
         # Garbage collection can close a run from any thread, also from one that holds the lock.
         if threading.current_thread() is not self._watcher:
             self._watcher.join(_LAST_MESSAGES_SECONDS)
-        self.ended.set()
+        self._note_end()
         if self._input_lock.acquire(timeout=_LAST_MESSAGES_SECONDS):
             self._input.close()
             self._input_lock.release()
@@ -147,8 +161,12 @@ class Run:
     def _watch(self) -> None:
         try:
             with io.BufferedReader(cast(io.FileIO, self._process.stderr)) as stream:
-                self._messages.read(stream, self._started)
+                self._messages.read(stream)
         except Exception as error:
             self.abort(error)
         finally:
-            self.ended.set()
+            self._note_end()
+
+    def _note_end(self) -> None:
+        for event in (self.ended, self._messages.has_slots, self.changed):
+            event.set()

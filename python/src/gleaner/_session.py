@@ -5,45 +5,52 @@ from __future__ import annotations
 import contextlib
 import os
 import pickle
+import time
 from collections.abc import Iterator
 from typing import Any
 
-from . import _failures, _program
+from . import _failures, _items, _outcomes, _program
 from ._errors import GleanerError
+from ._failures import Failure
 from ._feeder import Feeder
 from ._job import Job
 from ._run import Run
+from ._scope import Scope
 
-_running: dict[str, Session] = {}
-
-
-def stop_earlier(job: str) -> None:
-    """Stops this process's run of a Job, as when a notebook's cell is executed again."""
-    earlier = _running.get(job)
-    if earlier is not None:
-        earlier.close()
+_HINT_AFTER_CALLS = 50_000
+_HINT_ABOVE_CALLS_PER_SLOT_SECOND = 1_000
 
 
 class Session:
     """A run and its results. Without a feeder, it only follows the run of another process."""
 
     def __init__(
-        self, job: Job, run: Run, feeder: Feeder | None, ordered: bool, return_exceptions: bool
+        self,
+        job: Job,
+        run: Run,
+        scope: Scope,
+        feeder: Feeder | None,
+        ordered: bool,
+        return_exceptions: bool,
     ) -> None:
         self.job = job
+        self.may_suggest_batches = False
         self.index = -1
         """The index of the item whose result was yielded last."""
         self.values = self._values(ordered, return_exceptions)
         self._run = run
         self._feeder = feeder
         self._owner = os.getpid()
+        self._scope = scope
+        self._began = time.monotonic()
+        self._items = 0
         self._received = 0
         self._was_read = False
         self._raised = False
         self._closed = False
         self._complete = False
         if feeder is not None:
-            _running[job.name] = self
+            job.stop_with(self.close)
 
     def begin_reading(self) -> None:
         """Raises an error if results are missing, so that a loop cannot end early in silence."""
@@ -80,7 +87,6 @@ class Session:
                 self._clean_up()
         finally:
             if feeder is not None:
-                _running.pop(self.job.name, None)
                 self.job.unlock()
 
     def _values(self, ordered: bool, return_exceptions: bool) -> Iterator[Any]:
@@ -88,20 +94,26 @@ class Session:
         try:
             for index, result, failure in self._run.frames():
                 # `gleaner retry` gives a failed item a second result, and a failed Job has gaps.
-                expected = (index == self._received) if ordered else (index not in failed)
+                expected = (index == self._items) if ordered else (index not in failed)
                 if not expected:
                     continue
-                self.index = index
-                self._received += 1
-                if failure is None:
-                    yield pickle.loads(result)
-                elif return_exceptions:
+                self._items += 1
+                if failure is not None:
                     failed.add(index)
-                    yield _failures.decode(index, failure, result)
-                else:
-                    raise _failures.decode(index, failure, result)
-                if self._closed:
-                    break
+                if self._items == _HINT_AFTER_CALLS:
+                    self._consider_hint()
+                first, outcomes = self._outcomes(index, result, failure)
+                for self.index, outcome in enumerate(outcomes, first):
+                    self._received += 1
+                    if type(outcome) is tuple:
+                        yield self._scope.loads(outcome[1])
+                    elif failure is None or return_exceptions or not isinstance(outcome, Exception):
+                        yield outcome
+                    else:
+                        raise outcome
+                    if self._closed:
+                        self.begin_reading()
+                        return
             self.begin_reading()
             self._check_end()
         except (Exception, KeyboardInterrupt):
@@ -110,10 +122,38 @@ class Session:
         finally:
             self.close()
 
+    def _outcomes(self, index: int, data: bytes, failure: Failure | None) -> tuple[int, list[Any]]:
+        """Returns the position of an item's first call, and each call's outcome or exception."""
+        scope = self._scope
+        if self.job.kind == "map":
+            return index, [
+                _failures.decode(index, failure, data, scope) if failure else (True, data)
+            ]
+        if failure is None:
+            tag, _, outcomes = pickle.loads(data)
+            return int(tag), outcomes
+        (tag, _, *lines), files = _items.split_batch(failure.item)
+        result = _outcomes.parse(data)
+        outcomes = result.outcomes if result else [(False, data)] * len(lines)
+        for at, outcome in enumerate(outcomes):
+            if _outcomes.has_failed(outcome):
+                call = failure._replace(item=lines[at])
+                outcomes[at] = _failures.decode(int(tag) + at, call, outcome[1], scope, files=files)
+                if self._feeder and self._feeder.batches:
+                    self._feeder.batches.failed_calls += 1
+        return int(tag), outcomes
+
+    def _consider_hint(self) -> None:
+        slot_seconds = (time.monotonic() - self._began) * max(1, self._run.slots)
+        is_fast = self._items > slot_seconds * _HINT_ABOVE_CALLS_PER_SLOT_SECOND
+        if self.may_suggest_batches and self.job.is_new and is_fast:
+            self._run.suggest_batches()
+
     def _check_end(self) -> None:
         exit_code = self._run.wait()
-        total = self._run.counts.total if self._feeder is None else self._feeder.total
-        if exit_code not in (0, _program.JOB_FAILED) or total != self._received:
+        feeder, counts = self._feeder, self._run.counts
+        has_all = feeder.total == self._received if feeder else counts.total == self._items
+        if exit_code not in (0, _program.JOB_FAILED) or not has_all:
             raise self._run.error()
         self._complete = True
 

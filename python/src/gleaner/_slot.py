@@ -2,74 +2,92 @@
 
 from __future__ import annotations
 
-import filecmp
-import json
-import linecache
-import os
+import contextlib
 import pickle
-import sys
-from collections.abc import Sequence
-from importlib.machinery import ModuleSpec, PathFinder
+import time
+from collections.abc import Callable
 from pathlib import Path
-from types import ModuleType
-from typing import Any
+from typing import Any, Literal
 
-from . import _failures
-from ._errors import GleanerError
-from ._items import decode
-from ._pickling import dumps
+from . import _failures, _items
+from ._items import Files
+from ._pickling import PROTOCOL, SCALARS, Codec, globals_of
+from ._script import Script
 
+Kind = Literal["map", "batches", "executor"]
 
-def python_version() -> str:
-    """Returns what must be equal for one Python to run another's bytecode."""
-    return f"{sys.implementation.name} {sys.version_info.major}.{sys.version_info.minor}"
-
-
-class _SnapshotFinder:
-    """Imports the user's own modules as they were when the run started."""
-
-    def __init__(self, snapshot: Path, modules: dict[str, Any]) -> None:
-        self._snapshot = str(snapshot)
-        self._modules = modules
-
-    def find_spec(
-        self, name: str, path: Sequence[str] | None, target: ModuleType | None = None
-    ) -> ModuleSpec | None:
-        if name not in self._modules:
-            return None
-        # Unchanged originals are preferred, because a module may read data next to its __file__.
-        root, files = self._modules[name]
-        unchanged, _, _ = filecmp.cmpfiles(root, self._snapshot, files)
-        return PathFinder.find_spec(name, [root if unchanged == files else self._snapshot])
+# In an Executor's batch, one of these precedes the function of the calls that follow.
+LOAD_ONCE, LOAD_FOR_EACH = b"!", b"*"
 
 
 class Slot:
-    """Loads the function that ``Task.write`` has stored in a folder, and calls it for items."""
+    """Calls the function for items."""
 
     def __init__(self, path: str) -> None:
-        folder = Path(path)
-        manifest = json.loads((folder / "task.json").read_bytes())
-        if manifest["python"] != python_version():
-            raise GleanerError(
-                f"{sys.executable} on {os.uname().nodename} is {python_version()}, but the function"
-                f" comes from {manifest['python']}. Choose a matching interpreter with python=."
-            )
-        if manifest["prefix"] == sys.prefix:
-            sys.path[1:] = dict.fromkeys([*manifest["path"], *sys.path[1:]])
-        sys.meta_path.insert(0, _SnapshotFinder(folder / "modules", manifest["modules"]))
-        for name, lines in manifest["sources"].items():
-            linecache.cache[name] = (0, None, lines, name)
-        # The user's classes must not be confused with those of the runner.
-        script = sys.modules["__main__"] = ModuleType("__main__")
-        with open(folder / "function.pickle", "rb") as file:
-            self._function, initializer, initargs, self._retry_on, classes = pickle.load(file)
-        vars(script).update(classes)
-        self.max_items: int | None = manifest["max_items"]
-        if initializer is not None:
-            initializer(*initargs)
-
-    def call(self, item: bytes) -> bytes:
-        return dumps(self._function(*decode(item)))
+        script = self._script = Script(Path(path))
+        self._scope = script.scope
+        (self._function, initializer, initargs), self._retry_on = script.values[:2]
+        self._dumps = Codec(self._scope, copy=self._scope.copy_for_result).dumps
+        self._failed_batch: tuple[bytes, bool] | None = None
+        self.max_items: int | None = script.manifest["max_items"]
+        self.call = self._call_one if script.manifest["kind"] == "map" else self._call_batch
+        self._scope.initialize(
+            lambda: None if initializer is None else initializer(*initargs),
+            globals_of(initializer),
+            set(script.manifest["assigned"]),
+        )
 
     def failure(self, error: BaseException) -> tuple[bytes, bool]:
-        return _failures.encode(error), isinstance(error, self._retry_on)
+        batch, self._failed_batch = self._failed_batch, None
+        return batch or (_failures.encode(error, self._dumps), isinstance(error, self._retry_on))
+
+    def _call_one(self, item: bytes) -> bytes:
+        return self._dumps(self._function(*self._decode(item, {})))
+
+    def _call_batch(self, item: bytes) -> bytes:
+        """Makes all calls. If one fails, so does the item, whose result still has every outcome."""
+        began = time.perf_counter()
+        (tag, context, *lines), files = _items.split_batch(item)
+        outcomes: list[object] = []
+        first_error, retry = None, False
+        function, decode = self._function, self._decode
+        with decode(context, files)() if context else contextlib.nullcontext():
+            for line in lines:
+                try:
+                    if line.isdigit():
+                        value = function(int(line))
+                    elif line.startswith((LOAD_ONCE, LOAD_FOR_EACH)):
+                        function = self._submitted(line, files)
+                        continue
+                    else:
+                        value = function(*decode(line, files))
+                    outcomes.append(value if type(value) in SCALARS else (True, self._dumps(value)))
+                except BaseException as error:
+                    outcomes.append((False, _failures.encode(error, self._dumps)))
+                    first_error = error if first_error is None else first_error
+                    retry |= isinstance(error, self._retry_on)
+        result = pickle.dumps((tag, time.perf_counter() - began, outcomes), PROTOCOL)
+        if first_error is not None:
+            self._failed_batch = result, retry
+            raise first_error
+        return result
+
+    def _submitted(self, line: bytes, files: Files) -> Callable[..., object]:
+        """Returns what calls a new copy of a function that was given to an Executor."""
+        function, reloads = None, line.startswith(LOAD_FOR_EACH)
+
+        def call(*arguments: object) -> object:
+            nonlocal function
+            if function is None or reloads:
+                self._scope.reset()
+                function = self._decode(line[1:], files)
+            return function(*arguments)
+
+        return call
+
+    def _decode(self, line: bytes, files: Files) -> Any:
+        before = self._scope.mentions
+        value = _items.decode(line, self._scope, files)
+        if self._scope.mentions != before:
+            self._script.announce(line, files)
+        return value

@@ -1,0 +1,102 @@
+"""Calls of an Executor that form one item of its Job, and have one future."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from concurrent.futures import Future
+from typing import Any, NamedTuple
+
+from . import _failures
+from ._errors import ItemError
+from ._failures import Failure
+from ._items import Writer
+from ._pace import Pace
+from ._pickling import SCALARS
+from ._scope import Scope
+
+
+class Function(NamedTuple):
+    """A pickled function, which may include its arguments."""
+
+    line: bytes
+    fingerprint: bytes
+    definitions: dict[str, Any]
+    """They are kept alive, because a result may refer to them."""
+
+
+class Known(NamedTuple):
+    """A call that is not sent: it is remembered, or its outcome is the error from pickling it."""
+
+    function: Function | None
+    outcome: Any
+
+
+class Batch:
+    """Its future has the list of results, or the first exception."""
+
+    def __init__(self) -> None:
+        self.future: Future[Any] = Future()
+        self.calls: list[Any] = []
+        """Each is ``Known``, or a tuple of its function, the line of its arguments and its key."""
+        self.label = ""
+        self.context = b""
+        self.is_single = False
+        """Whether the future has the only result instead of a list."""
+        self.pace: Pace | None = None
+        """If set, it decides how many calls are sent together. The others move to ``rest``."""
+        self.rest: Batch | None = None
+        self.values: list[Any] = []
+        """The results before the first exception."""
+        self.seconds = 0.0
+
+    def split(self) -> Batch | None:
+        """Keeps the calls to send now, and returns a batch of any others."""
+        if self.pace and (size := self.pace.size()) < len(self.calls):
+            rest = self.rest = Batch()
+            rest.label, rest.context, rest.pace = self.label, self.context, self.pace
+            self.calls, rest.calls = self.calls[:size], self.calls[size:]
+        return self.rest
+
+    def needs_worker(self) -> bool:
+        return any(type(call) is not Known for call in self.calls)
+
+    def line(self, writer: Writer) -> bytes:
+        lines, keys, previous = [], [], None
+        for call in self.calls:
+            if type(call) is not Known:
+                function, arguments, key = call
+                if function is not previous:
+                    lines.append((previous := function).line)
+                lines.append(arguments)
+                keys.append(key)
+        return writer.batch(self.label, [b" ".join(keys).strip(), self.context, *lines])
+
+    def complete(
+        self,
+        scope: Scope,
+        outcomes: Iterable[Any] = (),
+        index: int = 0,
+        failure: Failure | None = None,
+    ) -> None:
+        """Completes the future, given the outcomes of the calls that were sent."""
+        received = iter(outcomes)
+        for call in self.calls:
+            outcome = call.outcome if type(call) is Known else next(received)
+            if type(outcome) in SCALARS:
+                self.values.append(outcome)
+                continue
+            if isinstance(outcome, Exception):
+                return self.future.set_exception(outcome)
+            if failure is not None and not outcome[0]:
+                error = _failures.decode(index, failure, outcome[1], scope, self.label)
+                return self.future.set_exception(error)
+            try:
+                self.values.append(scope.loads(outcome[1]))
+            except BaseException as problem:
+                return self.future.set_exception(self._raisable(problem))
+        self.future.set_result(self.values[0] if self.is_single else self.values)
+
+    def _raisable(self, problem: BaseException) -> BaseException:
+        if _failures.is_raisable(problem):
+            return problem
+        return ItemError(f"Unpickling the result of {self.label} raised {problem!r}.")

@@ -1,0 +1,60 @@
+"""Reads what a function does and what it refers to from its bytecode."""
+
+from __future__ import annotations
+
+import contextlib
+import dis
+import functools
+from collections.abc import Iterator
+from types import CodeType, FunctionType
+from typing import Any
+
+
+def _instructions(code: CodeType) -> Iterator[dis.Instruction]:
+    yield from dis.get_instructions(code)
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from _instructions(constant)
+
+
+def behaviour(code: CodeType) -> list[object]:
+    """Returns a function's bytecode without what depends on the layout of its lines."""
+    kept: list[dis.Instruction] = []
+    positions = {}
+    for instruction in dis.get_instructions(code):
+        positions[instruction.offset] = len(kept)
+        if instruction.opname == "STORE_NAME" and instruction.argval == "__firstlineno__":
+            kept.pop()
+        elif instruction.opname not in ("NOP", "EXTENDED_ARG"):
+            kept.append(instruction)
+    steps: list[object] = []
+    for step in kept:
+        if step.opcode in dis.hasconst and step.arg is not None:
+            steps += step.opname, code.co_consts[step.arg]
+        elif step.opcode in dis.hasjrel or step.opcode in dis.hasjabs:
+            steps += step.opname, positions[step.argval]
+        else:
+            steps += step.opname, step.arg
+    for entry in getattr(dis.Bytecode(code), "exception_entries", ()):
+        steps += positions.get(entry.start), positions.get(entry.end), positions.get(entry.target)
+    return steps
+
+
+@functools.lru_cache(maxsize=4096)
+def names(code: CodeType, *operations: str) -> tuple[str, ...]:
+    """Returns the names in instructions of these kinds, or else all globals and attributes."""
+    return tuple(
+        step.argval
+        for step in _instructions(code)
+        if (step.opname in operations if operations else step.opcode in dis.hasname)
+    )
+
+
+def captured(function: FunctionType) -> dict[str, Any]:
+    """Returns the globals and the closure variables that travel with a function, by name."""
+    used = names(function.__code__, "LOAD_GLOBAL", "LOAD_NAME")
+    values = {name: function.__globals__[name] for name in used if name in function.__globals__}
+    for name, cell in zip(function.__code__.co_freevars, function.__closure__ or ()):
+        with contextlib.suppress(ValueError):  # The variable has no value yet.
+            values[name] = cell.cell_contents
+    return values

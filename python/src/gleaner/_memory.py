@@ -1,0 +1,91 @@
+"""The finished calls of a named Executor, by their keys.
+
+Each Executor has a new Job, whose results are copied here as they arrive. They are durable in that
+Job, so the copies need no sync: after a crash, the next Executor copies them again.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import pickle
+import sqlite3
+import threading
+from collections.abc import Iterator
+
+from . import _outcomes
+from ._errors import GleanerError
+from ._files import write_durably
+from ._job import Job
+from ._outcomes import BatchResult
+from ._pickling import PROTOCOL
+from ._run import Run
+
+# SQLite limits a value to a gigabyte.
+_PIECE_BYTES = 256 << 20
+
+
+class Memory:
+    """An SQLite database in the folder of a locked Job. Thread-safe."""
+
+    def __init__(self, job: Job) -> None:
+        self._job = job
+        self._has_all = job.folder / "calls-copied"
+        self._lock = threading.Lock()
+        self._database = sqlite3.connect(job.folder / "calls.sqlite", check_same_thread=False)
+        with self._transaction() as database:
+            # With an exclusive lock, the log needs no shared memory, which NFS lacks.
+            database.executescript(
+                "PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL;"
+                "CREATE TABLE IF NOT EXISTS outcomes (key, start, piece, PRIMARY KEY (key, start))"
+            )
+
+    def take_over(self) -> None:
+        """Copies what is missing from the previous Executor's Job, and removes that Job."""
+        if not self._job.is_new:
+            if not self._has_all.exists():
+                run = Run("attach", [self._job.name], {"progress": False})
+                try:
+                    for _, data, _ in run.frames():
+                        if result := _outcomes.parse(data):
+                            self.store(result)
+                finally:
+                    run.terminate()
+                    run.wait()
+                self.sync()
+            self._job.discard_results()
+        self._has_all.unlink(missing_ok=True)
+
+    def find(self, key: bytes) -> list[object]:
+        """Returns a list with the outcome of a call, or an empty one."""
+        with self._transaction() as database:
+            rows = database.execute("SELECT piece FROM outcomes WHERE key=? ORDER BY start", [key])
+            data = b"".join(piece for (piece,) in rows)
+        return [pickle.loads(data)] if data else []
+
+    def store(self, result: BatchResult) -> None:
+        with self._transaction() as database:
+            for key, outcome in zip(result.tag.split(), result.outcomes):
+                data = b"" if _outcomes.has_failed(outcome) else pickle.dumps(outcome, PROTOCOL)
+                for start in range(0, len(data), _PIECE_BYTES):
+                    row = key, start, data[start : start + _PIECE_BYTES]
+                    database.execute("INSERT OR REPLACE INTO outcomes VALUES (?, ?, ?)", row)
+
+    def sync(self) -> None:
+        """Makes the copies durable, and records that the Job has no other results."""
+        with self._transaction() as database:
+            database.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchall()
+        write_durably(self._has_all, b"")
+
+    def close(self) -> None:
+        with self._lock:
+            self._database.close()
+
+    @contextlib.contextmanager
+    def _transaction(self) -> Iterator[sqlite3.Connection]:
+        try:
+            with self._lock, self._database:
+                yield self._database
+        except sqlite3.Error as error:
+            raise GleanerError(
+                f"The finished calls in {self._job.folder} cannot be read or stored: {error}."
+            ) from error

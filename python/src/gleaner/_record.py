@@ -1,0 +1,32 @@
+"""Named fingerprints in a file that only grows, because later items may bring further code."""
+
+from __future__ import annotations
+
+import json
+import threading
+from pathlib import Path
+
+from ._files import append_durably, read_whole_lines
+
+
+class Record:
+    """Each line is a JSON object, and the last value of a name counts."""
+
+    def __init__(self, file: Path) -> None:
+        self._file = file
+        self._lock = threading.Lock()
+        self._values: dict[str, str] = {}
+        for line in read_whole_lines(file):
+            self._values.update(json.loads(line))
+
+    def changes(self, values: dict[str, str], known_only: bool = False) -> list[str]:
+        """Returns the names whose values differ or, unless ``known_only``, are not stored."""
+        names = values.keys() & self._values.keys() if known_only else values.keys()
+        return sorted(name for name in names if values[name] != self._values.get(name))
+
+    def update(self, values: dict[str, str]) -> None:
+        values = values.copy()  # Another thread may add to them.
+        with self._lock:
+            if new := {name: values[name] for name in self.changes(values)}:
+                append_durably(self._file, json.dumps(new).encode() + b"\n")
+                self._values.update(new)

@@ -1,0 +1,70 @@
+"""The stand-in for the caller's script in a worker's process."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import linecache
+import os
+import pickle
+import sys
+import tempfile
+from importlib.machinery import ModuleSpec
+from pathlib import Path
+from types import ModuleType
+from typing import IO
+
+from . import _imports, _items, _scope
+from ._errors import GleanerError
+from ._items import Files
+from ._modules import Module
+from ._worker_scope import ExecutorScope, MapScope
+
+
+def python_version() -> str:
+    """Returns what must be equal for one Python to run another's bytecode."""
+    return f"{sys.implementation.name} {sys.version_info.major}.{sys.version_info.minor}"
+
+
+class Script:
+    """Makes this process like the caller's, and loads what ``Task.write`` has stored."""
+
+    def __init__(self, folder: Path) -> None:
+        manifest = self.manifest = json.loads((folder / "task.json").read_bytes())
+        if manifest["python"] != python_version():
+            raise GleanerError(
+                f"{sys.executable} on {os.uname().nodename} is {python_version()}, but the function"
+                f" comes from {manifest['python']}. Choose a matching interpreter with python=."
+            )
+        if manifest["prefix"] == sys.prefix:
+            sys.path[1:] = dict.fromkeys([*manifest["path"], *sys.path[1:]])
+        sys.argv[:] = manifest["argv"]
+        _imports.started_runs[:] = manifest["started_runs"]
+        modules = {name: Module(*fields) for name, fields in manifest["modules"].items()}
+        sys.meta_path.insert(0, _imports.SnapshotFinder(folder / "modules", modules))
+        for name, lines in manifest["sources"].items():
+            linecache.cache[name] = (0, None, lines, name)
+        self.module = sys.modules["__main__"] = ModuleType("__main__")
+        # multiprocessing runs this module in place of the script in a process that it spawns.
+        self.module.__spec__ = ModuleSpec("gleaner._spawned", None)
+        self.scope = ExecutorScope() if manifest["kind"] == "executor" else MapScope()
+        _scope.current.set(self.scope)
+        with open(folder / "function.pickle", "rb") as file:
+            self.values = [pickle.load(file) for _ in range(manifest["pickles"])]
+        self._item_file: IO[bytes] | None = None
+        # The name is that of this task, because a call may start a run of its own.
+        self._variable = "GLEANER_PYTHON_" + folder.name.replace("-", "_")
+
+    def announce(self, line: bytes, files: Files) -> None:
+        """Lets spawned processes find the running item, which may bring further definitions."""
+        with contextlib.suppress(OSError):  # There is no folder for temporary files.
+            if self._item_file is None:
+                self._item_file = tempfile.TemporaryFile()  # noqa: SIM115
+                os.environ[self._variable] = f"/proc/{os.getpid()}/fd/{self._item_file.fileno()}"
+            os.pwrite(self._item_file.fileno(), pickle.dumps((line, files)), 0)
+
+    def load_announced(self) -> None:
+        """Loads the definitions of the parent's running item."""
+        with contextlib.suppress(KeyError, OSError), open(os.environ[self._variable], "rb") as file:
+            line, files = pickle.load(file)
+            _items.decode(line, self.scope, files)
