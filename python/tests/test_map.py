@@ -26,6 +26,14 @@ def test_results_come_in_order_and_nothing_is_left(capfd: pytest.CaptureFixture[
     assert capfd.readouterr() == ("", "")
 
 
+def test_a_list_and_its_elements_may_change_once_map_has_returned() -> None:
+    batch = [[n] for n in range(3000)]
+    alone, mixed = gleaner.map(sum, batch), gleaner.map(sum, batch, iter([0] * 3000))
+    batch[-1].clear()
+    batch.clear()
+    assert list(alone) == list(mixed) == list(range(3000))
+
+
 def test_an_empty_list_has_no_results() -> None:
     assert list(gleaner.map(abs, [])) == []
 
@@ -141,6 +149,8 @@ def test_leaving_the_loop_stops_the_work(capfd: pytest.CaptureFixture[str]) -> N
     [
         ({"n_jobs": 2}, "Did you mean parallelism"),
         ({"parallelism": -1}, "at least 1"),
+        ({"chunksize": 0}, "at least 1"),
+        ({"chunksize": 2, "checkpoints": True}, "share one checkpoint"),
         ({"job": "../x"}, "is not valid"),
         ({"ssh": "a", "slurm": True}, "only one of"),
         ({"retry_on": [OSError]}, "exception class"),

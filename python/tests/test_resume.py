@@ -124,3 +124,30 @@ def test_a_module_that_is_edited_during_a_run_changes_only_the_next_run(job: str
     """
     assert script(source, job) == "1 1\n"
     assert "What has changed: weights.py" in script(source, job, code=1)
+
+
+@pytest.mark.servers
+def test_a_longer_list_computes_only_its_new_items(job: str) -> None:
+    def run(count: int) -> list[bytes]:
+        return list(gleaner.map(os.urandom, [8] * count, job=job, extend=True, chunksize=2))
+
+    first, longer = run(3), run(6)
+    assert longer[:3] == first and len(set(longer)) == 6
+
+
+def test_a_change_that_only_the_last_item_shows_recomputes_a_generator(job: str) -> None:
+    def run(score: int) -> list[int]:
+        class Forest:
+            real = score
+
+        items = iter([1, Forest()])
+        return list(gleaner.map(lambda it: it.real, items, job=job, if_changed="recompute"))
+
+    assert run(20) == [1, 20]
+    assert run(30) == [1, 30]
+
+
+def test_a_changed_environment_gets_a_warning(job: str) -> None:
+    assert list(gleaner.map(os.getenv, ["RATE"], job=job, env={"RATE": "1"})) == ["1"]
+    with pytest.warns(RuntimeWarning, match="may affect them: env="):
+        assert list(gleaner.map(os.getenv, ["RATE"], job=job, env={"RATE": "2"})) == ["1"]

@@ -1,0 +1,54 @@
+"""What an Executor remembers, stores and lets go of."""
+
+from __future__ import annotations
+
+import gc
+import os
+import sys
+import weakref
+from pathlib import Path
+
+import pytest
+from support import until
+
+import gleaner
+
+
+@pytest.mark.servers
+def test_equal_calls_keep_their_own_results_in_any_order_and_batching(job: str) -> None:
+    with gleaner.Executor(2, job=job) as pool:
+        a, b, c = (pool.submit(os.urandom, size).result() for size in (8, 8, 9))
+    assert a != b
+    # A crash may lose the copies, while the Job still has the results.
+    for file in Path(f"state/gleaner/jobs/{job}/python").glob("calls*"):
+        file.unlink()
+    with gleaner.Executor(2, job=job) as pool:
+        *old, new = pool.map(os.urandom, [9, 8, 8, 8], chunksize=2)
+    assert old == [c, a, b] and new not in old
+    with pytest.raises(gleaner.GleanerError, match="belongs to an Executor"):
+        gleaner.results(job)
+
+
+def test_shared_values_are_stored_once_and_each_call_may_change_its_copy() -> None:
+    numpy = pytest.importorskip("numpy")
+    array, words = numpy.zeros(3_000_000), [str(n) for n in range(100_000)]
+
+    def work(small: list[str], numbers: list[float]) -> tuple[float, str]:
+        numbers[0] += len(small)
+        return numbers[0], words.pop()
+
+    with gleaner.Executor(1) as pool:
+        futures = [pool.submit(work, words[:n], numbers=array) for n in range(5)]
+        assert [it.result() for it in futures] == [(n, "99999") for n in range(5)]
+        assert len(list(Path("state").rglob("*.part"))) == 2
+
+
+def test_a_result_neither_ends_the_caller_nor_stays_referenced() -> None:
+    class Exit:
+        def __reduce__(self) -> tuple[object, ...]:
+            return sys.exit, ()
+
+    with gleaner.Executor(1) as pool:
+        assert isinstance(pool.submit(Exit).exception(), gleaner.ItemError)
+        result = weakref.ref(pool.submit(set).result())
+        until(lambda: gc.collect() >= 0 and result() is None)
