@@ -170,9 +170,14 @@ public record StateFolder(JobName job, Path path) {
     }
   }
 
+  /** Returns whether the Python package has started the Job. */
+  public boolean hasClientFiles() {
+    return Files.exists(file(CLIENT_FILES));
+  }
+
   /** Returns whether the folder holds the Python package's files and nothing else. */
   public boolean hasOnlyClientFiles() {
-    return Files.exists(file(CLIENT_FILES)) && ownEntries().isEmpty();
+    return hasClientFiles() && ownEntries().isEmpty();
   }
 
   /**

@@ -25,6 +25,6 @@ public record WorkItem(long index, Bytes body) {
   /** Returns the item as all messages name it, such as {@code item 2 "b.png"}. */
   @Override
   public String toString() {
-    return "item " + number() + " \"" + OneLine.of(body.text(), MAX_SHOWN_LENGTH) + '"';
+    return "item " + number() + " \"" + OneLine.ofItem(body, MAX_SHOWN_LENGTH) + '"';
   }
 }

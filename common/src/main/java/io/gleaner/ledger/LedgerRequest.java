@@ -62,6 +62,13 @@ public sealed interface LedgerRequest {
   /** Records that the input has ended after {@code total} items. */
   record Seal(long leader, long total) implements OfLeader {}
 
+  /**
+   * Lets the input continue at the mark, and reopens the Job if it has ended. The reply is {@link
+   * LedgerReply.Busy} while that is not possible yet, and {@link LedgerReply.SealRefused} if found
+   * items have taken the next indexes.
+   */
+  record Unseal(long leader) implements OfLeader {}
+
   /** Registers a worker before its first claim. */
   record Register(WorkerInfo worker) implements LedgerRequest {}
 

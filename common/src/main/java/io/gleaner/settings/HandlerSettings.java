@@ -180,7 +180,12 @@ public record HandlerSettings(Settings values) {
 
   /** Returns the files that are copied to workers on other machines. */
   public SendSettings send() {
-    return new SendSettings(get(SEND), get(SEND_INPUT), columns(), !get(SCRATCH_FOLDER));
+    return new SendSettings(
+        get(SEND),
+        get(SEND_INPUT),
+        columns(),
+        !get(SCRATCH_FOLDER),
+        PythonHandler.isPickled(handler()));
   }
 
   /**

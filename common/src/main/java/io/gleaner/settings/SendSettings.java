@@ -15,11 +15,17 @@ import java.util.Set;
  * @param columns whether items are read as {@link io.gleaner.item.Columns}
  * @param sharedFolder whether the worker runs in the run's own folder, so that nothing inside that
  *     folder is copied
+ * @param pickled whether the items name their files as a {@link io.gleaner.item.PickledItem} does
  */
 public record SendSettings(
-    List<String> files, List<String> inputs, boolean columns, boolean sharedFolder) {
+    List<String> files,
+    List<String> inputs,
+    boolean columns,
+    boolean sharedFolder,
+    boolean pickled) {
   /** The settings of a Job that sends nothing. */
-  public static final SendSettings NONE = new SendSettings(List.of(), List.of(), false, true);
+  public static final SendSettings NONE =
+      new SendSettings(List.of(), List.of(), false, true, false);
 
   /** Returns whether nothing is sent. */
   public boolean isEmpty() {

@@ -11,14 +11,15 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker's request for a file or a folder. It names no path: the coordinator works the path out
- * from the Job's settings, so that a worker can obtain only what the user has chosen to send.
+ * A worker's request for a file or a folder. The coordinator works the path out from the Job's
+ * settings and items, so that a worker can obtain only what the user has chosen to send.
  *
  * <p>The worker writes the request to the stream {@link #requestStream}, and the coordinator
  * answers with {@link FileRecord}s in {@link #answerStream}. If either stream disappears, the
  * worker asks again under a new id.
  *
- * @param item the item whose input is wanted, or null for a file of {@code --send}
+ * @param item the item whose input is wanted, or null for a file of {@code --send}. For a pickled
+ *     item, which may be long and have thousands of files, the body is only the wanted path.
  * @param position which of the item's paths, or which of the files of {@code --send}, from 0
  * @param signature the {@link FileTree#signature} of what the worker already sees at that path, or
  *     empty

@@ -1,5 +1,6 @@
 package io.gleaner.ledger;
 
+import static io.gleaner.ledger.Samples.worker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.ledger.LedgerReply.Absent;
@@ -126,6 +127,23 @@ abstract class FillingRules extends LedgerFixture {
     assertThat(ask(ledger, new LedgerRequest.Seal(0, 2))).isEqualTo(new Accepted());
     ask(ledger, new LedgerRequest.Filled(0, 3, "d3"));
     assertThat(ask(ledger, new LedgerRequest.Seal(0, 3))).isEqualTo(new SealRefused(2, 2));
+  }
+
+  @Test
+  void aCompleteJobTakesMoreItemsWhenItIsUnsealedAfterItsWorkersHaveLeft() {
+    Ledger ledger = opened(SPEC);
+    ask(ledger, new LedgerRequest.Register(worker("w")));
+    ask(ledger, new LedgerRequest.Seal(0, 0));
+    assertThat(ask(ledger, new LedgerRequest.Unseal(0))).isEqualTo(new LedgerReply.Busy(1));
+    ask(ledger, new LedgerRequest.Leave("w"));
+
+    assertThat(ask(ledger, new LedgerRequest.Unseal(0))).isEqualTo(new Accepted());
+    assertThat(ask(ledger, new LedgerRequest.Unseal(0))).isEqualTo(new Accepted());
+    ask(ledger, new LedgerRequest.Filled(0, 2, "d2"));
+
+    assertThat(ask(ledger, new LedgerRequest.Seal(0, 2))).isEqualTo(new Accepted());
+    assertThat(summary(ledger).view().phase()).isEqualTo(Phase.ACTIVE);
+    assertThat(summary(ledger).generation()).isEqualTo(2);
   }
 
   @Test

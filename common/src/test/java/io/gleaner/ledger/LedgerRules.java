@@ -122,6 +122,8 @@ public final class LedgerRules {
       return Filling.filled(draft, filled);
     } else if (request instanceof LedgerRequest.Seal seal) {
       return Filling.seal(draft, seal);
+    } else if (request instanceof LedgerRequest.Unseal) {
+      return Retrying.unseal(draft);
     } else if (request instanceof LedgerRequest.Fail fail) {
       JobEnd.fail(draft, fail.reason());
       return new Accepted();

@@ -165,7 +165,10 @@ public final class LedgerTraffic {
       case 0, 1, 2, 3 -> new LedgerRequest.Filled(token, random.nextInt(ITEMS + 1), "digest é");
       case 4, 5, 6 -> new LedgerRequest.Filled(token, ITEMS, "digest of all");
       case 7, 8, 9 -> new LedgerRequest.Seal(token, ITEMS);
-      case 10 -> new LedgerRequest.Seal(token, random.nextInt(ITEMS));
+      case 10 ->
+          random.nextBoolean()
+              ? new LedgerRequest.Unseal(token)
+              : new LedgerRequest.Seal(token, random.nextInt(ITEMS));
       case 11 -> new LedgerRequest.StepDown(token);
       case 12 ->
           new LedgerRequest.Revoke(

@@ -5,16 +5,13 @@ import io.gleaner.ledger.LedgerReply.Busy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Putting dead letters back. */
+/** Putting dead letters back, and reopening a Job. */
 final class Retrying {
   private Retrying() {}
 
   static LedgerReply retry(LedgerDraft draft, LedgerRequest.Retry retry) {
-    boolean reopen = draft.state.phase.terminal();
-    // A registration that has expired is none: its worker died without a word.
-    int workers = (int) draft.state.workers.keySet().stream().filter(draft::live).count();
-    if (reopen && (!draft.quiescent() || workers > 0)) {
-      return new Busy(workers);
+    if (isBusy(draft)) {
+      return new Busy(liveWorkers(draft));
     }
     List<Long> asked =
         retry.indexes().isEmpty() ? List.copyOf(draft.state.dead.keySet()) : retry.indexes();
@@ -38,14 +35,41 @@ final class Retrying {
         draft.state.total < 0
             || draft.state.done.size() + draft.state.dead.size() < draft.state.total;
     boolean worthIt = !moved.isEmpty() || draft.state.phase == Phase.FAILED;
-    boolean reopened = reopen && worthIt && itemsLeft;
+    boolean reopened = draft.state.phase.terminal() && worthIt && itemsLeft;
     if (reopened) {
-      draft.state.phase = Phase.ACTIVE;
-      draft.state.reason = "";
-      draft.state.generation++;
-      draft.state.epoch++;
-      draft.state.openedAt = draft.now;
+      reopen(draft);
     }
     return new LedgerReply.Retrying(moved, reopened);
+  }
+
+  static LedgerReply unseal(LedgerDraft draft) {
+    if (draft.state.total > draft.state.mark) {
+      return new LedgerReply.SealRefused(draft.state.mark, draft.state.total);
+    }
+    if (isBusy(draft)) {
+      return new Busy(liveWorkers(draft));
+    }
+    draft.state.total = -1;
+    if (draft.state.phase.terminal()) {
+      reopen(draft);
+    }
+    return new LedgerReply.Accepted();
+  }
+
+  private static boolean isBusy(LedgerDraft draft) {
+    return draft.state.phase.terminal() && (!draft.quiescent() || liveWorkers(draft) > 0);
+  }
+
+  /** An expired registration does not count, because that worker died without leaving. */
+  private static int liveWorkers(LedgerDraft draft) {
+    return (int) draft.state.workers.keySet().stream().filter(draft::live).count();
+  }
+
+  private static void reopen(LedgerDraft draft) {
+    draft.state.phase = Phase.ACTIVE;
+    draft.state.reason = "";
+    draft.state.generation++;
+    draft.state.epoch++;
+    draft.state.openedAt = draft.now;
   }
 }

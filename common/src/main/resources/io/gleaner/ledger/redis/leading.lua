@@ -58,6 +58,37 @@ function requests.Seal()
   end
 end
 
+-- Returns the reply 'busy' if the Job has ended and cannot be reopened yet, and otherwise nil.
+local function refusalToReopen()
+  local workers = 0
+  for _, worker in ipairs(redis.call('HKEYS', WORKERS)) do
+    -- An expired registration does not count, because that worker died without leaving.
+    workers = workers + (live(worker) and 1 or 0)
+  end
+  return ended() and (workers > 0 or not quiescent()) and reply('busy', workers) or nil
+end
+
+local function reopen()
+  putAll({phase = 'ACTIVE', reason = '', generation = job.generation + 1, epoch = job.epoch + 1, openedAt = now})
+  changed = true
+end
+
+-- Lets the input continue at the mark, and reopens the Job if it has ended (model: Retrying.unseal).
+-- Returns 'sealRefused', the mark and the total if the Job has found items; or 'busy' and the number of live workers.
+function requests.Unseal()
+  if job.total > job.mark then
+    return reply('sealRefused', job.mark, job.total)
+  end
+  local busy = refusalToReopen()
+  if busy then
+    return busy
+  end
+  put('total', -1)
+  if ended() then
+    reopen()
+  end
+end
+
 -- Records that the --on-end notification of this generation was delivered (model: JobEnd.told).
 function requests.Told()
   if ended() then
@@ -173,13 +204,9 @@ end
 -- ARGV: the number of indexes (0 for all dead letters), the indexes.
 -- Returns 'retrying', the indexes moved and 1 if the Job was reopened; or 'busy' and the number of live workers.
 function requests.Retry()
-  local reopen, workers = ended(), 0
-  for _, worker in ipairs(redis.call('HKEYS', WORKERS)) do
-    -- An expired registration does not count, because that worker died without leaving.
-    workers = workers + (live(worker) and 1 or 0)
-  end
-  if reopen and (workers > 0 or not quiescent()) then
-    return reply('busy', workers)
+  local busy = refusalToReopen()
+  if busy then
+    return busy
   end
   local asked = texts()
   if #asked == 0 then
@@ -202,10 +229,9 @@ function requests.Retry()
   end
   -- A Job with no unfinished items must not be reopened, because no commit would ever end it again.
   local itemsLeft = job.total < 0 or job.doneCount + dead() < job.total
-  local reopened = reopen and itemsLeft and (#moved > 0 or job.phase == 'FAILED')
+  local reopened = ended() and itemsLeft and (#moved > 0 or job.phase == 'FAILED')
   if reopened then
-    putAll({phase = 'ACTIVE', reason = '', generation = job.generation + 1, epoch = job.epoch + 1, openedAt = now})
-    changed = true
+    reopen()
   end
   return reply('retrying', moved, reopened and 1 or 0)
 end

@@ -4,6 +4,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,13 @@ public record Assignment(
   public Assignment alone(Bytes otherItem) {
     return new Assignment(
         job, index, attempt, token, slot, otherItem, List::of, outOfMemory, checkpoint);
+  }
+
+  /** Returns this attempt with only those items for pipelining that precede the first match. */
+  public Assignment aheadUntil(Predicate<Bytes> match) {
+    Supplier<List<Assignment>> fewer =
+        () -> ahead.get().stream().takeWhile(next -> !match.test(next.item)).toList();
+    return new Assignment(job, index, attempt, token, slot, item, fewer, outOfMemory, checkpoint);
   }
 
   /**

@@ -223,7 +223,7 @@ final class WorkerDraft {
     SortedMap<Long, String> previews = new TreeMap<>();
     for (InFlightItem item : items.inStep(Step.RUNNING)) {
       if (!item.batch && !Chunk.is(item.index())) {
-        previews.put(item.index(), OneLine.of(item.work.body().text(), ITEM_PREVIEW_LENGTH));
+        previews.put(item.index(), OneLine.ofItem(item.work.body(), ITEM_PREVIEW_LENGTH));
       }
     }
     // The ledger must know of every item that runs, because a crash may be the fault of any of

@@ -6,6 +6,7 @@ import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
+import io.gleaner.item.PickledItem;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
@@ -33,19 +34,27 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fetches an item's {@code --send-input} files before its attempt, and removes the copies
- * afterwards. Thread-safe.
+ * afterwards. Those of pickled items stay as {@link SharedFiles}. Thread-safe.
  */
 public final class InputFiles {
   private static final Logger LOG = LoggerFactory.getLogger(InputFiles.class);
+  private static final long SHARED_BUDGET_BYTES = 512L << 20;
 
   private final FileFetcher fetcher;
   private final Supplier<ByteStreams> streams;
+  private final SharedFiles sharedFiles;
 
   /** For each copy in the working folder, the number of running attempts that use it. */
   private final Map<Path, Integer> users = new HashMap<>();
 
   /** Creates the fetcher of input files. {@code streams} is not called before the first attempt. */
   public InputFiles(FileFetcher fetcher, Supplier<ByteStreams> streams) {
+    this(fetcher, streams, SHARED_BUDGET_BYTES);
+  }
+
+  /** Creates a fetcher with another budget for its {@link SharedFiles}. */
+  public InputFiles(FileFetcher fetcher, Supplier<ByteStreams> streams, long sharedBudgetBytes) {
+    this.sharedFiles = new SharedFiles(fetcher, sharedBudgetBytes);
     this.fetcher = fetcher;
     this.streams = streams;
   }
@@ -67,7 +76,7 @@ public final class InputFiles {
     try {
       Bytes item;
       try {
-        item = copies.fetch();
+        item = fetcher.settings().pickled() ? copies.fetchShared() : copies.fetch();
       } catch (GleanerException e) {
         return watch.failed(Kind.FAILED_FOR_GOOD, 1, String.valueOf(e.getMessage()), "");
       } catch (InterruptedIOException e) {
@@ -111,6 +120,7 @@ public final class InputFiles {
     private final Assignment assignment;
     private final Download download;
     private final List<Path> held = new ArrayList<>();
+    private List<SharedFiles.Copy> shared = List.of();
     private @Nullable Path privateFolder;
     private @Nullable SentPath current;
 
@@ -129,9 +139,7 @@ public final class InputFiles {
       Map<SentPath, Boolean> copiedOutside = new LinkedHashMap<>();
       for (int position = 0; position < names.size(); position++) {
         SentPath path = new SentPath(names.get(position));
-        current = path;
-        GleanerException.refuseIf(
-            !path.isValid(), "its --send-input, '%s', is not a valid file name".formatted(path));
+        begin(path);
         if (!path.isInside()) {
           FileRequest request =
               new FileRequest(item, position, FileTree.signature(path.in(fetcher.folder())), false);
@@ -147,6 +155,24 @@ public final class InputFiles {
         }
       }
       return copiedOutside.containsValue(true) ? redirect(copiedOutside) : item.body();
+    }
+
+    /** Does for a pickled item what {@link #fetch} does for others. */
+    Bytes fetchShared() throws IOException {
+      PickledItem item = PickledItem.parse(assignment.item());
+      shared = sharedFiles.hold(item.files());
+      List<Bytes> paths = new ArrayList<>();
+      for (SharedFiles.Copy copy : shared) {
+        begin(copy.original);
+        paths.add(sharedFiles.provide(copy, assignment.index(), download));
+      }
+      return item.withFiles(paths);
+    }
+
+    private void begin(SentPath path) {
+      current = path;
+      GleanerException.refuseIf(
+          !path.isValid(), "its --send-input, '%s', is not a valid file name".formatted(path));
     }
 
     private void keep(Path file) {
@@ -197,6 +223,7 @@ public final class InputFiles {
 
     void remove() {
       try {
+        sharedFiles.release(shared);
         for (Path file : held) {
           release(file);
         }

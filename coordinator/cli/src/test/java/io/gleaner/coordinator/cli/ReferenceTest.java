@@ -36,6 +36,7 @@ class ReferenceTest {
           "--check-script",
           "--client",
           "--client-ends",
+          "--client-extend",
           "--client-slots",
           "--command-file",
           "--default-name",

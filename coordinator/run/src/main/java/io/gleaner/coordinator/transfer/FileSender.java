@@ -64,7 +64,7 @@ public final class FileSender implements AutoCloseable {
     this.settings = settings;
     this.folder = folder;
     this.ledger = ledger;
-    this.listed = new ListedItems(input);
+    this.listed = new ListedItems(input, settings.pickled());
   }
 
   /** Throws a configuration error if a file of {@code --send} cannot be read. */

@@ -2,19 +2,23 @@ package io.gleaner.coordinator.transfer;
 
 import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.PickledItem;
 import io.gleaner.item.WorkItem;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An input that remembers a fingerprint of each item that has been read from it. This shows whether
- * an item that a worker names is really in the user's list. It takes eight bytes for each item.
- * Thread-safe.
+ * an item that a worker names is really in the user's list. It takes eight bytes for each item. Of
+ * pickled items it remembers the files instead, because workers ask for those. Thread-safe.
  */
 final class ListedItems implements ItemSource {
   private static final int PAGE_SIZE = 1 << 14;
@@ -29,10 +33,13 @@ final class ListedItems implements ItemSource {
   private final ItemSource input;
   private final MessageDigest digest;
   private final List<long[]> pages = new ArrayList<>();
+  private final boolean pickled;
+  private final Set<Bytes> files = new HashSet<>();
   private long count;
   private boolean ended;
 
-  ListedItems(ItemSource input) {
+  ListedItems(ItemSource input, boolean pickled) {
+    this.pickled = pickled;
     this.input = input;
     try {
       this.digest = MessageDigest.getInstance("SHA-256");
@@ -45,6 +52,9 @@ final class ListedItems implements ItemSource {
     if (item.index() >= count) {
       return ended ? Listed.NO : Listed.NOT_READ_YET;
     }
+    if (pickled) {
+      return files.contains(item.body()) ? Listed.YES : Listed.NO;
+    }
     long known = pages.get((int) (item.index() / PAGE_SIZE))[(int) (item.index() % PAGE_SIZE)];
     return known == fingerprint(item) ? Listed.YES : Listed.NO;
   }
@@ -52,6 +62,9 @@ final class ListedItems implements ItemSource {
   private synchronized void remember(@Nullable WorkItem item) {
     if (item == null) {
       ended = true;
+    } else if (item.index() == count && pickled) {
+      files.addAll(PickledItem.parse(item.body()).files());
+      count++;
     } else if (item.index() == count) {
       if (count % PAGE_SIZE == 0) {
         pages.add(new long[PAGE_SIZE]);

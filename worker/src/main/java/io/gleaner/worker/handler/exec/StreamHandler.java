@@ -129,9 +129,13 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   @Override
   protected AttemptOutcome run(ProcessAttempt run, Assignment assignment, Stopwatch watch) {
     InputFiles inputs = provisions.inputs();
-    return inputs == null || !command.hasInputFiles(assignment.item())
-        ? run(run, assignment, watch, 1)
-        : inputs.run(assignment, watch, run::stopRequested, here -> run(run, here, watch, 1));
+    if (inputs == null) {
+      return run(run, assignment, watch, 1);
+    }
+    // An item with files must not be handed over before they have been fetched.
+    return command.hasInputFiles(assignment.item())
+        ? inputs.run(assignment, watch, run::stopRequested, here -> run(run, here, watch, 1))
+        : run(run, assignment.aheadUntil(command::hasInputFiles), watch, 1);
   }
 
   private AttemptOutcome run(

@@ -2,6 +2,7 @@ package io.gleaner.worker.handler.exec;
 
 import io.gleaner.config.PackagedFile;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.PickledItem;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.PythonHandler;
 import java.util.List;
@@ -67,11 +68,8 @@ public record StreamProgram(Bytes file, List<Bytes> words, Kind kind) {
         : List.of();
   }
 
-  /**
-   * Returns whether {@code --send-input} applies to an item. The Python package gives only its
-   * large items a file, and such an item is that file's absolute path.
-   */
+  /** Returns whether {@code --send-input} applies to an item. Most pickled items have no files. */
   boolean hasInputFiles(Bytes item) {
-    return kind != Kind.PICKLED || (item.size() > 0 && item.array()[0] == '/');
+    return kind != Kind.PICKLED || !PickledItem.parse(item).files().isEmpty();
   }
 }

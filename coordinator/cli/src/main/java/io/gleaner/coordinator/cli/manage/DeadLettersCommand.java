@@ -56,7 +56,7 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
     return "%s\t%s\t%s, exit %s%s\t%s"
         .formatted(
             numbered.index() + 1,
-            OneLine.of(letter.body().text(), 80),
+            OneLine.ofItem(letter.body(), 80),
             Texts.count(letter.attempts(), "attempt"),
             letter.exitCode(),
             Texts.onHosts(letter.hosts()),

@@ -85,6 +85,9 @@ public final class ItemOptions {
   @Option(names = "--kept-input", hidden = true)
   private boolean keptInput;
 
+  @Option(names = "--client-extend", hidden = true)
+  private boolean extend;
+
   /** Whether standard input follows the {@link ClientProtocol}. */
   boolean fromClient;
 
@@ -363,6 +366,11 @@ public final class ItemOptions {
     return typed() || (standardInput() && isSame("/dev/stdin", Path.of("/dev/null")));
   }
 
+  /** Returns whether the input may continue after the end that it had in an earlier run. */
+  public boolean mayBeLonger() {
+    return extend && !leavesInputOut();
+  }
+
   /** Opens the input for a caller that reads all of it before filling. */
   public ItemCursor readAll(CliContext context, LongConsumer endCheck) {
     if (typed()) {
@@ -387,6 +395,9 @@ public final class ItemOptions {
     Spool kept = new Spool(files.items());
     try {
       if (!listed && !(typed() && kept.complete())) {
+        if (mayBeLonger()) {
+          kept.removeEnd();
+        }
         say(kept, context);
         kept.record(read(context, endCheck));
       }

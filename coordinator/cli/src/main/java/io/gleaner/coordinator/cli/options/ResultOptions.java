@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli.options;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.items.input.ItemSource;
@@ -334,6 +335,14 @@ public final class ResultOptions {
   }
 
   private void print(Results kept, ShownJob job, boolean again) {
+    StateFolder state = job.files().folder();
+    if (state.hasClientFiles() && job.context().isOwnOutput() && Terminal.isStandardOutput()) {
+      job.context()
+          .say(
+              "the results are Python objects, which a terminal cannot show. Read them in Python with gleaner.results(\"%s\")."
+                  .formatted(state.job()));
+      return;
+    }
     OutputPlace place =
         job.context().isOwnOutput()
             ? OutputPlace.ofStandardOutput(job.files()::shown, again)

@@ -27,7 +27,7 @@ record RunArguments(List<String> options, List<String> command) {
   /** The options that say how one process was started, which are not passed on. */
   private static final Pattern OF_ONE_PROCESS =
       Pattern.compile(
-          "--(client(-[a-z]+)?|detach|kept-input|restarted|handover|default-name)(=.*)?",
+          "--(client(-slots|-ends)?|detach|kept-input|restarted|handover|default-name)(=.*)?",
           Pattern.DOTALL);
 
   /** Returns the arguments of the run that this process was started with. */

@@ -91,6 +91,11 @@ final class ForegroundRun extends Foreground {
   }
 
   @Override
+  public boolean extendsInput() {
+    return options.items.mayBeLonger();
+  }
+
+  @Override
   public void found(JobSummary job) {
     if (job.ended()) {
       progress.end();

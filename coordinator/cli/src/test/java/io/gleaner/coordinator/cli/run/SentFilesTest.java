@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.coordinator.items.input.ItemSource;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -225,7 +227,7 @@ class SentFilesTest {
     write("late", "original");
     InputFiles inputs =
         new InputFiles(
-            serve(new SendSettings(List.of(), List.of("{}"), false, true), "late"),
+            serve(new SendSettings(List.of(), List.of("{}"), false, true, false), "late"),
             server::streams);
     AtomicInteger looksAfterTheAnswer = new AtomicInteger();
 
@@ -256,7 +258,7 @@ class SentFilesTest {
 
   @Test
   void anAttemptThatIsStoppedLeavesNoRequestBehind() {
-    SendSettings settings = new SendSettings(List.of(), List.of("{}"), false, false);
+    SendSettings settings = new SendSettings(List.of(), List.of("{}"), false, false, false);
     InputFiles withoutSender =
         new InputFiles(new FileFetcher(settings, scratch, scratch), server::streams);
     AtomicInteger looks = new AtomicInteger();
@@ -273,13 +275,86 @@ class SentFilesTest {
         .isEmpty();
   }
 
+  @Test
+  void attemptsThatNeedASharedFileAtOnceGetTheSameCopy() throws Exception {
+    write("../x", "x".repeat(3 << 20));
+    InputFiles inputs = shared(0, "call\t../x");
+    List<Future<String>> identities = new ArrayList<>();
+    for (int slot = 0; slot < 8; slot++) {
+      identities.add(
+          Background.begin(
+              "slot", () -> Files.getAttribute(copyFor(inputs, "../x"), "fileKey").toString()));
+    }
+
+    assertThat(identities.stream().map(Background::result).distinct()).hasSize(1);
+    stop();
+    assertThat(copyFor(inputs, "../x"))
+        .as("the sender is no longer needed")
+        .hasFileName("x")
+        .hasSize(3 << 20);
+  }
+
+  @Test
+  void theLeastRecentlyUsedSharedFilesAreRemovedUnlessTheyAreInUse() throws IOException {
+    for (String name : List.of("held", "a", "b", "c")) {
+      write("../" + name, "12345");
+    }
+    InputFiles inputs = shared(5, "call\t../held\t../a\t../b\t../c");
+
+    attempt(
+        inputs,
+        0,
+        "call\t../held",
+        here -> {
+          Stream.of("../a", "../b", "../a", "../c")
+              .forEach(name -> assertThat(copyFor(inputs, name)).exists());
+          return "";
+        });
+
+    assertThat(filesInScratch())
+        .map(file -> file.toFile().getName())
+        .containsExactlyInAnyOrder("held", "a", "c");
+    assertThat(copyFor(inputs, "../b")).hasContent("12345");
+  }
+
+  @Test
+  void aSharedFileThatTheWorkerSeesIsNotRequested() throws IOException {
+    String path = write("x", "x").toString();
+    InputFiles inputs = shared(0);
+
+    for (String item : List.of(path, "call\t" + path)) {
+      assertThat(attempt(inputs, 0, item, here -> here.item().text()).output().text())
+          .isEqualTo(item);
+    }
+  }
+
+  @Test
+  void aSharedFileThatNoItemNamesIsRefused() throws IOException {
+    write("../other", "other");
+
+    assertThat(attempt(shared(0, "call\t../x"), 0, "call\t../other", here -> "ran").error())
+        .contains("only for items of the input");
+  }
+
+  private InputFiles shared(long budget, String... items) {
+    SendSettings settings = new SendSettings(List.of(), List.of("{}"), false, false, true);
+    return new InputFiles(serve(settings, items), server::streams, budget);
+  }
+
+  /** Runs a pickled item with one file, and returns the path that its handler gets. */
+  private static Path copyFor(InputFiles inputs, String file) {
+    String item = attempt(inputs, 0, "call\t" + file, here -> here.item().text()).output().text();
+    assertThat(item).startsWith("call\t");
+    return Path.of(item.substring("call\t".length()));
+  }
+
   private FileFetcher common(String path) {
-    return serve(new SendSettings(List.of(path), List.of(), false, false));
+    return serve(new SendSettings(List.of(path), List.of(), false, false, false));
   }
 
   private InputFiles inputs(List<String> paths, boolean columns, String... items) {
     return new InputFiles(
-        serve(new SendSettings(List.of(), paths, columns, false), items), server::streams);
+        serve(new SendSettings(List.of(), paths, columns, false, false), items), server::streams);
   }
 
   private FileFetcher serve(SendSettings settings, String... items) {

@@ -177,6 +177,16 @@ public final class Spool implements ItemSource {
     return complete;
   }
 
+  /** Forgets that the input has ended, so that {@link #record} accepts a longer one. */
+  public void removeEnd() {
+    if (complete) {
+      synchronized (lines) {
+        lines.truncate(lines.length() - line(summary()).length - NEWLINE.length);
+      }
+      complete = false;
+    }
+  }
+
   /** Returns how many items are in the file. */
   public long count() {
     return count;

@@ -169,6 +169,9 @@ public final class JobRun implements AutoCloseable {
     if (adopted != null) {
       stopEarlierWorkers(owner);
     }
+    if (owner.extendsInput() && !session().opened().created()) {
+      pipeline.unseal();
+    }
     JobSummary job = session().summary();
     found = job;
     if (adopted != null) {

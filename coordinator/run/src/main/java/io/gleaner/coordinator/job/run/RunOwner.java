@@ -26,6 +26,11 @@ public interface RunOwner {
    */
   boolean comparesInput();
 
+  /** Returns whether the input may have further items after all those of the earlier runs. */
+  default boolean extendsInput() {
+    return false;
+  }
+
   /** Reports the state in which {@link JobRun#start} found the Job, before the input is opened. */
   default void found(JobSummary job) {}
 

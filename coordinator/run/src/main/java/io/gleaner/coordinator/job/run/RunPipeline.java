@@ -17,7 +17,10 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.results.collect.LogCollector;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.transfer.FileSender;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.settings.SendSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunPipeline {
   private static final Duration JOINED_WORKERS_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration UNSEAL_INTERVAL = Duration.ofMillis(500);
 
   private final QueueAccess queue;
   private final OpenJob job;
@@ -183,7 +187,7 @@ final class RunPipeline {
     }
   }
 
-  /** Prepares another call of {@link #execute}, after the Job was reopened by a retry. */
+  /** Prepares another call of {@link #execute}, after the Job was reopened. */
   void refresh() {
     PollingLoop running = loop;
     if (running != null) {
@@ -191,6 +195,29 @@ final class RunPipeline {
       running.awaitFiller();
     }
     session = session.refreshed();
+  }
+
+  /**
+   * Lets the Job take further items. A Job that has ended is reopened once its workers are gone.
+   */
+  void unseal() {
+    if (!tryToUnseal()) {
+      session.tell(
+          "waiting for the workers of the previous run to exit, or for their leases to end.");
+      do {
+        stop.goOnOrThrow(UNSEAL_INTERVAL);
+      } while (!tryToUnseal());
+    }
+    refresh();
+  }
+
+  private boolean tryToUnseal() {
+    LedgerReply reply = session.asLeaderDurably(LedgerRequest.Unseal::new);
+    GleanerException.refuseIf(
+        reply instanceof LedgerReply.SealRefused,
+        "Job %s cannot take a longer list, because its items have added others. Choose another job name."
+            .formatted(session.job()));
+    return !(reply instanceof LedgerReply.Busy);
   }
 
   /** Puts all failed items back into the queue. */

@@ -65,7 +65,7 @@ public final class LastLines {
     Attempt attempt = item.count() > 1 ? null : running.get(new Key(worker, item.index()));
     return attempt == null
         ? item
-        : item.with(OneLine.of(attempt.item.text(), MAX_LENGTH), attempt.lastLine());
+        : item.with(OneLine.ofItem(attempt.item, MAX_LENGTH), attempt.lastLine());
   }
 
   private record Key(String worker, long index) {}

@@ -121,7 +121,7 @@ public final class HtmlReport {
 
   /** Returns the item of a block, unless it merges several that all succeeded. */
   private static String name(Block block) {
-    return block.done() > 1 && block.wrong() == 0 ? "" : OneLine.of(block.name().text(), 60);
+    return block.done() > 1 && block.wrong() == 0 ? "" : OneLine.ofItem(block.name(), 60);
   }
 
   private static long[] fields(Block block, long from) {

@@ -63,7 +63,7 @@ public record FailedItems(List<FailedItem> items, long others) {
       DeadLetter letter = numbered.letter();
       return new FailedItem(
           numbered.index(),
-          OneLine.of(letter.body().text(), LONGEST),
+          OneLine.ofItem(letter.body(), LONGEST),
           letter.attempts(),
           letter.error().equals(DeadLetter.CANCELLED) ? CANCELLED : letter.exitCode(),
           letter.error(),

@@ -62,7 +62,7 @@ public final class UsageHistory implements Consumer<ItemResult> {
     measured++;
     cpuMillis += Math.max(0, usage.cpuMillis());
     if (largest.size() < MAX_ITEMS || LARGEST_FIRST.compare(item(result, ""), largest.last()) < 0) {
-      largest.add(item(result, OneLine.of(result.item().text(), MAX_NAME_LENGTH)));
+      largest.add(item(result, OneLine.ofItem(result.item(), MAX_NAME_LENGTH)));
       if (largest.size() > MAX_ITEMS) {
         largest.pollLast();
       }

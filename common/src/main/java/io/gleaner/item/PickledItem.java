@@ -1,0 +1,47 @@
+package io.gleaner.item;
+
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * An item of the Python package: a body, and then a tab before the path of each file that it needs.
+ * Version 0.2.0 of the package gave a large item one absolute path and no body.
+ *
+ * @param body the label and the pickled arguments, or empty if the item is only a path
+ */
+public record PickledItem(Bytes body, List<Bytes> files) {
+  private static final Pattern END_OF_LABEL = Pattern.compile(" #(pickle|parts|batch):");
+
+  /** Splits an item into its body and its files. */
+  public static PickledItem parse(Bytes item) {
+    String text = item.latin1();
+    if (text.startsWith("/")) {
+      return new PickledItem(Bytes.EMPTY, List.of(item));
+    }
+    if (text.indexOf('\t') < 0) {
+      return new PickledItem(item, List.of());
+    }
+    List<Bytes> fields = Stream.of(text.split("\t", -1)).map(Bytes::latin1).toList();
+    return new PickledItem(fields.get(0), fields.subList(1, fields.size()));
+  }
+
+  /** Returns the label of a pickled item that has one, and the whole text of any other item. */
+  static String label(Bytes item) {
+    String text = item.text();
+    Matcher end = END_OF_LABEL.matcher(text);
+    return end.find() && end.start() > 0 ? text.substring(0, end.start()) : text;
+  }
+
+  /** Returns the item with other paths for its files. */
+  public Bytes withFiles(List<Bytes> paths) {
+    StringJoiner line = new StringJoiner("\t");
+    if (body.size() > 0) {
+      line.add(body.latin1());
+    }
+    paths.forEach(path -> line.add(path.latin1()));
+    return Bytes.latin1(line.toString());
+  }
+}
