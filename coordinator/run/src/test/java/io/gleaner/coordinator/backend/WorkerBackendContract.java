@@ -102,6 +102,13 @@ public abstract class WorkerBackendContract {
   }
 
   @Test
+  void theCapacityCountsTheSlotsOfAllWorkers() throws IOException {
+    tickUntil(false, () -> pool.capacity().isPresent());
+
+    assertThat(pool.capacity()).hasValue(WORKERS);
+  }
+
+  @Test
   void anExitIsReportedOnceWithItsCode() throws IOException {
     String worker = startWorkers().iterator().next();
     kill(worker);

@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.cli.run;
 
 import io.gleaner.coordinator.job.run.JobRun;
-import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.store.ResultSink;
 import io.gleaner.ledger.ItemResult;
 import java.io.PrintStream;
@@ -40,8 +39,7 @@ final class ClientReports {
    */
   void reportEnds(JobRun run, PrintStream err) {
     if (ends) {
-      Collector.notePutBack(run.session(), run.results());
-      run.results().reportTo(new EndLines(err));
+      run.reportResultsTo(new EndLines(err));
     }
   }
 

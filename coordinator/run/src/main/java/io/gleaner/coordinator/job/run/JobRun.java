@@ -21,6 +21,7 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.store.ResultSink;
 import io.gleaner.coordinator.watch.progress.MissingResults;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -201,6 +202,15 @@ public final class JobRun implements AutoCloseable {
       return new RunEnd(end, /* shown= */ true);
     }
     return new RunEnd(before, Collector.showAll(session(), results()));
+  }
+
+  /**
+   * Gives a sink the stored and the coming results, except failures that are being retried. Call it
+   * between {@link #start} and {@link #runToEnd}.
+   */
+  public void reportResultsTo(ResultSink sink) {
+    Collector.notePutBack(session(), results());
+    results().reportTo(sink);
   }
 
   /** Continues after {@link #runToEnd}, when another thread or process has reopened the Job. */

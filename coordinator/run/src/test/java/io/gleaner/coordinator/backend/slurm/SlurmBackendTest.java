@@ -205,6 +205,11 @@ class SlurmBackendTest extends WorkerBackendContract {
         }
 
         @Override
+        public OptionalInt capacity() {
+          return pool.capacity();
+        }
+
+        @Override
         public Status status() {
           return pool.status();
         }

@@ -33,7 +33,7 @@ class KubernetesBackendTest extends WorkerBackendContract {
     return new KubernetesBackend(
         stop -> cluster,
         Optional.empty(),
-        (name, servers) -> Jobs.of(List.of("true")),
+        (name, servers) -> Jobs.of(List.of("true")).withParallelism(WORKERS),
         Jobs.settings(null));
   }
 
