@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable, Iterator
+from typing import BinaryIO
 
 from ._batch_list import BatchList
 from ._item_list import ItemList
@@ -31,7 +32,6 @@ class Feeder:
         self._wants_more = threading.Event()
         self._stored_before = (batches or items).count
         self._sent = 0
-        self._sent_bytes = 0
 
     def start(self, entries: Iterator[bytes], read_now: bool) -> None:
         """Begins to send. With ``read_now``, it returns only when all entries are stored."""
@@ -85,7 +85,11 @@ class Feeder:
             entries = self._waiting[:]
             del self._waiting[: len(entries)]
             if entries and not self._stopped:
-                self._items.append(entries)
+                try:
+                    self._items.append(entries)
+                except BaseException:
+                    self._stopped = True  # Later entries would follow a gap.
+                    raise
                 self._run.changed.set()
 
     def _send(self) -> None:
@@ -96,7 +100,7 @@ class Feeder:
                 is_complete = self.total is not None
                 self._store()
                 lacks_calls = self._plan(is_complete)
-                has_sent_all = self._send_lines(lines, (batches or items).count)
+                has_sent_all = self._send_lines(file, lines, (batches or items).count)
                 if is_complete and has_sent_all and file.tell() == items.size:
                     run.end_input()
                     return
@@ -114,20 +118,22 @@ class Feeder:
                 return True
             return self.batches.plan(is_complete, max(self._run.slots, self._run.counts.running, 1))
 
-    def _send_lines(self, lines: Iterator[bytes], available: int) -> bool:
+    def _send_lines(self, file: BinaryIO, lines: Iterator[bytes], available: int) -> bool:
         """Sends lines while the program has room, and returns whether it has taken all."""
-        while self._sent < available and self._has_room():
+        while self._sent < available and self._has_room(start := file.tell()):
             piece = bytearray()
+            # A large batch is a short line that names a file, so the list's bytes are counted.
             while self._sent < available and len(piece) < _PIECE_BYTES:
                 piece += next(lines)
                 self._sent += 1
-            self._sent_bytes += len(piece)
+                if self.batches and file.tell() - start >= _PIECE_BYTES:
+                    break
             self._run.send(bytes(piece))
         return self._sent == available
 
-    def _has_room(self) -> bool:
+    def _has_room(self, sent_bytes: int) -> bool:
         counts = self._run.counts
-        room = _MAX_QUEUED_BYTES / (self._sent_bytes / max(1, self._sent) + _OVERHEAD_BYTES)
+        room = _MAX_QUEUED_BYTES / (sent_bytes / max(1, self._sent) + _OVERHEAD_BYTES)
         # Large items must not leave the slots of a large run idle.
         limit = counts.finished + max(room, 2 * counts.running)
         return self._sent <= max(limit, self._stored_before)

@@ -19,30 +19,40 @@ from typing import Any, NamedTuple, cast
 from ._items import Arguments
 
 _COLLECTIONS = (tuple, MutableSequence, MutableMapping, MappingView, Set)
-_NEVER_WAIT = (range, str, bytes, itertools.count, itertools.cycle, itertools.repeat)
+_CONSTANT = (range, str, bytes, itertools.count)
+_REPEATING = (itertools.cycle, itertools.repeat)
+_ARRAY_LIBRARIES = {"numpy", "pandas", "scipy", "torch", "xarray"}
 
 
 class Calls(NamedTuple):
     """The arguments of the calls."""
 
     arguments: Iterator[Arguments]
+    first: list[Arguments]
+    """The first call, if any. A generator may set globals before it yields that."""
     count_if_known: int | None
     read_now: bool
     """Whether all must be pickled before the caller gets a chance to change them."""
 
 
 def combine(iterables: tuple[Iterable[Any], ...]) -> Calls:
-    others = [it for it in iterables if not _is_in_memory(it)]
-    if all(isinstance(it, _NEVER_WAIT) for it in others):
-        return Calls(zip(*iterables), _length(iterables), len(others) < len(iterables))
-    # A generator may wait for results, so the collections beside it cannot be read now.
-    copies = [_copy(it) if _is_in_memory(it) else it for it in iterables]
-    return Calls(zip(*copies), _length(iterables), False)
+    sources = list(iterables)
+    read_now = all(_is_in_memory(it) or isinstance(it, _CONSTANT + _REPEATING) for it in sources)
+    if read_now:
+        has_end = any(isinstance(it, Sized) for it in sources)
+        read_now = has_end and not all(isinstance(it, _CONSTANT) for it in sources)
+    else:
+        # A generator may wait for results, so the collections beside it cannot be read now.
+        sources = [_copy(it) if _is_in_memory(it) else it for it in sources]
+    rest = zip(*sources)
+    first = list(itertools.islice(rest, 1))
+    return Calls(itertools.chain(first, rest), first, _length(iterables), read_now)
 
 
 def _is_in_memory(iterable: object) -> bool:
     kind = type(iterable)
-    is_array = kind.__module__.startswith(("numpy", "pandas", "torch")) and hasattr(kind, "shape")
+    libraries = {base.__module__.partition(".")[0] for base in kind.__mro__}
+    is_array = bool(libraries & _ARRAY_LIBRARIES) and hasattr(kind, "shape")
     return isinstance(iterable, _COLLECTIONS) or (is_array and kind.__name__ != "memmap")
 
 

@@ -129,7 +129,7 @@ def map(
     kind: Kind = "map" if size == 1 else "batches"
     try:
         rules = Rules(key, if_changed, extend)
-        items, entries = _resume.open_list(stored, task, kind, calls.arguments, rules)
+        items, entries = _resume.open_list(stored, task, kind, calls, rules)
         batches = BatchList(items, size) if stored.kind == "batches" else None
         if detach:
             items.store_all(entries)

@@ -119,6 +119,8 @@ def command_line(options: Options, task: Path) -> list[str]:
     given: Mapping[str, Any] = {name: it for name, it in options.items() if it is not None}
     further = _words(given.get("args"))
     words = [f"--handler=pickled:{task}", "--raw-items"]
+    if not any(word.partition("=")[0] == "--max-item" for word in further):
+        words.append("--max-item=8MiB")  # A batch may name thousands of files.
     words += [f"--{name.replace('_', '-')}={given[name]}" for name in _SAME_NAME if name in given]
     words += [f"--env={name}={value}" for name, value in given.get("env", {}).items()]
     words += [f"--send={path}" for path in _words(given.get("send"))]

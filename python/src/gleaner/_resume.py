@@ -12,6 +12,7 @@ from . import _format1
 from ._errors import JobChangedError, warn
 from ._item_list import ItemList
 from ._items import Arguments
+from ._iterables import Calls
 from ._job import Job
 from ._slot import Kind
 from ._task import Task
@@ -28,15 +29,13 @@ class Rules(NamedTuple):
 
 
 def open_list(
-    job: Job, task: Task, kind: Kind, calls: Iterator[Arguments], rules: Rules
+    job: Job, task: Task, kind: Kind, calls: Calls, rules: Rules
 ) -> tuple[ItemList, Iterator[bytes]]:
     """Locks the Job, and returns its list with the entries that the list still lacks."""
-    first = list(itertools.islice(calls, 1))
-    calls = itertools.chain(first, calls)
     job.open(kind)
     if not job.is_new:
         if job.format == 1:
-            job.format1_fingerprints = _format1.of_code(task.function, task.options, first)
+            job.format1_fingerprints = _format1.of_code(task.function, task.options, calls.first)
         changes = job.changes(task)
         if not job.has_work(is_changed=bool(changes)) or _recomputes(job, task, changes, rules):
             job.start_anew(kind)
@@ -44,11 +43,11 @@ def open_list(
     if job.is_new:
         # The task takes the first item's definitions, so that the items need not carry them.
         with contextlib.suppress(Exception):  # The item is pickled again, which reports the error.
-            task.pack(first[0])
-        return items, items.encode(calls)
+            task.pack(calls.first[0])
+        return items, items.encode(calls.arguments)
     if job.kind == "map" and kind == "batches":
         warn(f"Job {job.name} was started without chunksize, and continues without it.")
-    return items, _resume(job, task, items, calls, rules)
+    return items, _resume(job, task, items, calls.arguments, rules)
 
 
 def _resume(
