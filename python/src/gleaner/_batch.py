@@ -60,6 +60,9 @@ class Batch:
     def needs_worker(self) -> bool:
         return any(type(call) is not Known for call in self.calls)
 
+    def count_sent(self) -> int:
+        return sum(type(call) is not Known for call in self.calls)
+
     def line(self, writer: Writer) -> bytes:
         lines, keys, previous = [], [], None
         for call in self.calls:

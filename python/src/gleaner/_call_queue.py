@@ -55,6 +55,8 @@ class CallQueue:
         self._sent: dict[int, Batch] = {}
         self._indexes = itertools.count()
         self._finish_times: deque[float] = deque(maxlen=_MAX_SENT)
+        self.limit: int | None = None
+        """If set, only so many batches run at once, however many slots there are."""
         self.is_closed = False
         self._broken: str | None = None
         self._ended = threading.Event()
@@ -124,6 +126,8 @@ class CallQueue:
 
     def _has_room(self) -> bool:
         """Limits unfinished items to two per slot, plus as many as ended in the last 2 seconds."""
+        if self.limit is not None:
+            return len(self._sent) < self.limit
         while self._finish_times and self._finish_times[0] < time.monotonic() - 2:
             self._finish_times.popleft()
         slots = max(self.run.slots, self.run.counts.running, 1)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import functools
 import threading
 from collections import Counter
@@ -13,9 +14,11 @@ from . import _bytecode, _items
 from ._batch import Batch, Function, Known
 from ._digest import sha256
 from ._errors import GleanerError
-from ._fingerprint import Fingerprinter, of_scalars
+from ._fingerprint import of_scalars
 from ._items import Arguments, Writer
-from ._pickling import SCALARS, is_importable
+from ._pickling import SCALARS, Needs, is_importable
+from ._scikit_learn import CallFingerprinter
+from ._scope import is_script_global
 from ._slot import LOAD_FOR_EACH, LOAD_ONCE
 from ._task import Task
 
@@ -32,12 +35,31 @@ class Encoder:
     """Pickles calls as they are submitted. Thread-safe."""
 
     def __init__(self, task: Task, writer: Writer, memory: Memory | None) -> None:
-        self.occurrences: Counter[bytes] = Counter()
+        self._occurrences: Counter[bytes] = Counter()
         """How often each call has been submitted. Equal calls have keys with different numbers."""
         self._task = task
         self._writer = writer
         self._memory = memory
         self._lock = threading.RLock()
+        self._tokens: set[str] = set()
+        self._check: Callable[[Any], None] | None = None
+
+    def variant(self, occurrences: Counter[bytes], check: Callable[[Any], None]) -> Encoder:
+        """Returns an encoder that counts in ``occurrences``, and lets ``check`` refuse objects."""
+        variant = copy.copy(self)
+        variant._occurrences, variant._check = occurrences, check
+        return variant
+
+    def is_current(self) -> bool:
+        """Returns whether new workers would get the same modules as these have."""
+        with self._lock:
+            return self._task.snapshot.is_current()
+
+    def has_repeatable_keys(self) -> bool:
+        """Returns false if a definition may have been made again, which changes its token."""
+        with self._lock:
+            sent = [self._task.scope.definitions.get(token) for token in self._tokens]
+        return all(it is not None and is_script_global(it) for it in sent)
 
     def batch(self, calls: Iterable[Submitted], context: object = None) -> Batch:
         """Returns a batch, which runs in the context manager that ``context`` makes, if given."""
@@ -72,9 +94,13 @@ class Encoder:
 
     def _pack(self, function: object) -> Function:
         task, codec = self._task, self._task.new_codec()
+        if self._check is not None:
+            codec.needs = _CheckedNeeds(self._check)
         with self._lock:
             line = self._writer.line(task.packer.pack(codec, function))
             reach = task.reach(codec.needs)
+            if self._memory is not None:
+                self._tokens.update(codec.needs.definitions)
         for file in reach.files:
             if file.is_outdated():
                 raise GleanerError(
@@ -83,7 +109,7 @@ class Encoder:
                 )
         definitions, fingerprint = codec.needs.definitions, b""
         if self._memory is not None:
-            code = Fingerprinter(task.scope)
+            code = CallFingerprinter(task.scope)
             parts = [task.fingerprints, reach.fingerprints, {"": code.of(function)}]
             parts += [code.of_parts(token, definitions[token]) for token in sorted(definitions)]
             fingerprint = sha256(ascii([sorted(it.items()) for it in parts]).encode())
@@ -93,8 +119,20 @@ class Encoder:
     def _key(self, function: Function, scalars: Arguments) -> bytes:
         call = sha256(function.fingerprint, of_scalars(scalars))[:20]
         with self._lock:
-            self.occurrences[call] += 1
-            return b"%b-%d" % (call.hex().encode(), self.occurrences[call])
+            self._occurrences[call] += 1
+            return b"%b-%d" % (call.hex().encode(), self._occurrences[call])
+
+
+class _CheckedNeeds(Needs):
+    """Shows a function each object that is pickled, except for scalars, containers and code."""
+
+    def __init__(self, check: Callable[[Any], None]) -> None:
+        super().__init__()
+        self._check = check
+
+    def add_reference(self, value: Any) -> None:
+        self._check(value)
+        super().add_reference(value)
 
 
 def _is_stateless(value: Any, depth: int = 3) -> bool:
