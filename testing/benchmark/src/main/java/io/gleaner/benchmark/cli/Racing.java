@@ -65,7 +65,7 @@ final class Racing {
         if (!timing.stopped()) {
           load = load.plus(clock.load());
         }
-        System.err.printf(Locale.ROOT, "%s%.2f s%n", prefix, timing.seconds());
+        System.err.printf(Locale.ROOT, "%s%.4f s%n", prefix, timing.seconds());
       } catch (InterruptedException e) {
         throw e;
       } catch (Exception e) {

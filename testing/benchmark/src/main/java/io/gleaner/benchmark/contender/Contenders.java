@@ -13,7 +13,9 @@ public final class Contenders {
   public static List<Workload> of(Measure measure, Site site) throws IOException {
     return switch (measure) {
       case WHOLE -> new WholeRuns(site).all();
-      case PYTHON -> new PythonCalls(site).all();
+      case PYTHON -> new PythonCalls(site).maps();
+      case LATENCY -> new PythonCalls(site).latencies();
+      case JOBLIB -> new PythonCalls(site).againstJoblib();
       case RUN -> List.of(new WholeRuns(site).shortRun());
       case OUTPUT -> List.of(new LargeOutputs(site).workload());
       case SSH -> new SshRuns(site).all();
@@ -23,7 +25,7 @@ public final class Contenders {
   /** Returns what the report should say about a measure's programs or hosts, if anything. */
   public static Optional<String> note(Measure measure, Site site) throws IOException {
     return switch (measure) {
-      case PYTHON -> new PythonCalls(site).versions();
+      case PYTHON, LATENCY, JOBLIB -> new PythonCalls(site).versions();
       case SSH -> site.sshNote();
       case WHOLE, RUN, OUTPUT -> Optional.empty();
     };

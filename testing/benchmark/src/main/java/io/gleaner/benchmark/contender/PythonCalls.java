@@ -1,17 +1,20 @@
 package io.gleaner.benchmark.contender;
 
+import io.gleaner.benchmark.measure.Timing;
 import io.gleaner.benchmark.process.InstalledPrograms;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Workloads that map a Python function over a range, beside Python's process pools. */
+/** Workloads that call Python functions, beside Python's process pools. */
 final class PythonCalls {
   private static final String TINY = "square";
   private static final String SLOW = "slow_square";
   private static final String POOL = "`multiprocessing.Pool.map`";
+  private static final String DASK = "Dask distributed";
 
   private final Site site;
   private final Path source;
@@ -21,7 +24,7 @@ final class PythonCalls {
     this.source = site.resource("python_calls.py");
   }
 
-  List<Workload> all() {
+  List<Workload> maps() {
     int many = site.size(1_000_000);
     int fewer = site.size(100_000);
     int slow = site.size(2_000);
@@ -45,6 +48,31 @@ final class PythonCalls {
             peer(POOL, "multiprocessing", SLOW, slow)));
   }
 
+  List<Workload> latencies() {
+    int quietSeconds = site.size(10);
+    return List.of(
+        latency(site.size(1_000), "calls, one after another", 0),
+        latency(3, "calls, each after " + quietSeconds + " s of quiet", quietSeconds));
+  }
+
+  List<Workload> againstJoblib() {
+    int calls = site.size(1_000_000);
+    int fits = site.size(120);
+    Optional<String> noScikitLearn = missing("sklearn");
+    return List.of(
+        Workload.of(
+            calls,
+            "tiny Python calls in batches",
+            gleaners(script("map", calls, "gleaner-batches", TINY)),
+            peer("joblib", "joblib", TINY, calls)),
+        Workload.of(
+            fits,
+            "fits of a `GridSearchCV`",
+            site.gleaners(
+                noScikitLearn, each -> script("search", fits, "gleaner").time(site, each)),
+            site.peer("joblib's loky", noScikitLearn, script("search", fits, "loky"))));
+  }
+
   /** Returns the versions of Python and of the libraries, or nothing if Python does not run. */
   Optional<String> versions() {
     return InstalledPrograms.output(List.of(site.python(), source.toString(), "versions"))
@@ -53,27 +81,54 @@ final class PythonCalls {
         .findFirst();
   }
 
+  private Workload latency(int calls, String what, int quietSeconds) {
+    return Workload.of(
+        calls,
+        what,
+        site.gleaners(
+            missing("cloudpickle"), each -> medianCall(each, "gleaner", calls, quietSeconds)),
+        latencyPeer("`ProcessPoolExecutor`", "concurrent.futures", calls, quietSeconds),
+        latencyPeer(DASK, "distributed", calls, quietSeconds));
+  }
+
+  private Contender latencyPeer(String name, String library, int calls, int quietSeconds) {
+    return new Contender(
+        name, missing(library), () -> medianCall(site.current(), library, calls, quietSeconds));
+  }
+
+  /** Returns the time that the script has measured, instead of the time of the whole script. */
+  private Timing medianCall(Checkout checkout, String library, int calls, int quietSeconds)
+      throws IOException, InterruptedException {
+    script("latency", calls, library, String.valueOf(quietSeconds)).time(site, checkout);
+    String seconds = Files.readString(site.folder().resolve("seconds"));
+    return new Timing(Double.parseDouble(seconds), /* stopped= */ false);
+  }
+
   private Stream<Contender> gleaners(String function, int items) {
-    Script script = script("gleaner", function, items);
+    return gleaners(script("map", items, "gleaner", function));
+  }
+
+  private Stream<Contender> gleaners(Script script) {
     return site.gleaners(missing("cloudpickle"), each -> script.time(site, each));
   }
 
   private Contender peer(String name, String library, String function, int items) {
-    return site.peer(name, missing(library), script(library, function, items));
+    return site.peer(name, missing(library), script("map", items, library, function));
   }
 
   private Contender dask(int items) {
-    Script script = script("distributed", TINY, items);
+    Script script = script("map", items, "distributed", TINY);
     return new Contender(
-        "Dask distributed",
+        DASK,
         missing("distributed"),
         () -> script.timeUpTo(site.daskLimit(), site, site.current()),
         /* once= */ true);
   }
 
-  private Script script(String library, String function, int items) {
+  private Script script(String run, int items, String... arguments) {
     return new Script(
-        "exec \"$PYTHON\" %s %s %s %s".formatted(source.getFileName(), library, function, items),
+        "exec \"$PYTHON\" %s %s %s %s"
+            .formatted(source.getFileName(), run, items, String.join(" ", arguments)),
         Script.NO_INPUT,
         List.of(items + " correct results"));
   }

@@ -13,6 +13,16 @@ A run counts only if it exits with 0, every checksum is correct, and the other c
 Each program uses two processes and returns its results in order, as in `gleaner.map(f, range(n), parallelism=2, progress=False)`. \
 A tiny call squares a number, and a call of 20 ms also keeps a core busy for that long. A run counts only if every square is correct. \
 Dask runs once."""),
+  LATENCY(
+      "The latency of a Python call",
+"""
+These figures leave out the start of the program. Each is the median time of `executor.submit(square, n).result()`, \
+on two processes that have already made 200 calls."""),
+  JOBLIB(
+      "Batches and the joblib backend",
+"""
+Each program uses two processes. The tiny calls use `gleaner.map` with `chunksize="auto"`. \
+The search fits random forests through Gleaner's joblib backend, with `job=`, so that it could resume. It counts only if every run gives the same scores."""),
   RUN(
       "A short run",
       "This is the fixed cost of a run. It is short and varies much, so it is repeated five times as often as the other measures."),
@@ -39,6 +49,11 @@ Dask runs once."""),
   /** Returns the paragraph that tells the reader how the figures were measured. */
   public String method() {
     return method;
+  }
+
+  /** Returns true if the report shows milliseconds instead of seconds. */
+  public boolean inMilliseconds() {
+    return this == LATENCY;
   }
 
   /** Returns how often each program runs, given the value of {@code --repetitions}. */

@@ -2,7 +2,6 @@ package io.gleaner.benchmark.report;
 
 import io.gleaner.benchmark.measure.Measure;
 import io.gleaner.benchmark.measure.Spread;
-import io.gleaner.benchmark.measure.Timing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -57,16 +56,18 @@ A figure after > is a lower bound, from a run that was stopped at its time limit
 
   private static String section(Measure measure, List<Race> races, List<String> facts) {
     List<String> lines = new ArrayList<>(List.of(heading(measure), measure.method(), ""));
-    lines.add("| Work | Peer | Gleaner, s | Peer, s | Peer's time ÷ Gleaner's |");
+    String unit = measure.inMilliseconds() ? "ms" : "s";
+    int unitsPerSecond = measure.inMilliseconds() ? 1_000 : 1;
+    lines.add(row("Work", "Peer", "Gleaner, " + unit, "Peer, " + unit, "Peer's time ÷ Gleaner's"));
     lines.add("|---|---|---|---|---|");
     for (Race race : races) {
-      String gleaner = seconds(race.gleaner());
+      String gleaner = time(race.gleaner(), unitsPerSecond);
       if (race.peers().isEmpty()) {
         lines.add(row(race.work(), "", gleaner, "", ""));
       }
       for (Entry peer : race.peers()) {
         String ratio = race.ratio(peer).map(spread -> show(peer, spread)).orElse("");
-        lines.add(row(race.work(), peer.name(), gleaner, seconds(peer), ratio));
+        lines.add(row(race.work(), peer.name(), gleaner, time(peer, unitsPerSecond), ratio));
       }
     }
     lines.add("");
@@ -74,10 +75,13 @@ A figure after > is a lower bound, from a run that was stopped at its time limit
     return String.join("\n", lines);
   }
 
-  private static String seconds(Entry entry) {
+  private static String time(Entry entry, int unitsPerSecond) {
     return entry.absent() != null
         ? entry.absent()
-        : show(entry, Spread.of(entry.timings().stream().map(Timing::seconds).toList()));
+        : show(
+            entry,
+            Spread.of(
+                entry.timings().stream().map(each -> each.seconds() * unitsPerSecond).toList()));
   }
 
   /** Formats the median, and the range unless it would only repeat the median. */

@@ -1,6 +1,9 @@
-"""Maps a function over a range on two processes, and checks every result.
+"""Makes calls on two processes, and checks every result.
 
-Usage: python_calls.py LIBRARY FUNCTION COUNT, or python_calls.py versions
+Usage: python_calls.py map COUNT LIBRARY FUNCTION
+       python_calls.py latency COUNT LIBRARY QUIET_SECONDS
+       python_calls.py search COUNT BACKEND
+       python_calls.py versions
 
 Each library is imported only by the run that uses it, because its import is timed too.
 """
@@ -10,8 +13,12 @@ import time
 from collections.abc import Callable, Iterator
 from importlib import import_module
 from itertools import zip_longest
+from pathlib import Path
+from typing import Any
 
 PROCESSES = 2
+FOLDS = 4
+WARM_UP_CALLS = 200
 Function = Callable[[int], int]
 
 
@@ -27,9 +34,23 @@ def slow_square(number: int) -> int:
     return number * number
 
 
+def start_executor(library: str) -> Any:
+    module = import_module(library)
+    if library == "distributed":
+        return module.Client(
+            n_workers=PROCESSES, threads_per_worker=1, dashboard_address="127.0.0.1:0"
+        )
+    return (module.Executor if library == "gleaner" else module.ProcessPoolExecutor)(PROCESSES)
+
+
 def with_gleaner(function: Function, items: range) -> Iterator[int]:
     gleaner = import_module("gleaner")
     yield from gleaner.map(function, items, parallelism=PROCESSES, progress=False)
+
+
+def with_batches(function: Function, items: range) -> Iterator[int]:
+    gleaner = import_module("gleaner")
+    yield from gleaner.map(function, items, parallelism=PROCESSES, progress=False, chunksize="auto")
 
 
 def with_joblib(function: Function, items: range) -> Iterator[int]:
@@ -44,19 +65,18 @@ def with_pool(function: Function, items: range) -> Iterator[int]:
 
 
 def with_executor(function: Function, items: range) -> Iterator[int]:
-    with import_module("concurrent.futures").ProcessPoolExecutor(PROCESSES) as executor:
+    with start_executor("concurrent.futures") as executor:
         yield from executor.map(function, items)
 
 
 def with_dask(function: Function, items: range) -> Iterator[int]:
-    with import_module("distributed").Client(
-        n_workers=PROCESSES, threads_per_worker=1, dashboard_address="127.0.0.1:0"
-    ) as client:
+    with start_executor("distributed") as client:
         yield from client.gather(client.map(function, items))
 
 
 LIBRARIES = {
     "gleaner": with_gleaner,
+    "gleaner-batches": with_batches,
     "joblib": with_joblib,
     "multiprocessing": with_pool,
     "concurrent.futures": with_executor,
@@ -67,24 +87,65 @@ FUNCTIONS = {"square": square, "slow_square": slow_square}
 
 def versions() -> Iterator[str]:
     yield "Python " + sys.version.split()[0]
-    for name in ("cloudpickle", "joblib", "distributed"):
+    for name in ("cloudpickle", "joblib", "distributed", "sklearn"):
         try:
             yield f"{name} {import_module(name).__version__}"
         except ImportError:
             continue
 
 
-def run(library: str, function: str, count: str) -> None:
-    items = range(int(count))
+def run_map(count: int, library: str, function: str) -> None:
+    items = range(count)
     results = LIBRARIES[library](FUNCTIONS[function], items)
     for item, result in zip_longest(items, results):
         if item is None or result != item * item:
             sys.exit(f"The result for {item} is {result}.")
-    print(count, "correct results")
 
+
+def run_latency(count: int, library: str, quiet_seconds: str) -> None:
+    """Writes the median time of a call to the file "seconds"."""
+    times = []
+    with start_executor(library) as executor:
+        for item in range(-WARM_UP_CALLS, count):
+            time.sleep(float(quiet_seconds) if item >= 0 else 0)
+            began = time.perf_counter()
+            result = executor.submit(square, item).result()
+            times.append(time.perf_counter() - began)
+            if result != item * item:
+                sys.exit(f"The result for {item} is {result}.")
+    Path("seconds").write_text(str(import_module("statistics").median(times[WARM_UP_CALLS:])))
+
+
+def run_search(count: int, backend: str) -> None:
+    """Makes so many fits, and compares their scores with those of the first run in this folder."""
+    options = {}
+    if backend == "gleaner":
+        import_module("gleaner.joblib")
+        options["job"] = f"search-{time.time_ns()}"
+    data = import_module("sklearn.datasets").make_classification(4000, random_state=0)
+    forest = import_module("sklearn.ensemble").RandomForestClassifier(random_state=0)
+    grid = {"min_samples_leaf": range(1, count // FOLDS + 1)}
+    search = import_module("sklearn.model_selection").GridSearchCV(
+        forest, grid, cv=FOLDS, n_jobs=PROCESSES, refit=False, error_score="raise"
+    )
+    with import_module("joblib").parallel_config(backend, **options):
+        scores = str(search.fit(*data).cv_results_["mean_test_score"].tolist())
+    first = Path("scores")
+    if not first.exists():
+        first.write_text(scores)
+    if first.read_text() != scores:
+        sys.exit(f"The scores are {scores}, but those of the first run were {first.read_text()}.")
+
+
+RUNS: dict[str, Callable[..., None]] = {
+    "map": run_map,
+    "latency": run_latency,
+    "search": run_search,
+}
 
 if __name__ == "__main__":
     if sys.argv[1:] == ["versions"]:
         print(", ".join(versions()))
     else:
-        run(*sys.argv[1:])
+        RUNS[sys.argv[1]](int(sys.argv[2]), *sys.argv[3:])
+        print(sys.argv[2], "correct results")
