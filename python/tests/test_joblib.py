@@ -13,11 +13,22 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from support import examples, is_alive, kept_jobs, note, notes, output, script, until, write
+from support import (
+    command,
+    examples,
+    is_alive,
+    kept_jobs,
+    note,
+    notes,
+    output,
+    script,
+    until,
+    write,
+)
 from test_wheel import hosts
 
 import gleaner
-from gleaner import _kept_workers
+from gleaner import _kept_workers, _program
 
 pytest.importorskip("joblib", "1.5")
 pytest.importorskip("sklearn")
@@ -107,6 +118,40 @@ def test_workers_follow_changes_and_leave_when_idle(monkeypatch: pytest.MonkeyPa
     with parallel_config("gleaner", parallelism=1, idle_worker_timeout=0.01):
         assert call(os.getenv, "COLOUR", n_jobs=1) == "blue"
     until(lambda: not kept_jobs())
+
+
+def test_a_loop_uses_slots_that_join_later(job: str) -> None:
+    def meet(number):
+        if number == 0:
+            until(Path("scaled").exists)
+        else:
+            note("met", number)
+            until(lambda: len(notes("met")) == 5)
+
+    with parallel_config("gleaner", job=job, parallelism=1):
+        loop = Parallel(return_as="generator", batch_size=1)(map(delayed(meet), range(6)))
+        command("scale", job, "5")
+        until(lambda: effective_n_jobs(-1) == 5)
+        Path("scaled").touch()
+        assert list(loop) == [None] * 6
+
+
+@soak
+def test_results_that_cannot_be_read_after_a_kill_are_kept(job: str) -> None:
+    source = """
+        import gleaner.joblib, joblib, os, sys
+        with joblib.parallel_config("gleaner", job=sys.argv[1], parallelism=1):
+            print(joblib.Parallel()([joblib.delayed(os.urandom)(8)]), flush=True)
+        os._exit(0)
+    """
+    first = script(source, job)
+    for copy in Path("state").rglob("calls.sqlite*"):
+        copy.unlink()
+    write("broken", f'#!/bin/sh\n[ "$1" != attach ] && exec {_program.locate()} "$@"')
+    os.chmod("broken", 0o700)
+    refusal = output(sys.executable, "script.py", job, code=1, GLEANER_PROGRAM="./broken")
+    assert "could not be read" in refusal
+    assert script(source, job) == first
 
 
 def test_a_cell_that_runs_again_resumes(job: str) -> None:

@@ -109,6 +109,10 @@ class Job:
         can_adopt = self._has_remote_workers() and not is_changed
         return bool(status["done"] or status["leader"] or has_checkpoints or can_adopt)
 
+    def count_done(self) -> int:
+        """Returns the number of items that had succeeded when the Job was opened."""
+        return int(self._status["done"]) if self._status else 0
+
     def start_anew(self, kind: Kind) -> None:
         self.delete()
         self.open(kind)

@@ -43,14 +43,7 @@ class Memory:
         """Copies what is missing from the previous Executor's Job, and removes that Job."""
         if not self._job.is_new:
             if not self._has_all.exists():
-                run = Run("attach", [self._job.name], {"progress": False})
-                try:
-                    for _, data, _ in run.frames():
-                        if result := _outcomes.parse(data):
-                            self.store(result)
-                finally:
-                    run.terminate()
-                    run.wait()
+                self._copy_results()
                 self.sync()
             self._job.discard_results()
         self._has_all.unlink(missing_ok=True)
@@ -79,6 +72,24 @@ class Memory:
     def close(self) -> None:
         with self._lock:
             self._database.close()
+
+    def _copy_results(self) -> None:
+        """Raises an error unless it gets every result, because the Job has the only other copy."""
+        missing = self._job.count_done()
+        run = Run("attach", [self._job.name], {"progress": False})
+        try:
+            for _, data, failure in run.frames():
+                missing -= failure is None
+                if result := _outcomes.parse(data):
+                    self.store(result)
+            if missing > 0:
+                raise GleanerError(
+                    f"{missing} results of job {self._job.name} could not be read: {run.error()}"
+                    f"\nTry again if the cause has passed. {self._job.alternatives()}"
+                )
+        finally:
+            run.terminate()
+            run.wait()
 
     @contextlib.contextmanager
     def _transaction(self) -> Iterator[sqlite3.Connection]:

@@ -92,11 +92,11 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
         queue.limit = count if is_sized and n_jobs != -1 else None
         self._encoder = queue.encoder.variant(self._occurrences, _refuse_writable_memmap)
         self._pending = {}
+        self._first_slots, self._extra_batches = count, 0
 
     def submit(self, func: Any, callback: Callable[[Future[Any]], object]) -> Future[Any]:
         workers = self._workers
-        nested, n_jobs = self.get_nested_backend()
-        context = functools.partial(joblib.parallel_config, nested, n_jobs=n_jobs)
+        context = functools.partial(_nested_config, *self.get_nested_backend())
         batch = self._encoder.batch(func.items, context)
         self._pending[batch.future] = batch
         batch.future.add_done_callback(self._finish)
@@ -113,7 +113,18 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
         return out.result()
 
     def batch_completed(self, batch_size: int, duration: float) -> None:
-        """Ignores joblib's measurement, by which remembered calls would seem to be quick ones."""
+        """Submits more batches if hosts have joined, because joblib counts the slots only once.
+
+        The duration is ignored: by it, remembered calls would seem to be quick ones.
+        """
+        loop, workers = self.parallel, self._workers
+        if workers is not None and loop.n_jobs == -1 and "n_jobs" in str(loop.pre_dispatch):
+            with loop._lock:
+                while loop._original_iterator is not None and self._extra_batches < 2 * (
+                    workers.queue.run.slots - self._first_slots
+                ):
+                    self._extra_batches += 1
+                    loop.dispatch_next()
 
     def stop_call(self) -> None:
         """Ends a loop, and any calls that it has left behind because it was aborted."""
@@ -161,6 +172,11 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
             threads = dict.fromkeys(self.MAX_NUM_THREADS_VARS, str(self.inner_max_num_threads))
             options["env"] = {**options.get("env", {}), **threads}
         return Request(job, cast(Options, options), idle, block=self._occurrences)
+
+
+def _nested_config(backend: object, n_jobs: int | None) -> object:
+    """Runs in a worker, which thereby imports this module and knows the backend's name too."""
+    return joblib.parallel_config(backend, n_jobs=n_jobs)
 
 
 def _refuse_writable_memmap(value: Any) -> None:
