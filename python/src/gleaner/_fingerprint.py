@@ -23,7 +23,7 @@ _INCIDENTAL = frozenset(
     {
         *("__annotate__", "__annotate_func__", "__annotations__", "__annotations_cache__"),
         *("__classdictcell__", "__firstlineno__", "__slotnames__", "__static_attributes__"),
-        *("__cached__", "__loader__", "__spec__", "_abc_impl"),
+        *("__cached__", "__loader__", "__spec__"),
     }
 )
 _SIGNATURE_FLAGS = (
@@ -47,8 +47,9 @@ class Fingerprinter(Digester):
         """Returns fingerprints of the parts of a value or a definition, under names for people."""
         parts = {name: value}
         if isinstance(value, FunctionType) and is_copy(self._pickler.reducer_override(value)):
-            parts = {f"`{it}` in {name}": part for it, part in _bytecode.captured(value).items()}
-            parts[name] = self._function(value)
+            captured = _bytecode.captured(value)
+            parts = {f"`{it}` in {name}": part for it, part in captured.items()}
+            parts[name] = self._function(value), list(captured)
         elif self._scope.token(value):
             parts[name] = self._described(value)
         fingerprints = {}
@@ -97,7 +98,8 @@ class Fingerprinter(Digester):
         skeleton, members = parts[1][:-2], parts[2][0]
         if str(members.get("__doc__")).startswith(value.__name__ + "("):
             del members["__doc__"]  # A dataclass's generated text may have addresses and sets.
-        return skeleton, _members(members), self._annotations(value)
+        registered = set(members.pop("_abc_impl", ()))
+        return skeleton, _members(members), registered, self._annotations(value)
 
     def _function(self, function: FunctionType) -> object:
         defaults = function.__defaults__, function.__kwdefaults__

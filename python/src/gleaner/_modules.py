@@ -59,6 +59,11 @@ def find(name: str) -> Module | None:
     return Module(origin, folders, sources | (_data(found) if origin else {}), compiled, True)
 
 
+def is_missing(name: str) -> bool:
+    """Returns whether importing a top-level module would fail to find it."""
+    return bool(name) and name not in sys.modules and _spec(name) is None
+
+
 def importable() -> Iterator[str]:
     """Yields the names that may be modules in the user's folders, other than the script."""
     script = os.path.abspath(getattr(sys.modules["__main__"], "__file__", None) or "")

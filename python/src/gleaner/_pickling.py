@@ -22,8 +22,13 @@ PROTOCOL = 5
 SCALARS = frozenset({type(None), bool, int, float, complex, str, bytes})
 CACHED_FUNCTION = type(functools.cache(abs))
 
-# The generators behind functions such as random.random. Each process must use its own.
-_GLOBAL_GENERATORS = {"random": "_inst", "numpy.random.mtrand": "_rand"}
+# Each process must use its own of these objects: the generators behind functions such as
+# random.random, and markers that are compared by identity.
+_NEVER_COPIED = {
+    "random": ("_inst",),
+    "numpy.random.mtrand": ("_rand",),
+    "dataclasses": ("MISSING", "_FIELD", "_FIELD_CLASSVAR", "_FIELD_INITVAR"),
+}
 
 
 def script_class(name: str, copy: bytes) -> Any:
@@ -44,9 +49,9 @@ def cached_function(function: Any, parameters: dict[str, Any]) -> Any:
     return functools.lru_cache(**parameters)(function)
 
 
-def global_generator(module: str) -> Any:
-    """Returns this process's random generator. Stored Jobs refer to this function."""
-    return getattr(importlib.import_module(module), _GLOBAL_GENERATORS[module])
+def module_global(module: str, name: str) -> Any:
+    """Returns an object that is never copied. Stored Jobs refer to this function."""
+    return getattr(importlib.import_module(module), name)
 
 
 def is_importable(value: Any) -> bool:
@@ -73,17 +78,25 @@ class CodePickler(cloudpickle.CloudPickler):  # type: ignore[misc]
             return cached_function, (value.__wrapped__, value.cache_parameters())
         if kind is functools.cached_property:
             return kind, (value.func,), {"attrname": value.attrname}
-        if kind.__name__ in ("Random", "RandomState"):
-            for module, name in _GLOBAL_GENERATORS.items():
-                if value is getattr(sys.modules.get(module), name, None):
-                    return global_generator, (module,)
+        module = str(getattr(kind, "__module__", ""))
+        for name in _NEVER_COPIED.get(module, ()):
+            if value is getattr(sys.modules.get(module), name, None):
+                return module_global, (module, name)
         parts = super().reducer_override(value)
         if issubclass(kind, type) and is_copy(parts):
-            members = parts[2][0]
-            for name in vars(value):  # cloudpickle sorts them, but their order can matter.
-                if name in members:
-                    members[name] = members.pop(name)
+            _complete_members(value, parts[2][0])
         return parts
+
+
+def _complete_members(kind: type, members: dict[str, Any]) -> None:
+    """Restores what cloudpickle loses of a class: its members' order, its name and annotations."""
+    members.update(__module__=kind.__module__, __qualname__=kind.__qualname__)
+    for name in vars(kind):
+        if name in members:
+            members[name] = members.pop(name)
+    if vars(kind).get("__annotate_func__"):
+        with contextlib.suppress(Exception):  # Since Python 3.14, they are evaluated only now.
+            members["__annotations__"] = kind.__annotations__
 
 
 def is_copy(parts: Any) -> bool:
@@ -114,7 +127,7 @@ class Needs:
             self.modules.add(value.__name__)
         elif callable(value):
             with contextlib.suppress(Exception):  # An object may define __getattr__ in any way.
-                self.modules.add(str(value.__module__))
+                self.modules.add(str(value.__module__ or ""))
                 self.names.add(value.__name__)
 
     def add_code(self, function: FunctionType) -> None:
@@ -194,12 +207,16 @@ class Pickler(CodePickler):
     def __init__(self, codec: Codec, file: object, buffer_callback: object = None) -> None:
         super().__init__(file, PROTOCOL, buffer_callback)
         self._codec = codec
+        self._cells: dict[int, object] = {}
 
     def reducer_override(self, value: Any) -> Any:
         codec, kind = self._codec, type(value)
         token = codec.scope.token(value)
         if token and codec.copy:
             return _scope.resolve, (token, codec.copy(token, value))
+        # A call may add attributes to an instance in its item, so that must be a copy.
+        if (kind is object or not codec.copy) and (name := _marker_name(value)):
+            return _scope.marker, (name, kind)
         if kind is FunctionType:
             self._share(value.__globals__)
         parts = super().reducer_override(value)
@@ -211,13 +228,19 @@ class Pickler(CodePickler):
             token = codec.scope.admit(value)
         if token and codec.copy:
             return _scope.resolve, (token, codec.copy(token, value))
+        make = parts[:2]
         if kind is FunctionType:
             codec.needs.add_code(value)
-        make = parts[:2]
+            make = parts[0], (*parts[1][:-1], self._closure(value, parts[1][-1]))
         if token:
             codec.needs.definitions[token] = value
             make = _scope.define, (token, *make, has_state)
         return (*make, (parts[5], parts[2]), None, None, _scope.fill) if has_state else make
+
+    def _closure(self, function: FunctionType, empty_cells: Any) -> object:
+        """Lets functions keep sharing a variable, of which cloudpickle gives each its own."""
+        cells = function.__closure__
+        return cells and tuple(map(self._cells.setdefault, map(id, cells), empty_cells))
 
     def _share(self, namespace: dict[str, Any]) -> None:
         if id(namespace) not in self.globals_ref:
@@ -226,6 +249,17 @@ class Pickler(CodePickler):
                 self.globals_ref[id(namespace)] = _Globals(name)
             elif namespace is self._codec.shared_globals:
                 self.globals_ref[id(namespace)] = _Globals("")
+
+
+def _marker_name(value: Any) -> str | None:
+    """Returns the name of a script's global that has no state, such as ``MISSING = object()``."""
+    kind = type(value)
+    is_own = getattr(kind, "__module__", "") == "__main__" and kind.__base__ is object
+    if kind is object or (is_own and kind.__dictoffset__ and not vars(value)):
+        for name, it in list(vars(sys.modules["__main__"]).items()):
+            if it is value and value.__reduce_ex__(PROTOCOL)[1:] == ((kind,), None, None, None):
+                return name
+    return None
 
 
 def globals_of(function: object) -> dict[str, Any] | None:

@@ -126,6 +126,9 @@ class Scope:
     def namespace(self, name: str) -> dict[str, Any]:
         return {}
 
+    def marker(self, name: str, kind: type[object]) -> object:
+        return kind.__new__(kind)
+
     def _find_unsent(self, token: str) -> Any:
         """Looks in the script, for a process that reads the results of another."""
         found = vars(sys.modules["__main__"]).get(name_in(token))
@@ -158,6 +161,11 @@ def define(token: str, make: Callable[..., Any], arguments: Any, has_state: bool
 def fill(target: Any, content: tuple[SetState, Any]) -> None:
     """Gives a class or a function its state, unless it is a definition that has it already."""
     current.get().fill(content[0], target, content[1])
+
+
+def marker(name: str, kind: type[object]) -> object:
+    """Returns the object for a script's global that has no state, and only an identity."""
+    return current.get().marker(name, kind)
 
 
 def namespace(name: str, attributes: dict[str, Any]) -> dict[str, Any]:

@@ -50,21 +50,24 @@ class Script:
         self.scope = ExecutorScope() if manifest["kind"] == "executor" else MapScope()
         _scope.current.set(self.scope)
         with open(folder / "function.pickle", "rb") as file:
-            self.values = [pickle.load(file) for _ in range(manifest["pickles"])]
+            self.values = [self.scope.load(file) for _ in range(manifest["pickles"])]
         self._item_file: IO[bytes] | None = None
         # The name is that of this task, because a call may start a run of its own.
         self._variable = "GLEANER_PYTHON_" + folder.name.replace("-", "_")
+        # A fork server keeps the environment that it starts with, so this cannot wait for an item.
+        if self._variable not in os.environ:
+            with contextlib.suppress(OSError):  # There is no folder for temporary files.
+                self._item_file = tempfile.TemporaryFile()  # noqa: SIM115
+                os.environ[self._variable] = f"/proc/{os.getpid()}/fd/{self._item_file.fileno()}"
 
     def announce(self, line: bytes, files: Files) -> None:
         """Lets spawned processes find the running item, which may bring further definitions."""
-        with contextlib.suppress(OSError):  # There is no folder for temporary files.
-            if self._item_file is None:
-                self._item_file = tempfile.TemporaryFile()  # noqa: SIM115
-                os.environ[self._variable] = f"/proc/{os.getpid()}/fd/{self._item_file.fileno()}"
-            os.pwrite(self._item_file.fileno(), pickle.dumps((line, files)), 0)
+        if self._item_file is not None:
+            with contextlib.suppress(OSError):  # A full disk must not fail calls that spawn none.
+                os.pwrite(self._item_file.fileno(), pickle.dumps((line, files)), 0)
 
     def load_announced(self) -> None:
         """Loads the definitions of the parent's running item."""
-        with contextlib.suppress(KeyError, OSError), open(os.environ[self._variable], "rb") as file:
-            line, files = pickle.load(file)
+        with contextlib.suppress(KeyError, OSError, EOFError):
+            line, files = pickle.loads(Path(os.environ[self._variable]).read_bytes())
             _items.decode(line, self.scope, files)

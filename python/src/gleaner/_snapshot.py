@@ -152,6 +152,8 @@ class Snapshot:
             for file in self._read(name):
                 pending |= file.source.imports - reached
         self._wanted |= reached
+        # Code may go on without a module that has been removed.
+        fingerprints = {f"the module {it}": "missing" for it in reached if _modules.is_missing(it)}
         files = [file for name in sorted(reached) for file in self._code[name]]
         names = script_names.union(*(it.source.names for it in files))
         on_import = script_names.union(*(it.source.names_on_import for it in files))
@@ -161,7 +163,7 @@ class Snapshot:
         if names & _IMPORTERS:
             reached.update(_modules.importable())
         files = [file for name in sorted(reached) for file in self._read(name)]
-        fingerprints = {it.name: it.source.fingerprint for it in files}
+        fingerprints.update({it.name: it.source.fingerprint for it in files})
         for name in reached:
             if listing := [it.name for it in self._code[name] if "/" in it.name]:
                 fingerprints[f"the list of files in {name}"] = sha256(ascii(listing).encode()).hex()

@@ -8,9 +8,12 @@ from __future__ import annotations
 
 import enum
 import math
+import pickle
 import sys
+import weakref
 from collections.abc import Callable, Mapping
-from typing import Any
+from types import MemberDescriptorType
+from typing import IO, Any
 
 from ._pickling import CACHED_FUNCTION, Codec
 from ._scope import Scope, SetState, name_in
@@ -35,6 +38,10 @@ class WorkerScope(Scope):
     def find(self, token: str) -> Any:
         self.mentions += 1
         return super().find(token)
+
+    def load(self, file: IO[bytes]) -> Any:
+        """Unpickles the next part of the task."""
+        return pickle.load(file)
 
     def reset(self) -> None:
         """Forgets the state that the previous call has brought, if calls bring their own."""
@@ -86,11 +93,20 @@ class MapScope(WorkerScope):
     def __init__(self) -> None:
         super().__init__()
         self._copies: dict[str, bytes] = {}
+        self._markers: dict[object, object] = {}
+
+    def load(self, file: IO[bytes]) -> Any:
+        value = super().load(file)
+        self._pin_all()
+        return value
+
+    def marker(self, name: str, kind: type[object]) -> object:
+        # Definitions arrive in separate pickles, but they share their globals.
+        return self._markers.setdefault((name, kind), super().marker(name, kind))
 
     def initialize(self, run: Callable[[], object], home: Any, assigned: set[str]) -> None:
         super().initialize(run, home, assigned)
-        for namespace in self._namespaces.values():
-            self._pin(namespace, set(namespace))
+        self._pin_all()
 
     def copy_for_result(self, token: str, definition: object) -> bytes:
         if token not in self._copies:
@@ -100,6 +116,10 @@ class MapScope(WorkerScope):
                 self._copies[token] = Codec(self).dumps(definition)
         return self._copies[token]
 
+    def _pin_all(self) -> None:
+        for namespace in self._namespaces.values():
+            self._pin(namespace, set(namespace))
+
 
 class ExecutorScope(WorkerScope):
     """Each call of an Executor brings its own state. Only that of the initializer lasts."""
@@ -107,6 +127,7 @@ class ExecutorScope(WorkerScope):
     def __init__(self) -> None:
         super().__init__()
         self._initial: dict[str, dict[str, Any]] = {}
+        self._classes: weakref.WeakValueDictionary[str, type] = weakref.WeakValueDictionary()
 
     def initialize(self, run: Callable[[], object], home: Any, assigned: set[str]) -> None:
         watches: list[tuple[object, _Watch]]
@@ -127,8 +148,16 @@ class ExecutorScope(WorkerScope):
                     namespace[name] = initial[name]
                 else:
                     del namespace[name]
-        # cloudpickle makes functions anew, but keeps each class and fills it again.
         self.definitions.clear()
+
+    def define(self, token: str, make: Callable[[], Any], has_state: bool) -> Any:
+        # Functions are made anew, but a class is only filled again. Making it would run the hooks
+        # of its bases, whose globals are gone.
+        kept = self._classes.get(token)
+        found = super().define(token, make if kept is None else lambda: kept, has_state)
+        if isinstance(found, type):
+            self._classes[token] = found
+        return found
 
     def fill(self, set_state: SetState, target: Any, state: Any) -> None:
         if not isinstance(target, type):
@@ -139,9 +168,11 @@ class ExecutorScope(WorkerScope):
             members.pop(name, None)
         if not issubclass(target, enum.Enum):
             for name in vars(target).keys() - members.keys() - pinned:
-                if not name.startswith(("__", "_abc_")):
+                is_slot = isinstance(vars(target)[name], MemberDescriptorType)
+                if not is_slot and not name.startswith(("__", "_abc_")):
                     delattr(target, name)
         set_state(target, state)
+        self._unfilled.discard(self.token(target) or "")
 
 
 class _Watch:
