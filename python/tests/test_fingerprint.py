@@ -1,7 +1,9 @@
 import pytest
 from support import script
 
-pytestmark = pytest.mark.quick
+from gleaner._task import Task
+
+pytestmark = [pytest.mark.quick, pytest.mark.versions]
 
 SOURCE = """
     import collections, dataclasses, enum, functools, logging, pathlib, re, typing
@@ -54,3 +56,12 @@ def test_everything_that_the_function_reaches_matters() -> None:
     edits = [(str(number), "77") for number in range(11, 19)]
     edits += [('"fast"', '"slow"'), ("n - step", "n + step"), ("KeyError", "OSError"), ("", "")]
     assert len({script(SOURCE.replace(old, new)) for old, new in edits}) == len(edits)
+
+
+def test_a_lambda_in_an_item_counts_as_code_which_a_key_cannot_hide() -> None:
+    def fingerprints(function: object) -> dict[str, str]:
+        task = Task(abs, {})
+        task.pack((function,))
+        return task.fingerprints
+
+    assert fingerprints(lambda: 1) == fingerprints(lambda: 1) != fingerprints(lambda: 2)

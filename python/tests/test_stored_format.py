@@ -1,21 +1,104 @@
-"""What version 0.2.0 has stored must keep its meaning, or its Jobs could not be resumed."""
+"""What a release has stored must keep its meaning, or its Jobs could not be resumed."""
+
+import base64
+import shutil
+import sys
+from pathlib import Path
 
 import pytest
+from support import notes, output, script, write
 
 from gleaner import _format1, _items
+from gleaner._fingerprint import Fingerprinter, ItemFingerprinter
 from gleaner._scope import Scope
 
-pytestmark = pytest.mark.quick
+# The line of the arguments (Row(1, 2), double, random.random), in format 2.
+LINE = (
+    " #pickle:gAWVtAAAAAAAAACMDmdsZWFuZXIuX3Njb3BllIwHcmVzb2x2ZZSTlIwRUm93IChwcmljZSwgc2l6ZSmUQwC"
+    "UhpRSlEsBSwKGlIGUaAKMBmRvdWJsZZRDAJSGlFKUjAhidWlsdGluc5SMB2dldGF0dHKUk5SMEWdsZWFuZXIuX3BpY2t"
+    "saW5nlIwNbW9kdWxlX2dsb2JhbJSTlIwGcmFuZG9tlIwFX2luc3SUhpRSlIwGcmFuZG9tlIaUUpSHlC4="
+)
+# The result Config(), with a copy of its class, in format 2.
+RESULT = (
+    "gAWVjQEAAAAAAACMDmdsZWFuZXIuX3Njb3BllIwHcmVzb2x2ZZSTlIwGQ29uZmlnlEJZAQAAgAWVTgEAAAAAAACMDmds"
+    "ZWFuZXIuX3Njb3BllIwGZGVmaW5llJOUKIwGQ29uZmlnlIwXY2xvdWRwaWNrbGUuY2xvdWRwaWNrbGWUjBRfbWFrZV9z"
+    "a2VsZXRvbl9jbGFzc5STlCiMCGJ1aWx0aW5zlIwEdHlwZZSTlGgDaAeMBm9iamVjdJSTlIWUfZSMCl9fbW9kdWxlX1+U"
+    "jAhfX21haW5fX5RzjCBkMTgzMGMzNWYwZmQ0ZWVlODU4ZTk3ZmEwM2U1M2VlOZROdJSIdJRSlGgAjARmaWxslJOUaBOM"
+    "HGNsb3VkcGlja2xlLmNsb3VkcGlja2xlX2Zhc3SUjA9fY2xhc3Nfc2V0c3RhdGWUk5R9lCiMDF9fcXVhbG5hbWVfX5Ro"
+    "A2gOaA+MBHJhdGWUSweMB19fZG9jX1+UTowNX19zbG90bmFtZXNfX5RdlHV9lIaUhpSGUjAulIaUUpQpgZQu"
+)
+
+SCRIPT = """
+    import dataclasses, os, sys, gleaner, model
+
+    @dataclasses.dataclass
+    class Sample:
+        number: int
+        data: bytes = b""
+
+    def work(sample):
+        assert isinstance(sample, Sample)
+        assert sample.number == 1 or not os.path.exists("broken")
+        with open("calls", "a") as file:
+            print(sample.number, file=file)
+        return Sample(sample.number * model.SCALE + len(sample.data))
+
+    items = [Sample(1), Sample(2), Sample(3, bytes(2_000_000))]
+    options = dict(job=sys.argv[1], if_changed=sys.argv[2], parallelism=1, return_exceptions=True)
+    results = gleaner.map(work, items, key=None, **options)
+    print(*[it.number if type(it) is Sample else "failed" for it in results])
+"""
 
 
-def test_stored_items_can_be_read() -> None:
-    assert _items.decode(b"42", Scope()) == (42,)
-    assert _items.decode(b"'a', [1] #pickle:gAWVDAAAAAAAAACMAWGUXZRLAWGGlC4=", Scope()) == (
-        "a",
-        [1],
-    )
+def store_with_018647d0(source: str, job: str) -> str:
+    shutil.unpack_archive(Path(__file__).parent / "releases/018647d0.zip", "release")
+    write("model.py", "SCALE = 10")
+    return output(sys.executable, write("script.py", source), job, "error", PYTHONPATH="release")
 
 
-def test_the_fingerprints_of_keys_stay_the_same() -> None:
-    key = {"id": (1, 2.5), "tags": {"a", b"b", None}}
-    assert _format1.of_item(key)[:32] == "05003a7c678359cca5d227bc692a7c25"
+def test_a_finished_job_of_format_1_resumes_until_it_is_edited(job: str) -> None:
+    assert store_with_018647d0(SCRIPT, job) == "10 20 2000030\n"
+    assert script(SCRIPT, job, "error") == "10 20 2000030\n"
+    assert "changed: the function." in script(SCRIPT.replace("+", "-"), job, "error", code=1)
+    assert notes("calls") == [1, 2, 3]
+
+
+def test_an_unfinished_job_of_format_1_keeps_its_results_on_request(job: str) -> None:
+    source = SCRIPT.replace("key=None", "key=lambda it: Sample(it.number)")
+    Path("broken").touch()
+    assert store_with_018647d0(source, job) == "10 failed failed\n"
+    Path("broken").unlink()
+    write("model.py", "SCALE = 100")
+    assert "changed: model.py." in script(source, job, "error", code=1)
+    assert script(source, job, "keep") == "10 200 2000300\n"
+    assert notes("calls") == [1, 2, 3]
+
+
+@pytest.mark.quick
+@pytest.mark.versions
+class TestLiteralValues:
+    def test_plain_items_can_be_read(self) -> None:
+        line = b"'a', [1] #pickle:gAWVDAAAAAAAAACMAWGUXZRLAWGGlC4="
+        assert _items.decode(line, Scope()) == ("a", [1])
+        assert _items.decode(b"42", Scope()) == (42,)
+
+    def test_an_item_gets_the_definitions_of_the_script(self) -> None:
+        source = f"""
+            import collections, random
+            from gleaner import _items, _scope
+
+            Row = collections.namedtuple("Row", "price size")
+            def double(n): return 2 * n
+            row, *functions = _items.decode({LINE.encode()}, _scope.Scope())
+            print(row, type(row) is Row, functions == [double, random.random])
+        """
+        assert script(source) == "Row(price=1, size=2) True True\n"
+
+    def test_a_result_brings_a_class_that_its_reader_lacks(self) -> None:
+        assert Scope().loads(base64.b64decode(RESULT)).rate == 7
+
+    def test_fingerprints_stay_the_same(self) -> None:
+        key = {"id": (1, 2.5), "tags": {"a", b"b", None}}
+        assert _format1.of_item(key)[:32] == "05003a7c678359cca5d227bc692a7c25"
+        assert ItemFingerprinter(Scope()).of(key)[:32] == "05003a7c678359cca5d227bc692a7c25"
+        assert Fingerprinter(Scope()).of([key, abs])[:32] == "26f744990b8f3723069b632b240cc7ec"

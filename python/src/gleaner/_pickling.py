@@ -10,7 +10,7 @@ import io
 import pickle
 import sys
 from collections.abc import Callable
-from types import FunctionType, ModuleType
+from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 import cloudpickle
@@ -117,10 +117,12 @@ class Needs:
         self.files: set[str] = set()
         """The files and notebook cells with the source of their code."""
         self.definitions: dict[str, Any] = {}
+        self.item_code: dict[CodeType, None] = {}
+        """The code of the lambdas and closures in items, which have no tokens."""
 
     def size(self) -> int:
         """Returns a number that grows with each new need."""
-        return len(self.modules) + len(self.names) + len(self.definitions)
+        return len(self.modules) + len(self.names) + len(self.definitions) + len(self.item_code)
 
     def add_reference(self, value: Any) -> None:
         if isinstance(value, ModuleType):
@@ -231,6 +233,8 @@ class Pickler(CodePickler):
         make = parts[:2]
         if kind is FunctionType:
             codec.needs.add_code(value)
+            if codec.copy:
+                codec.needs.item_code[value.__code__] = None
             make = parts[0], (*parts[1][:-1], self._closure(value, parts[1][-1]))
         if token:
             codec.needs.definitions[token] = value

@@ -60,7 +60,8 @@ class Task:
         self._copies = dict.fromkeys(self._needs.definitions, b"")
         self._items = Codec(self.scope, self._needs, self._copy, self._code.shared_globals)
         self._is_written = False
-        self._described = 0
+        self._described = self._described_code = 0
+        self._code_numbers: dict[str, int] = {}
         self._describe({"the function": function, "the initializer": (initializer, initargs)})
 
     def new_codec(self) -> Codec:
@@ -138,6 +139,11 @@ class Task:
             noun = "class" if isinstance(definitions[token], type) else "function"
             self.fingerprints.update(code.of_parts(f"the {noun} {token}", definitions[token]))
         self._described = len(definitions)
+        for body in itertools.islice(self._needs.item_code, self._described_code, None):
+            fingerprint = code.of(body)
+            number = self._code_numbers.setdefault(fingerprint, len(self._code_numbers) + 1)
+            self.fingerprints[f"lambda or inner function {number} of the items"] = fingerprint
+        self._described_code = len(self._needs.item_code)
         self.with_dictionaries |= code.with_dictionaries
         self.fingerprints.update(self.reach(self._needs).fingerprints)
 
