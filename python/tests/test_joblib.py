@@ -130,7 +130,7 @@ def test_a_loop_uses_slots_that_join_later(job: str) -> None:
 
     with parallel_config("gleaner", job=job, parallelism=1):
         loop = Parallel(return_as="generator", batch_size=1)(map(delayed(meet), range(6)))
-        command("scale", job, "5")
+        command("scale", job, "--parallelism=5")
         until(lambda: effective_n_jobs(-1) == 5)
         Path("scaled").touch()
         assert list(loop) == [None] * 6
