@@ -29,6 +29,7 @@ EXCEPTIONS = {
     "test_initializer_parallel": "workers lack the key to a multiprocessing.Manager",
     "test_auto_memmap_on_arrays_from_generator": "arrays do not become numpy.memmap",
     "test_memmapping_leaks": "temp_folder is not used",
+    "test_multiple_generator_call_separated_gc": "expects that one loop's abort breaks another",
 }
 
 
