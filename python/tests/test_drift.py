@@ -11,6 +11,10 @@ MODEL = """
 
     def score(x):
         return cache.setdefault(x, x * SCALE)
+
+    class Model:
+        def size(self):
+            return 77
 """
 
 
@@ -19,6 +23,7 @@ MODEL = """
     [
         ("model.score(1)", ""),
         ("file.write_text('# A comment.' + chr(10) + file.read_text())", ""),
+        ("file.write_text(file.read_text().replace('77', '8'))", "model.py was edited"),
         ("model.SCALE = 7", "model.SCALE is 7 here"),
         ("file.write_text(file.read_text().replace('*', '+'))", "model.py was edited"),
     ],

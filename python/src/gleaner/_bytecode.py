@@ -50,6 +50,14 @@ def names(code: CodeType, *operations: str) -> tuple[str, ...]:
     )
 
 
+def defined_in(namespace: dict[str, Any]) -> list[CodeType]:
+    """Returns the code of a module's functions, and of the methods of its classes."""
+    values = list(namespace.values())
+    values += [it for kind in values if issubclass(type(kind), type) for it in vars(kind).values()]
+    functions = (it.__func__ if type(it) in (classmethod, staticmethod) else it for it in values)
+    return [it.__code__ for it in functions if type(it) is FunctionType]
+
+
 def captured(function: FunctionType) -> dict[str, Any]:
     """Returns the globals and the closure variables that travel with a function, by name."""
     used = names(function.__code__, "LOAD_GLOBAL", "LOAD_NAME")

@@ -111,6 +111,10 @@ class CallQueue:
             self.stop()
             raise
 
+    def report_remembered(self) -> None:
+        if self._memory is not None:
+            self._memory.report(self.run.display.say)
+
     def _recall(self) -> None:
         from ._memory import Memory  # Some builds of Python lack sqlite3.
 
@@ -178,6 +182,7 @@ class CallQueue:
             self.run.abort(error)
         try:
             self._fail_pending(str(self.run.error()))
+            self.report_remembered()
             self._release_job()
         finally:
             atexit.unregister(self._at_exit)

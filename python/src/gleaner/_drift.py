@@ -11,8 +11,9 @@ import sys
 import warnings
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from types import CodeType, FunctionType, ModuleType
+from types import CodeType, ModuleType
 
+from . import _bytecode
 from ._fingerprint import Fingerprinter
 from ._items import describe
 from ._modules import name_of
@@ -56,18 +57,22 @@ class Drift:
 def _has_edited_function(module: ModuleType, tree: ast.Module) -> bool:
     fingerprint = Fingerprinter(Scope()).of
     on_disk = {
-        (code.co_name, fingerprint(code))
-        for code in compile(tree, "", "exec", dont_inherit=True).co_consts
-        if isinstance(code, CodeType)
+        (it.co_name, fingerprint(it)) for it in _inner(compile(tree, "", "exec", dont_inherit=True))
     }
     names = {name for name, _ in on_disk}
     return any(
-        isinstance(function := vars(module).get(name), FunctionType)
-        and function.__globals__ is vars(module)
-        and function.__code__.co_name == name
-        and (name, fingerprint(function.__code__)) not in on_disk
-        for name in names
+        code.co_filename == module.__file__
+        and code.co_name in names
+        and (code.co_name, fingerprint(code)) not in on_disk
+        for code in _bytecode.defined_in(vars(module))
     )
+
+
+def _inner(code: CodeType) -> Iterator[CodeType]:
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield constant
+            yield from _inner(constant)
 
 
 def _literals(tree: ast.Module) -> Iterator[tuple[str, object]]:

@@ -73,7 +73,7 @@ class Job:
         """Locks the Job and creates it if it is new. Refuses one that something else started."""
         if self.folder.parent.exists() and not self.folder.exists():
             raise self._foreign(kind)
-        self._take_lock()
+        self._take_lock(kind)
         self.is_new = not self.exists()
         if self.is_new:
             self._write({"format": FORMAT, "kind": kind})
@@ -180,7 +180,7 @@ class Job:
             self._lock.close()
             self._lock = None
 
-    def _take_lock(self) -> None:
+    def _take_lock(self, kind: Kind) -> None:
         self.folder.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         self.folder.mkdir(exist_ok=True)
         self._lock = (self.folder / "lock").open("ab")
@@ -188,10 +188,16 @@ class Job:
             fcntl.lockf(self._lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except (BlockingIOError, PermissionError):
             self.unlock()
+            advice = f"Follow it with gleaner.results({self.name!r})"
+            if kind == "executor":
+                advice = "joblib keeps a Job for five minutes after a loop. Wait, end that process"
+            holder = (self.folder / "lock").read_text()
             raise GleanerError(
-                f"Another process is running job {self.name}. Follow it with"
-                f" gleaner.results({self.name!r}), or choose another job name."
+                f"Another process{holder and f' ({holder})'} is running job {self.name}. {advice},"
+                " or choose another job name."
             ) from None
+        self._lock.truncate(0)
+        os.write(self._lock.fileno(), b"%d" % os.getpid())
 
     def _has_remote_workers(self) -> bool:
         """Returns whether a killed run may have left workers on SSH hosts or on Slurm."""
@@ -206,7 +212,7 @@ class Job:
         return list(self.folder.parent.glob("*")) == [self.folder]
 
     def _foreign(self, kind: Kind) -> JobChangedError:
-        starter = "an Executor" if kind == "executor" else "gleaner.map"
+        starter = "joblib or an Executor" if kind == "executor" else "gleaner.map"
         return JobChangedError(
             f"Job {self.name} exists, and {starter} did not start it here. {self.alternatives()}"
         )

@@ -10,7 +10,7 @@ import contextlib
 import pickle
 import sqlite3
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from . import _outcomes
 from ._errors import GleanerError
@@ -38,6 +38,8 @@ class Memory:
                 "PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL;"
                 "CREATE TABLE IF NOT EXISTS outcomes (key, start, piece, PRIMARY KEY (key, start))"
             )
+            self._owes_report = bool(database.execute("SELECT 1 FROM outcomes LIMIT 1").fetchall())
+        self._asked = self._found = 0
 
     def take_over(self) -> None:
         """Copies what is missing from the previous Executor's Job, and removes that Job."""
@@ -53,7 +55,15 @@ class Memory:
         with self._transaction() as database:
             rows = database.execute("SELECT piece FROM outcomes WHERE key=? ORDER BY start", [key])
             data = b"".join(piece for (piece,) in rows)
+            self._asked += 1
+            self._found += bool(data)
         return [pickle.loads(data)] if data else []
+
+    def report(self, say: Callable[[str], None]) -> None:
+        """Says once how many calls an earlier Executor's results have answered, if it left any."""
+        if self._owes_report and self._asked:
+            self._owes_report = False
+            say(f"gleaner: job {self._job.name} remembered {self._found} of {self._asked} calls.")
 
     def store(self, result: BatchResult) -> None:
         with self._transaction() as database:

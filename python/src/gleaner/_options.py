@@ -90,7 +90,7 @@ def check(options: Options) -> None:
     """Raises TypeError or ValueError for a mistake that the program could not explain."""
     given: Mapping[str, Any] = options
     for name in given.keys() - Options.__annotations__.keys():
-        close = difflib.get_close_matches(name, Options.__annotations__, 1)
+        close = difflib.get_close_matches(name, [*Options.__annotations__, "job"], 1)
         close = ["parallelism"] if name in _OTHER_LIBRARIES else close
         hint = f" Did you mean {close[0]}?" if close else ""
         raise TypeError(f"There is no option {name}.{hint}")

@@ -25,7 +25,11 @@ class CallFingerprinter(Fingerprinter):
             return _CONTEXT  # It has a random id and the time of day.
         if _is_wrapper(value):
             # Imports add filters, which matter only if they decide what becomes an exception.
-            filters = list(getattr(value, "warning_filters", ()))
+            filters = [
+                it
+                for it in getattr(value, "warning_filters", ())
+                if not _name(it[2]).startswith("IPython.")
+            ]
             while filters and filters[-1][0] != "error":
                 filters.pop()
             return vars(value) | {"warning_filters": filters}

@@ -8,10 +8,9 @@ import hashlib
 import os
 import sys
 from pathlib import Path
-from types import FunctionType
 from typing import NamedTuple
 
-from . import _modules, _sources
+from . import _bytecode, _modules, _sources
 from ._digest import sha256
 from ._files import copy_file
 from ._modules import Module
@@ -72,12 +71,8 @@ class CodeFile:
     def _currently_loaded(self) -> object:
         """Returns what changes when the module is reloaded, or its functions are patched."""
         module = getattr(sys.modules.get(_modules.name_of(self.name)), "__dict__", {})
-        values = list(module.values())
-        values += [
-            it for kind in values if issubclass(type(kind), type) for it in vars(kind).values()
-        ]
         spec = module.get("__spec__")
-        return id(spec), spec, [it.__code__ for it in values if type(it) is FunctionType]
+        return id(spec), spec, _bytecode.defined_in(module)
 
 
 class Reach(NamedTuple):
@@ -127,8 +122,11 @@ class Snapshot:
     def is_current(self) -> bool:
         """Returns whether writing a new snapshot would give the same sources."""
         self._add_imported()
-        files = (file for name in self._wanted for file in self._code[name])
-        return all((it.is_sent or it.text is None) and not it.is_edited() for it in files)
+        return all(
+            (file.is_sent or file.text is None or name not in sys.modules) and not file.is_edited()
+            for name in self._wanted
+            for file in self._code[name]
+        )
 
     def _add_imported(self) -> None:
         for name in {it for it in list(sys.modules) if "." not in it} - self._wanted:

@@ -131,6 +131,7 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
         workers, self._workers = self._workers, None
         running = [future for future in list(self._pending) if not future.cancel()]
         if workers is not None:
+            workers.queue.report_remembered()
             workers.release(has_abandoned_calls=bool(running))
 
     def terminate(self) -> None:

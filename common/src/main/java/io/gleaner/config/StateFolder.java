@@ -175,6 +175,11 @@ public record StateFolder(JobName job, Path path) {
     return Files.exists(file(CLIENT_FILES));
   }
 
+  /** Returns whether a Python Executor keeps results here, also of runs before the current Job. */
+  public boolean remembersCalls() {
+    return Files.exists(file(CLIENT_FILES).resolve("calls.sqlite"));
+  }
+
   /** Returns whether the folder holds the Python package's files and nothing else. */
   public boolean hasOnlyClientFiles() {
     return hasClientFiles() && ownEntries().isEmpty();

@@ -125,7 +125,8 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
     LastSeen seen = seen(folder);
     Duration age = Duration.ofMillis(nowMillis - seen.openedAt());
     String shown = seen.openedAt() == 0 ? "-" : Ages.human(age);
-    return List.of(folder.job().value(), seen.status(), seen.done(), shown);
+    String done = seen.done() + (folder.remembersCalls() ? " (latest run)" : "");
+    return List.of(folder.job().value(), seen.status(), done, shown);
   }
 
   private static Optional<StoredJob> peek(Endpoints servers, JobName job) {

@@ -81,6 +81,10 @@ public final class StatusCommand extends CommonOptions implements Runnable {
         json ? figures.toPrettyString() + "\n" : table(figures, Texts.status(summary.get())));
     if (!json) {
       LostHosts.describe(summary.get()).forEach(context::say);
+      if (servers.folder().remembersCalls()) {
+        context.say(
+            "these are the batches of the latest run. The Job also remembers the Python calls of earlier runs, until it is deleted.");
+      }
     }
   }
 

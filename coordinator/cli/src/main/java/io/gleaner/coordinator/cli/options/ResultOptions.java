@@ -337,10 +337,13 @@ public final class ResultOptions {
   private void print(Results kept, ShownJob job, boolean again) {
     StateFolder state = job.files().folder();
     if (state.hasClientFiles() && job.context().isOwnOutput() && Terminal.isStandardOutput()) {
+      String how =
+          state.remembersCalls()
+              ? "make the same calls again with job=\"" + state.job() + "\"."
+              : "call gleaner.results(\"" + state.job() + "\").";
       job.context()
           .say(
-              "the results are Python objects, which a terminal cannot show. Read them in Python with gleaner.results(\"%s\")."
-                  .formatted(state.job()));
+              "the results are Python objects, which a terminal cannot show. To read them, " + how);
       return;
     }
     OutputPlace place =
