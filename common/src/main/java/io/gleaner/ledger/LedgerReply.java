@@ -71,6 +71,20 @@ public sealed interface LedgerReply {
   /** The reply to {@link LedgerRequest.TakeOffers}. The worker must still claim the items. */
   record Offers(List<WorkItem> items) implements LedgerReply {}
 
+  /**
+   * The reply to {@link LedgerRequest.TakeItems}. The worker must still claim the items.
+   *
+   * @param over the delivered items that will not run, so that a claim settles their deliveries
+   * @param unknown the delivered items that the worker must add to the backlog
+   */
+  record Assigned(List<Item> items, List<Long> over, List<Long> unknown) implements LedgerReply {
+    /** An item and the room to keep for it. */
+    public record Item(WorkItem work, Backlog.Reservation reservation) {}
+  }
+
+  /** The reply to {@link LedgerRequest.ReadBacklog}. */
+  record BacklogRead(Backlog backlog) implements LedgerReply {}
+
   /** The ledger has removed the released grants. */
   record Released(JobView view) implements LedgerReply {}
 

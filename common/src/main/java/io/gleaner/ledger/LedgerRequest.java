@@ -2,6 +2,7 @@ package io.gleaner.ledger;
 
 import io.gleaner.item.WorkItem;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
  * An operation on a Job's ledger. Each request runs atomically as one Lua script, using the Redis
@@ -238,6 +239,37 @@ public sealed interface LedgerRequest {
    * goes to one worker, and is made again if the item is refused again.
    */
   record TakeOffers(String worker, int most) implements LedgerRequest {}
+
+  /**
+   * Asks for items of the {@link Backlog} that a worker has room for. If the reply is lost, they
+   * can be taken again a few seconds later.
+   *
+   * @param returned the items whose reservations have ended since the last request
+   * @param added delivered items that the backlog lacks
+   * @param delivered items of which the worker has only a delivery
+   */
+  record TakeItems(
+      String worker,
+      Backlog.Room room,
+      List<Long> returned,
+      List<Backlog.Entry> added,
+      List<Long> delivered)
+      implements LedgerRequest {}
+
+  /** Adds items to the {@link Backlog}. With {@code replace}, it is emptied first. */
+  record AddToBacklog(long leader, boolean replace, List<Backlog.Entry> entries)
+      implements OfLeader {}
+
+  /** Asks for a snapshot of the {@link Backlog}. */
+  record ReadBacklog(long leader) implements OfLeader {}
+
+  /**
+   * Makes dead letters of items of the {@link Backlog} that fit on no worker, unless they have a
+   * lease.
+   *
+   * @param reasons the error of each, by index
+   */
+  record BuryUnfit(long leader, SortedMap<Long, String> reasons) implements OfLeader {}
 
   /** Says whether more hosts are starting, for which items that have failed then wait a while. */
   record ExpectHosts(long leader, boolean more) implements OfLeader {}

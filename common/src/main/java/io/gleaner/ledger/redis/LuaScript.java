@@ -12,7 +12,16 @@ import java.util.Map;
 enum LuaScript {
   OPEN("prelude", "spec", "open"),
   LEAD("prelude", "request", "discards", "lead"),
-  LEADING("prelude", "discards", "items", "hosts", "placements", "spec", "result-heads", "leading"),
+  LEADING(
+      "prelude",
+      "discards",
+      "items",
+      "hosts",
+      "placements",
+      "backlog",
+      "spec",
+      "result-heads",
+      "leading"),
   REGISTER("prelude", "hosts", "register"),
   SEEK_STRAGGLER("prelude", "request", "discards", "items", "seek-straggler"),
   EXCHANGE(
@@ -36,6 +45,8 @@ enum LuaScript {
       "host-outcomes",
       "commit-chunk"),
   TAKE_OFFERS("prelude", "request", "hosts", "placements", "take-offers"),
+  TAKE_ITEMS(
+      "prelude", "request", "discards", "items", "hosts", "placements", "backlog", "take-items"),
   RENEW("prelude", "request", "holder", "discards", "items", "renew"),
   RELEASE("prelude", "request", "holder", "discards", "items", "release"),
   CANCEL("prelude", "request", "discards", "items", "cancel"),

@@ -41,6 +41,8 @@ final class ReplyDecoder {
           new LedgerReply.Cancelling(
               in.array().all(each -> ItemState.valueOf(each.text())), in.view());
       case "offers" -> new LedgerReply.Offers(in.array().all(ReplyDecoder::item));
+      case "assigned" -> BacklogCodec.assigned(in);
+      case "backlog" -> new LedgerReply.BacklogRead(BacklogCodec.backlog(in));
       case "released" -> new LedgerReply.Released(in.view());
       case "sought" -> new LedgerReply.Sought(in.number(), in.number(), in.view());
       case "revoked" -> new LedgerReply.Revoked(in.array().all(ReplyFields::number));

@@ -26,6 +26,9 @@ final class RequestEncoder {
           .number(seek.longMillis());
     } else if (request instanceof LedgerRequest.TakeOffers take) {
       return new ScriptCall(LuaScript.TAKE_OFFERS, uid).text(id(take.worker())).number(take.most());
+    } else if (request instanceof LedgerRequest.TakeItems take) {
+      return BacklogCodec.take(
+          new ScriptCall(LuaScript.TAKE_ITEMS, uid).text(id(take.worker())), take);
     } else if (request instanceof LedgerRequest.Register register) {
       return worker(new ScriptCall(LuaScript.REGISTER, uid), register.worker());
     } else if (request instanceof LedgerRequest.Leave leave) {
@@ -80,6 +83,11 @@ final class RequestEncoder {
       bury.items().forEach(item -> call.number(item.index()).blob(item.body().array()));
     } else if (request instanceof LedgerRequest.Republished republished) {
       call.numbers(republished.indexes());
+    } else if (request instanceof LedgerRequest.AddToBacklog add) {
+      BacklogCodec.entries(call.flag(add.replace()), add.entries());
+    } else if (request instanceof LedgerRequest.BuryUnfit bury) {
+      call.number(bury.reasons().size());
+      bury.reasons().forEach((index, reason) -> call.number(index).text(reason));
     }
     return call;
   }

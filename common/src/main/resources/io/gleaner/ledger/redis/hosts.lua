@@ -5,7 +5,7 @@
 local Hosts = {}
 do
   Hosts.FIRST_FAILURE_LIMIT = 5
-  local HOST_UNIT = math.min(job.leaseMillis or 0, 15000)
+  local HOST_UNIT = math.min(job.leaseMillis or 0, MAX_SHORT_LEASE)
   Hosts.PAUSE = math.floor(HOST_UNIT / 3) -- a host's first pause, and the time after which a refused worker asks again
   Hosts.WAIT = 8 * HOST_UNIT -- how long an item or a host waits for another host
 
@@ -72,8 +72,13 @@ do
     Hosts.put(host)
   end
 
-  -- Hosts.anyUp returns true if a host that passes the test is up, which means that it has a worker that answers and
-  -- takes items.
+  -- Returns true if a worker answers and takes items.
+  function Hosts.takesItems(id)
+    local it = describedWorker(id)
+    return it.slots > 0 and it.state ~= 'stopping' and now < seenAt(id) + shortLease()
+  end
+
+  -- Hosts.anyUp returns true if a host that passes the test is up, which means that it has such a worker.
   -- It reads no more workers than it must, and none of them twice.
   local hostsUp, unreadWorkers = {}, nil
   function Hosts.anyUp(test)
@@ -86,7 +91,7 @@ do
     while #unreadWorkers > 0 do
       local id = table.remove(unreadWorkers)
       local it = describedWorker(id)
-      if it.host and not hostsUp[it.host] and it.slots > 0 and it.state ~= 'stopping' and now < seenAt(id) + shortLease() then
+      if it.host and not hostsUp[it.host] and Hosts.takesItems(id) then
         hostsUp[it.host] = Hosts.get(it.host)
         if test(hostsUp[it.host]) then
           return true

@@ -380,11 +380,11 @@ local function bury(index, letter, result, earlier, cancelled)
   endIfOver()
 end
 
--- Makes a dead letter of an item that is not running, because it was cancelled or has no attempts left (model:
--- Claiming.buryIdle).
-local function buryIdle(index, body, worker)
+-- Makes a dead letter of an item that is not running, because it was cancelled, has no attempts left, or for a given
+-- reason (model: Claiming.buryIdle).
+local function buryIdle(index, body, worker, reason)
   local history, cancelled = historyOf(index), isCancelling(index)
-  local error = cancelled and 'cancelled' or history.error -- DeadLetter.CANCELLED
+  local error = cancelled and 'cancelled' or reason or history.error -- DeadLetter.CANCELLED
   bury(
     index,
     packLetter(body, history.attempts, -1, error, '', history.failures),

@@ -236,24 +236,76 @@ function requests.Retry()
   return reply('retrying', moved, reopened and 1 or 0)
 end
 
+-- Returns true if the leader may make a dead letter of an item, because no worker can be running it.
+local function isIdle(index)
+  return not (ended() or settling() or leaseOf(index) or job.chunk > 0 and leaseOf(chunkOf(index)))
+end
+
+local function buryAsLeader(index, body, reason)
+  if job.chunk > 0 and not isLoose(chunkOf(index)) then
+    endChunk(chunkOf(index), nil)
+  end
+  buryIdle(index, body, '', reason)
+  -- A run does not end while its Job is suspended.
+  if ended() then
+    put('suspended', 0)
+  end
+end
+
 -- Makes dead letters of cancelled items that no worker holds (model: Cancelling.bury). ARGV: the number of items, and
 -- for each: index, body.
 function requests.BuryCancelled()
   for _ = 1, number() do
     local index, body = text(), text()
-    local chunk = job.chunk > 0 and chunkOf(index)
-    local held = settling() or leaseOf(index) or chunk and leaseOf(chunk)
-    if not ended() and not held and isCancelling(index) then
-      if chunk and not isLoose(chunk) then
-        endChunk(chunk, nil)
-      end
-      buryIdle(index, body, '')
-      -- A run does not end while its Job is suspended.
-      if ended() then
-        put('suspended', 0)
-      end
+    if isIdle(index) and isCancelling(index) then
+      buryAsLeader(index, body)
     end
   end
+end
+
+-- Makes dead letters of items of the backlog that no worker holds (model: Backlogs.bury). ARGV: the number of items,
+-- and for each: index, reason.
+function requests.BuryUnfit()
+  for _ = 1, number() do
+    local index, reason = text(), text()
+    local lease = leaseOf(index)
+    if lease and now >= lease.expiresAt and not live(lease.worker) and not ended() and not backupOf(index) then
+      lose(index, lease, lease.expiresAt, 0) -- no worker is left that could claim it
+    end
+    if Backlog.has(index) and not terminal(index) and isIdle(index) then
+      buryAsLeader(index, Backlog.bodyOf(index), reason)
+      Backlog.review(index)
+    end
+  end
+end
+
+-- Adds items to the backlog. ARGV: 1 to empty it first; the items (see backlog.lua).
+function requests.AddToBacklog()
+  if text() == '1' then
+    Backlog.clear()
+  end
+  Backlog.addFromArguments()
+end
+
+-- Describes the backlog (model: Backlogs.read).
+-- Returns 'backlog'; the number of its items; for each class an array of the number of ready items and the index, size
+-- and milliseconds of the first ones; and the id and capacity of each worker on a host that is not left out.
+function requests.ReadBacklog()
+  local SAMPLE = 16 -- Backlog.SAMPLE
+  Backlog.reviewDue()
+  local classes, workers = {}, {}
+  for i, head in ipairs(Backlog.heads()) do
+    local sample, entry = {}, head
+    while entry and #sample < SAMPLE do
+      sample[#sample + 1] = {tonumber(entry.index), entry.size[1], entry.size[2], entry.size[3], entry.millis}
+      entry = Backlog.after(entry)
+    end
+    classes[i] = {Backlog.countOf(head.class), sample}
+  end
+  for _, worker in ipairs(Backlog.workers()) do
+    workers[#workers + 1] = Hosts.isUsable(worker.host) and {worker.id, unpack(worker.capacity)} or nil
+  end
+  return reply('backlog', Backlog.count(), classes, workers)
 end
 
 -- Removes items that the broker has confirmed from the items to republish. ARGV: the number of indexes, the indexes.

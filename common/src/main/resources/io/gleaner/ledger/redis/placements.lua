@@ -52,7 +52,7 @@ do
     return Hosts.moreExpected() or Hosts.anyUp(function(other) return not place.failedOn[other.name] and isFit(other) end)
   end
 
-  local function beginWaitForHosts()
+  function Placements.beginWaitForHosts()
     if job.expectedUntil < 0 then
       put('expectedUntil', now + Hosts.WAIT)
     end
@@ -64,7 +64,7 @@ do
     if not host or not Hosts.isHeldBack(host) then
       return nil
     end
-    beginWaitForHosts()
+    Placements.beginWaitForHosts()
     if not host.leftOut then
       return now < host.resumeAt and {'hostPaused', math.min(host.resumeAt - now, Hosts.PAUSE), 0} or nil
     elseif Hosts.anyUp(Hosts.isUsable) then
@@ -74,6 +74,14 @@ do
     return {'hostPaused', Hosts.PAUSE, 1}
   end
 
+  -- Limits the time for which an item waits for another host, unless that wait has begun.
+  function Placements.beginWait(index, place)
+    if place.waitUntil == 0 then
+      place.waitUntil = now + math.max(Hosts.WAIT, place.home ~= '' and math.min(now - place.homeSince, MAX_HOME_WAIT) or 0)
+      Placements.put(index, place)
+    end
+  end
+
   -- Offers an item to the other hosts, and returns the outcome of the refused claim.
   local function offer(index, place, body)
     if body then
@@ -81,11 +89,8 @@ do
     elseif redis.call('HEXISTS', OFFERS, index) == 0 then
       return {'bodyWanted'}
     end
-    if place.waitUntil == 0 then
-      place.waitUntil = now + math.max(Hosts.WAIT, place.home ~= '' and math.min(now - place.homeSince, MAX_HOME_WAIT) or 0)
-      Placements.put(index, place)
-    end
-    beginWaitForHosts()
+    Placements.beginWait(index, place)
+    Placements.beginWaitForHosts()
     offered = true
     return {'notYet', Hosts.PAUSE}
   end

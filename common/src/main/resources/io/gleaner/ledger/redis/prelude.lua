@@ -32,6 +32,7 @@
 --   20 hosts      hash: name -> the record of a host on which an attempt has failed (see hosts.lua)
 --   21 placements hash: index -> the hosts on which an unfinished item has failed, and the one it prefers
 --   22 offers     hash: index -> body of an item that waits for another host (see placements.lua)
+--   23 to 26      belong to backlog.lua
 -- ARGV  1 is the uid of the Job that the caller means, or empty if the caller does not know it yet. The other arguments
 --       belong to each script, which reads them in order with text() and number().
 -- Returns: an array of the time in microseconds, the kind of reply, and the reply's fields. The time is that of Redis,
@@ -82,7 +83,7 @@ setClock(job.uid and math.max(redisMicros + job.clockAhead, job.clock) or redisM
 local changes = {} -- the fields of job that reply() must write
 local changed = false -- true if reply() must notify the subscribers that the Job has changed
 local returned = false -- true if a grant was removed, which may have made the Job quiescent
-local offered = false -- true if reply() must announce that items wait for another host
+local offered = false -- true if reply() must announce that items wait for another host, or in the backlog
 local freed = {} -- the indexes that reply() must announce as free to claim
 
 local at = 1
@@ -134,9 +135,9 @@ local function keepTime()
   end
 end
 
--- Returns how long a worker relies on a lease that is not extended (LedgerSpec.shortLeaseMillis).
+-- shortLease returns how long a worker relies on a lease that is not extended (LedgerSpec.shortLeaseMillis).
+local MAX_SHORT_LEASE = 15000
 local function shortLease()
-  local MAX_SHORT_LEASE = 15000
   return job.speculate == 1 and job.leaseMillis or math.min(job.leaseMillis, MAX_SHORT_LEASE)
 end
 

@@ -15,6 +15,7 @@ import io.gleaner.worker.state.WorkerEffect;
 import io.gleaner.worker.state.WorkerEvent;
 import io.gleaner.worker.state.WorkerMachine;
 import io.gleaner.worker.state.WorkerSettings;
+import io.gleaner.worker.state.WorkerSize;
 import io.gleaner.worker.state.WorkerState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,6 +116,11 @@ public final class Worker {
   /** Makes the worker keep the limits of its allocation. Call it before {@link #run}. */
   public void limit(AllocationLimits limits) {
     mailbox.post(new WorkerEvent.Limited(limits));
+  }
+
+  /** Makes the worker take only items that it has room for. Call it before {@link #run}. */
+  public void size(WorkerSize size) {
+    mailbox.post(new WorkerEvent.Sized(size));
   }
 
   /**

@@ -3,6 +3,7 @@ package io.gleaner.worker.state;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Checkpoint;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.retry.FailureAction;
 import io.gleaner.worker.state.AllocationState.Departure;
@@ -41,8 +42,10 @@ final class AllocationRules {
     }
     // A worker whose items wait for a retry delay or a rate limit is not idle, nor is one that
     // waits for its run.
+    boolean hasNothing =
+        draft.usesBacklog() ? draft.state.reserved.isEmpty() : draft.items.isEmpty();
     long idleSince =
-        draft.items.isEmpty() && !draft.state.orphaned
+        hasNothing && !draft.state.orphaned
             ? Math.min(allocation.idleSince(), draft.now)
             : WorkerState.NEVER;
     draft.state.allocation = allocation.idleSince(idleSince);
@@ -109,8 +112,33 @@ final class AllocationRules {
     }
   }
 
-  /** Notes how long an item took. Failures are left out, because they are often quick. */
-  static void handlerEnded(WorkerDraft draft, AttemptOutcome outcome) {
+  /**
+   * Returns how long an item that starts now may be said to take. A new worker takes any, because
+   * no other would have more time.
+   */
+  static long millisLeft(WorkerDraft draft) {
+    AllocationState allocation = draft.state.allocation;
+    return allocation == null
+            || allocation.stopAt() == WorkerState.NEVER
+            || draft.now - allocation.startedAt() <= startupMillis(allocation) / 2
+        ? Backlog.Room.ANY_TIME
+        : Math.max(0, allocation.endsAt() - draft.now);
+  }
+
+  private static long startupMillis(AllocationState allocation) {
+    long usable = allocation.endsAt() - allocation.startedAt();
+    return Math.min(Math.max(STARTUP_MILLIS, usable / 100), usable / 2);
+  }
+
+  /**
+   * Notes how long an item took, unless it says so itself. Failures are left out, because they are
+   * often quick.
+   */
+  static void handlerEnded(WorkerDraft draft, InFlightItem item, AttemptOutcome outcome) {
+    WorkerSize size = draft.state.size;
+    if (size != null && size.needs().apply(item.work).millis() > 0) {
+      return;
+    }
     if (draft.state.allocation != null && outcome.kind() == AttemptOutcome.Kind.DONE) {
       draft.state.allocation = draft.state.allocation.after(outcome.durationMillis());
     }
@@ -144,9 +172,8 @@ final class AllocationRules {
 
   private static @Nullable AttemptOutcome failIfOverlong(
       WorkerDraft draft, AllocationState allocation, AttemptOutcome stopped) {
-    long usable = allocation.endsAt() - allocation.startedAt();
     long lateBy = draft.now - stopped.durationMillis() - allocation.startedAt();
-    return lateBy > Math.min(Math.max(STARTUP_MILLIS, usable / 100), usable / 2)
+    return lateBy > startupMillis(allocation)
         ? null
         : stopped.failedForGood(
             "does not fit into %s (stopped after %s s%s)"

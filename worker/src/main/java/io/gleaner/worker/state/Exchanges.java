@@ -42,7 +42,10 @@ final class Exchanges {
       // Do not prefetch while claiming a suspect item, which may crash this worker.
       boolean suspect = !waiting.isEmpty() && waiting.get(0).suspect;
       boolean batch = !suspect && draft.state.prefetch.ahead() > 0;
-      int room = Math.min(suspect ? draft.freeSlots() : draft.room(), maxClaimsUnderRate(draft));
+      int free = suspect ? draft.freeSlots() : draft.room();
+      // A reservation includes a slot, and the other claims of such a worker start nothing.
+      boolean reserved = draft.usesBacklog() && !draft.items.hasExclusive();
+      int room = Math.min(reserved ? waiting.size() : free, maxClaimsUnderRate(draft));
       if (!waiting.isEmpty() && waiting.get(0).isolated && Isolation.isClear(draft)) {
         room = 1;
       }
@@ -103,6 +106,7 @@ final class Exchanges {
     List<InFlightItem> waiting = new ArrayList<>(draft.items.inStep(Step.WAITING));
     waiting.removeIf(
         item -> item.outcome == null && (draft.draining() || !draft.due(draft.state.turnAt)));
+    waiting.removeIf(item -> !Reservations.mayClaim(draft, item));
     waiting.sort(
         Comparator.comparing(item -> item.isolated ? 0 : item.suspect ? 1 : item.offered ? 2 : 3));
     return waiting;
@@ -246,9 +250,11 @@ final class Exchanges {
     }
     InFlightItem running = item.granted(grant, granted.attempt(), sentAt, until);
     running.due = Chunk.is(item.index()) ? draft.now + draft.settings.longestChunkMillis() : 0;
-    if (Chunk.is(item.index()) && draft.settings.maxItems() != WorkerSettings.UNLIMITED) {
-      // The --max-items limit could be reached in the middle of the chunk, so unpack the chunk
-      // without running it.
+    boolean mayRun = Reservations.mayRun(draft, item);
+    if (Chunk.is(item.index())
+        && (!mayRun || draft.settings.maxItems() != WorkerSettings.UNLIMITED)) {
+      // Room or the --max-items limit could run out in the middle of the chunk, so unpack the
+      // chunk without running it.
       Unpacking.ended(draft, running, List.of(), false);
       return;
     }
@@ -259,7 +265,7 @@ final class Exchanges {
     boolean fresh = grant.token() > draft.state.lastStartedToken;
     boolean brief = running.batch || Chunk.is(item.index());
     boolean inTime = draft.now < startBy && (brief || Leases.admit(draft, sentAt));
-    if (draft.working() && draft.slots() > 0 && fresh && inTime) {
+    if (draft.working() && draft.slots() > 0 && fresh && inTime && mayRun) {
       draft.state.lastStartedToken = grant.token();
       draft.items.put(running);
       LeaseExtension.started(draft, running);

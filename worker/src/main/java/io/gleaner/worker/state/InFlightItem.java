@@ -75,6 +75,12 @@ final class InFlightItem implements Cloneable {
   boolean offered;
 
   /**
+   * True if the backlog has said that the item will not run, so that it is claimed without a
+   * reservation.
+   */
+  boolean over;
+
+  /**
    * True if the lease was granted as part of a prefetched batch. In CLAIMING, true if it is being
    * requested that way.
    */

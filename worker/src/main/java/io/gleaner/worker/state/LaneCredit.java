@@ -78,6 +78,12 @@ final class LaneCredit {
    */
   private static int wanted(WorkerDraft draft) {
     InFlightItems items = draft.items;
+    if (draft.usesBacklog()) {
+      // Without a coordinator, the backlog has only the items that workers have been delivered.
+      int held = draft.state.lanes.keySet().stream().mapToInt(items::deliveries).sum();
+      int window = draft.settings.maxParked() + draft.slots();
+      return draft.working() ? Math.max(0, window - held - draft.state.aside.size()) : 0;
+    }
     boolean taking =
         draft.working()
             && draft.due(draft.state.claimsPausedUntil)

@@ -131,7 +131,7 @@ final class WorkerDraft {
    * prefetch, because each start must be granted at the time it happens.
    */
   void fitPrefetch(boolean chunks) {
-    if (state.spec == null || !state.spec.paced()) {
+    if (!usesBacklog() && (state.spec == null || !state.spec.paced())) {
       state.prefetch =
           state.prefetch.fitted(
               chunks ? spec().chunk() : 1, items.size(), settings.withSlots(slots()));
@@ -152,7 +152,7 @@ final class WorkerDraft {
   }
 
   private int room(int capacity) {
-    if (items.hasExclusive() || slots() == 0 || state.orphaned || hostPaused()) {
+    if (takesNothing()) {
       return 0;
     }
     int taken = items.count(Step.RUNNING) + items.count(Step.CLAIMING);
@@ -168,6 +168,15 @@ final class WorkerDraft {
   /** Returns how many items the worker may run at once, which changes when the run is scaled. */
   int slots() {
     return state.slots(settings);
+  }
+
+  /** Returns true if the worker must claim no further item, even if it has a free slot. */
+  boolean takesNothing() {
+    return items.hasExclusive() || slots() == 0 || state.orphaned || hostPaused();
+  }
+
+  boolean usesBacklog() {
+    return state.size != null;
   }
 
   boolean registered() {

@@ -96,6 +96,9 @@ public sealed interface WorkerEvent {
   /** The worker learns the limits of the allocation that it runs in. */
   record Limited(AllocationLimits limits) implements WorkerEvent {}
 
+  /** The worker learns that its items differ in their needs. */
+  record Sized(WorkerSize size) implements WorkerEvent {}
+
   /** The worker is asked to stop gracefully. Running items get {@code drainMillis} to finish. */
   record StopAsked(long drainMillis) implements WorkerEvent {}
 }

@@ -59,10 +59,16 @@ public record WorkerMachine(WorkerSettings settings) {
     WaitingItems.withdrawStalled(draft);
     Unpacking.splitSlow(draft);
     Shutdown.sendReleases(draft);
-    HostSteering.takeOffers(draft);
-    Exchanges.exchange(draft);
-    WaitingItems.giveBackSurplus(draft);
-    Stragglers.seek(draft);
+    if (draft.usesBacklog()) {
+      Reservations.release(draft);
+      Exchanges.exchange(draft);
+      Reservations.take(draft);
+    } else {
+      HostSteering.takeOffers(draft);
+      Exchanges.exchange(draft);
+      WaitingItems.giveBackSurplus(draft);
+      Stragglers.seek(draft);
+    }
     LaneCredit.adjust(draft);
     Leases.renew(draft);
     Leases.enforce(draft);
@@ -91,7 +97,7 @@ public record WorkerMachine(WorkerSettings settings) {
       if (item != null) {
         long bytes = item.work.body().size() + ended.outcome().size();
         draft.ran(1, ended.tookMicros(), bytes);
-        AllocationRules.handlerEnded(draft, ended.outcome());
+        AllocationRules.handlerEnded(draft, item, ended.outcome());
         Shutdown.handlerEnded(draft, item, ended.outcome());
       }
     } else if (event instanceof WorkerEvent.ChunkEnded ended) {
@@ -135,6 +141,8 @@ public record WorkerMachine(WorkerSettings settings) {
       draft.state.orphaned = run.orphaned();
     } else if (event instanceof WorkerEvent.Resized resized) {
       Resizing.resize(draft, resized.slots());
+    } else if (event instanceof WorkerEvent.Sized sized) {
+      draft.state.size = sized.size();
     } else if (event instanceof WorkerEvent.Limited limited) {
       draft.state.allocation =
           AllocationState.begin(limited.limits(), draft.settings.graceMillis(), draft.now);
@@ -185,6 +193,8 @@ public record WorkerMachine(WorkerSettings settings) {
       Shutdown.released(draft, release);
     } else if (reply instanceof LedgerReply.Offers offers) {
       HostSteering.taken(draft, offers);
+    } else if (reply instanceof LedgerReply.Assigned assigned) {
+      Reservations.assigned(draft, assigned);
     } else if (reply instanceof LedgerReply.Sought sought) {
       updateView(draft, sought.view());
       Stragglers.sought(draft, sought);

@@ -1,6 +1,7 @@
 package io.gleaner.worker.state;
 
 import io.gleaner.item.Chunk;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
@@ -10,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PSet;
 import org.pcollections.PSortedMap;
+import org.pcollections.PSortedSet;
 import org.pcollections.PVector;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 import org.pcollections.TreePVector;
 
 /**
@@ -150,6 +153,17 @@ public final class WorkerState implements Cloneable {
   /** Null unless the worker has {@link AllocationLimits}. */
   @Nullable AllocationState allocation;
 
+  /** Null unless the worker takes its items from the backlog. */
+  @Nullable WorkerSize size;
+
+  PSortedMap<Long, Backlog.Reservation> reserved = TreePMap.empty();
+
+  /** The items whose reservations have ended since the backlog was last asked. */
+  PSortedSet<Long> returned = TreePSet.empty();
+
+  /** The time at which the backlog is asked again even if nothing happens. */
+  long backlogDue;
+
   Prefetch prefetch = Prefetch.UNKNOWN;
 
   // The numbers of items that this worker has committed as done and as dead letters.
@@ -179,11 +193,11 @@ public final class WorkerState implements Cloneable {
     return slots < 0 ? settings.slots() : slots;
   }
 
-  /** Returns how many items this worker has committed as dead letters. */
   public String uid() {
     return uid;
   }
 
+  /** Returns how many items this worker has committed as dead letters. */
   public long dead() {
     return dead;
   }

@@ -1,8 +1,11 @@
 package io.gleaner.coordinator.backend;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Size;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -63,6 +66,20 @@ public interface WorkerPool extends AutoCloseable {
   /** Returns how many items may run at once on all hosts together, once that is known. */
   default OptionalInt capacity() {
     return OptionalInt.empty();
+  }
+
+  /**
+   * Tells the pool what the waiting items need. It is called before {@link #tick}, and only if
+   * items differ in their needs.
+   */
+  default void observe(Backlog backlog) {}
+
+  /**
+   * Returns the capacities of the largest workers that the pool has or could start, once they are
+   * all known. An item that fits in none of them becomes a dead letter.
+   */
+  default Optional<List<Size>> largestWorkers() {
+    return Optional.empty();
   }
 
   /** Returns the pool's state as of the last call. */

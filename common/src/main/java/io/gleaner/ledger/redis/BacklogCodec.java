@@ -1,0 +1,76 @@
+package io.gleaner.ledger.redis;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Needs;
+import io.gleaner.item.Size;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.Backlog;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Writes the arguments and reads the replies of the scripts about the {@link Backlog}. */
+final class BacklogCodec {
+  private BacklogCodec() {}
+
+  static ScriptCall take(ScriptCall call, LedgerRequest.TakeItems take) {
+    Backlog.Room room = take.room();
+    size(size(call, room.capacity()), room.least())
+        .number(room.freeSlots())
+        .number(room.millisLeft());
+    call.number(room.reserved().size());
+    room.reserved().forEach(it -> size(call.number(it.index()).number(it.rank()), it.size()));
+    return entries(call.numbers(take.returned()), take.added()).numbers(take.delivered());
+  }
+
+  static ScriptCall entries(ScriptCall call, List<Backlog.Entry> entries) {
+    call.number(entries.size());
+    for (Backlog.Entry entry : entries) {
+      call.number(entry.item().index())
+          .blob(entry.item().body().array())
+          .text(entry.needs().sizeClass());
+      size(call, entry.needs().size()).number(entry.needs().millis()).number(entry.rank());
+    }
+    return call;
+  }
+
+  static LedgerReply assigned(ReplyFields in) {
+    return new LedgerReply.Assigned(
+        in.array().all(each -> item(each.array())),
+        in.array().all(ReplyFields::number),
+        in.array().all(ReplyFields::number));
+  }
+
+  static Backlog backlog(ReplyFields in) {
+    return new Backlog(
+        in.number(),
+        in.array().all(each -> sizeClass(each.array())),
+        in.array().all(ReplyFields::array).stream()
+            .map(worker -> Map.entry(worker.text(), size(worker)))
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+  }
+
+  private static LedgerReply.Assigned.Item item(ReplyFields in) {
+    WorkItem work = new WorkItem(in.number(), Bytes.wrap(in.blob()));
+    return new LedgerReply.Assigned.Item(
+        work, new Backlog.Reservation(work.index(), in.number(), size(in)));
+  }
+
+  private static Backlog.SizeClass sizeClass(ReplyFields in) {
+    return new Backlog.SizeClass(in.number(), in.array().all(each -> waiting(each.array())));
+  }
+
+  private static Backlog.Waiting waiting(ReplyFields in) {
+    return new Backlog.Waiting(in.number(), new Needs(size(in), in.number()));
+  }
+
+  private static Size size(ReplyFields in) {
+    return new Size(in.number(), in.number(), in.number());
+  }
+
+  private static ScriptCall size(ScriptCall call, Size size) {
+    return call.number(size.milliCpus()).number(size.memoryBytes()).number(size.milliGpus());
+  }
+}

@@ -1,0 +1,184 @@
+-- The backlog: an index of the waiting items by their size, from which workers take what they have room for (model:
+-- Backlogs). This file follows placements.lua, and reads no arguments.
+--
+-- The backlog only says which item a worker should claim. Grants do not depend on it, and workers add what it lacks
+-- from their deliveries, so it needs no barrier. No other script updates it: it looks at leases and outcomes itself.
+--
+-- KEYS  23 backlog  hash: index -> entry; "body INDEX" -> body; "awaited INDEX" -> "until worker" for the worker that is
+--                   making room for the item; "rank" -> the highest rank
+--       24 ready    sorted set, with all scores 0, of the entries that may be taken, so that each class forms a range in
+--                   the order of the ranks. An entry is "class rank index cpus memory gpus millis timesOutOfMemory"
+--       25 taken    sorted set of the other indexes, by the time at which to look at them again
+--       26 sizes    hash: worker -> the amounts of its capacity, and then those of its smallest item
+
+local Backlog = {}
+do
+  local BACKLOG, READY, TAKEN, SIZES = unpack(KEYS, 23)
+  local MAX_REVIEWS = 500
+  local HOLD = math.floor(math.min(job.leaseMillis or 0, MAX_SHORT_LEASE) / 5)
+
+  local function parse(member)
+    local class, rank, index, cpus, memory, gpus, millis, doublings =
+        string.match(member, '^(%S+) (%d+) (%d+) (%d+) (%d+) (%d+) (%d+) (%d+)$')
+    return {
+      member = member, class = class, rank = tonumber(rank), index = index, millis = tonumber(millis),
+      size = {tonumber(cpus), tonumber(memory), tonumber(gpus)}, doublings = tonumber(doublings)}
+  end
+
+  local function format(size)
+    return digits(size[1]) .. ' ' .. digits(size[2]) .. ' ' .. digits(size[3])
+  end
+
+  -- Reads a size from the arguments: thousandths of CPUs, bytes of memory and thousandths of GPUs.
+  function Backlog.readSize()
+    return {number(), number(), number()}
+  end
+
+  function Backlog.fits(size, room)
+    return size[1] <= room[1] and size[2] <= room[2] and size[3] <= room[3]
+  end
+
+  function Backlog.has(index)
+    return redis.call('HEXISTS', BACKLOG, index) == 1
+  end
+
+  function Backlog.bodyOf(index)
+    return redis.call('HGET', BACKLOG, 'body ' .. index)
+  end
+
+  -- Keeps an item from being taken until a time, by default for long enough to claim it.
+  function Backlog.hold(index, time)
+    local member = redis.call('HGET', BACKLOG, index)
+    if member then
+      redis.call('ZADD', TAKEN, digits(time or now + HOLD), index)
+      redis.call('ZREM', READY, member)
+    end
+  end
+
+  -- Removes an item that has ended, holds one that cannot start now, and makes any other ready.
+  function Backlog.review(index)
+    local member = redis.call('HGET', BACKLOG, index)
+    if not member then
+      return
+    end
+    local wasReady = redis.call('ZREM', READY, member) == 1
+    redis.call('ZREM', TAKEN, index)
+    if terminal(index) then
+      redis.call('HDEL', BACKLOG, index, 'body ' .. index, 'awaited ' .. index)
+      return
+    end
+    local lease, history = leaseOf(index) or job.chunk > 0 and leaseOf(chunkOf(index)), historyOf(index)
+    if lease and now < lease.expiresAt then
+      Backlog.hold(index, math.min(lease.expiresAt, now + HOLD))
+    elseif now < history.notBefore and not isCancelling(index) then
+      Backlog.hold(index, math.min(history.notBefore, now + HOLD))
+    else
+      member = string.match(member, '^.* ') .. timesOutOfMemory(history.failures)
+      redis.call('HSET', BACKLOG, index, member)
+      redis.call('ZADD', READY, 0, member)
+      offered = offered or not wasReady
+    end
+  end
+
+  function Backlog.reviewDue()
+    for _, index in ipairs(redis.call('ZRANGEBYSCORE', TAKEN, '-inf', digits(now), 'LIMIT', 0, MAX_REVIEWS)) do
+      Backlog.review(index)
+    end
+  end
+
+  -- Adds items. ARGV: their number, and for each: index, body, class, size, milliseconds, rank. An item with the rank -1
+  -- goes last, unless it has an entry already.
+  function Backlog.addFromArguments()
+    for _ = 1, number() do
+      local index, body, class, size, millis, rank = text(), text(), text(), Backlog.readSize(), text(), number()
+      local old = redis.call('HGET', BACKLOG, index)
+      if not terminal(index) and not (old and rank < 0) then
+        local highest = tonumber(redis.call('HGET', BACKLOG, 'rank')) or -1
+        rank = rank < 0 and highest + 1 or rank
+        local member = string.format('%s %012.0f %s %s %s 0', class, rank, index, format(size), millis)
+        redis.call('HSET', BACKLOG, index, member, 'body ' .. index, body, 'rank', digits(math.max(highest, rank)))
+        if not old or redis.call('ZREM', READY, old) == 1 then
+          Backlog.review(index)
+        end
+      end
+    end
+  end
+
+  -- Returns the first ready entry in a range of READY, and removes the ended items before it.
+  local function first(from, to)
+    while true do
+      local member = redis.call('ZRANGEBYLEX', READY, from, to, 'LIMIT', 0, 1)[1]
+      local entry = member and parse(member)
+      if not entry or not terminal(entry.index) then
+        return entry
+      end
+      Backlog.review(entry.index)
+    end
+  end
+
+  -- Returns the next ready entry of the same class, or nil. '!' sorts just after the space that ends a class.
+  function Backlog.after(entry)
+    return first('(' .. entry.member, '(' .. entry.class .. '!')
+  end
+
+  -- Returns the first ready entry of each class.
+  function Backlog.heads()
+    local heads, entry = {}, first('-', '+')
+    while entry do
+      heads[#heads + 1] = entry
+      entry = first('(' .. entry.class .. '!', '+')
+    end
+    return heads
+  end
+
+  function Backlog.countOf(class)
+    return redis.call('ZLEXCOUNT', READY, '[' .. class .. ' ', '(' .. class .. '!')
+  end
+
+  function Backlog.count()
+    return redis.call('ZCARD', READY) + redis.call('ZCARD', TAKEN)
+  end
+
+  -- Records that a worker is making room for an item, and returns true, unless another worker is.
+  function Backlog.await(index, worker)
+    local time, other = string.match(redis.call('HGET', BACKLOG, 'awaited ' .. index) or '0 ', '^(%d+) (.*)$')
+    if other ~= worker and now < tonumber(time) then
+      return false
+    end
+    redis.call('HSET', BACKLOG, 'awaited ' .. index, digits(now + HOLD) .. ' ' .. worker)
+    return true
+  end
+
+  function Backlog.putWorker(worker, capacity, least)
+    local value = format(capacity) .. ' ' .. format(least)
+    if redis.call('HGET', SIZES, worker) ~= value then
+      redis.call('HSET', SIZES, worker, value)
+    end
+  end
+
+  -- Backlog.workers returns the id, host, capacity and smallest item of each worker that takes items now.
+  local workers
+  function Backlog.workers()
+    if not workers then
+      workers = {}
+      local fields = redis.call('HGETALL', SIZES)
+      for i = 1, #fields, 2 do
+        local id, amounts = fields[i], {}
+        for amount in string.gmatch(fields[i + 1], '%d+') do
+          amounts[#amounts + 1] = tonumber(amount)
+        end
+        local host = Hosts.takesItems(id) and Hosts.get(describedWorker(id).host)
+        if host then
+          workers[#workers + 1] = {id = id, host = host, capacity = {unpack(amounts, 1, 3)}, least = {unpack(amounts, 4)}}
+        elseif not seenAt(id) then
+          redis.call('HDEL', SIZES, id)
+        end
+      end
+    end
+    return workers
+  end
+
+  function Backlog.clear()
+    redis.call('DEL', BACKLOG, READY, TAKEN)
+  end
+end

@@ -1,0 +1,166 @@
+-- Chooses the items of the backlog that a worker should claim next (LedgerRequest.TakeItems; model: Packing).
+--
+-- The worker gets the items that fit into its free room, in the order of their ranks. Once an item is kept out by nothing
+-- but items that have overtaken it, one worker makes room for it: later items then get only what it does not need.
+--
+-- KEYS  see prelude.lua and backlog.lua
+-- ARGV  uid; worker; its capacity; its smallest item; its free slots; the milliseconds that it has left, or -1;
+--       the number of items that it has reserved room for, and for each: index, rank, size;
+--       the number of items that it has let go of, their indexes; items to add (see backlog.lua);
+--       the number of items of which it has only a delivery, their indexes
+-- Returns: the time, 'assigned', an array with the index, body, rank and size of each chosen item, and two arrays of
+--          indexes of deliveries: those that are ready to be settled, and those that the backlog lacks
+
+local MAX_BYTES = 4194304 -- the last item may exceed this
+local MAX_SKIPPED = 200 -- in each class
+local fits = Backlog.fits
+
+local worker = text()
+local me = {capacity = Backlog.readSize(), least = Backlog.readSize()}
+local slots, millisLeft = number(), number()
+local host = Hosts.of(worker)
+Backlog.putWorker(worker, me.capacity, me.least)
+
+local reserved, isReserved = {}, {}
+for i = 1, number() do
+  reserved[i] = {index = text(), rank = number(), size = Backlog.readSize()}
+  isReserved[reserved[i].index] = true
+  if not leaseOf(reserved[i].index) then
+    Backlog.hold(reserved[i].index)
+  end
+end
+for _, index in ipairs(texts()) do
+  Backlog.review(index)
+end
+Backlog.addFromArguments()
+Backlog.reviewDue()
+
+local over, unknown = {}, {}
+for _, index in ipairs(texts()) do
+  if tonumber(index) >= (job.total < 0 and MAX_ITEMS or job.total) or terminal(index) then
+    over[#over + 1] = tonumber(index)
+  elseif not Backlog.has(index) then
+    unknown[#unknown + 1] = tonumber(index)
+  end
+end
+
+local function canHold(candidate, entry)
+  return fits(entry.size, candidate.capacity) and fits(candidate.least, entry.size)
+end
+
+-- Returns true if another host that passes the test can hold an item, or more hosts are starting.
+local function hasOtherHost(entry, test)
+  for _, other in ipairs(Backlog.workers()) do
+    if other.host ~= host and canHold(other, entry) and test(other.host) then
+      return true
+    end
+  end
+  Placements.beginWaitForHosts()
+  return Hosts.moreExpected()
+end
+
+-- Returns true if the rules about hosts let this worker claim an item. They are waived if no other host can hold it.
+local function suitsHost(entry)
+  if Hosts.isHeldBack(host) and not host.leftOut and not hasOtherHost(entry, Hosts.isHealthy) then
+    Hosts.clear(host)
+  end
+  if Placements.pauseOf(worker) then
+    return false
+  end
+  local place = Placements.of(entry.index)
+  if not place or not Placements.belongsElsewhere(entry.index, place, host) then
+    return true
+  end
+  if hasOtherHost(entry, function(other) return other.name == place.home or not place.failedOn[other.name] end) then
+    Placements.beginWait(entry.index, place)
+    return false
+  end
+  place.waitUntil = now
+  Placements.put(entry.index, place)
+  return not Hosts.isHeldBack(host)
+end
+
+-- Returns the room to reserve for an item, or nil if it is not for this worker. Memory doubles each time that it has run
+-- out, up to that of the largest worker.
+local function sizeHere(entry)
+  if isReserved[entry.index] or not canHold(me, entry) or millisLeft >= 0 and entry.millis > millisLeft
+      or host and not suitsHost(entry) then
+    return nil
+  end
+  local most = me.capacity[2]
+  for _, other in ipairs(entry.doublings > 0 and Backlog.workers() or {}) do
+    most = canHold(other, entry) and Hosts.isHealthy(other.host) and math.max(most, other.capacity[2]) or most
+  end
+  local size = {entry.size[1], math.min(entry.size[2] * 2 ^ entry.doublings, most), entry.size[3]}
+  return fits(size, me.capacity) and size or nil
+end
+
+local function subtract(room, size)
+  for i = 1, 3 do
+    room[i] = math.max(0, room[i] - size[i])
+  end
+  return room
+end
+
+-- Returns what the reservations with ranks in a range leave of the worker's capacity.
+local function roomBeside(from, to)
+  local room = {unpack(me.capacity)}
+  for _, it in ipairs(reserved) do
+    if from <= it.rank and it.rank <= to then
+      subtract(room, it.size)
+    end
+  end
+  return room
+end
+
+local function isLater(one, other)
+  return one.rank > other.rank or one.rank == other.rank and tonumber(one.index) > tonumber(other.index)
+end
+
+-- The next entry of each class, with the first in rank at the end.
+local isOpen = not ended() and not settling() and job.suspended == 0 and job.draining == 0
+local candidates = isOpen and Backlog.heads() or {}
+table.sort(candidates, isLater)
+
+local function advance(entry, skipped)
+  local following = skipped < MAX_SKIPPED and Backlog.after(entry)
+  if following then
+    following.skipped = skipped
+    local position = #candidates + 1
+    while position > 1 and isLater(following, candidates[position - 1]) do
+      position = position - 1
+    end
+    table.insert(candidates, position, following)
+  end
+end
+
+local assigned, bytes = {}, 0
+local free, isOvertaking = roomBeside(0, math.huge), false
+while #candidates > 0 and bytes < MAX_BYTES do
+  local entry = table.remove(candidates)
+  local size, skipped = sizeHere(entry), entry.skipped or 0
+  if not size then
+    advance(entry, skipped + 1)
+  elseif fits(size, free) then
+    if slots == 0 then
+      break
+    end
+    local body = Backlog.bodyOf(entry.index)
+    assigned[#assigned + 1] = {tonumber(entry.index), body, entry.rank, unpack(size)}
+    reserved[#reserved + 1] = {rank = entry.rank, size = size}
+    slots, bytes = slots - 1, bytes + #body
+    subtract(free, size)
+    Backlog.hold(entry.index)
+    advance(entry, skipped)
+  elseif isOvertaking or not fits(size, roomBeside(0, entry.rank)) then
+    isOvertaking = true
+  elseif Backlog.await(entry.index, worker) then
+    isOvertaking = true
+    for i, spare in ipairs(subtract(roomBeside(entry.rank + 1, math.huge), size)) do
+      free[i] = math.min(free[i], spare)
+    end
+  else
+    advance(entry, skipped + 1)
+  end
+end
+return reply('assigned', assigned, over, unknown)

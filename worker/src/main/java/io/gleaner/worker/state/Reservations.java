@@ -1,0 +1,141 @@
+package io.gleaner.worker.state;
+
+import io.gleaner.item.Chunk;
+import io.gleaner.ledger.Backlog;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.worker.state.InFlightItem.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.pcollections.TreePSet;
+
+/**
+ * The worker's side of the {@link Backlog}. A worker with a {@link WorkerSize} runs only the items
+ * that the ledger has assigned to it, whether or not it has their deliveries. It parks its
+ * deliveries, sees to it that the backlog has their items, and acknowledges them when they have
+ * ended on any worker.
+ */
+final class Reservations {
+
+  /** Limits the bytes of the items in one request. The last item may exceed it. */
+  private static final long MAX_REQUEST_BYTES = 4L << 20;
+
+  private Reservations() {}
+
+  /** Returns true if an item may start here. */
+  static boolean mayRun(WorkerDraft draft, InFlightItem item) {
+    return !draft.usesBacklog() || draft.state.reserved.containsKey(item.index());
+  }
+
+  /** Returns true if an item may start here, or its claim has another purpose. */
+  static boolean mayClaim(WorkerDraft draft, InFlightItem item) {
+    return mayRun(draft, item) || item.over || item.outcome != null || Chunk.is(item.index());
+  }
+
+  /**
+   * Frees the room of the items that have left their slots, and of those that cannot start here any
+   * more.
+   */
+  static void release(WorkerDraft draft) {
+    WorkerState state = draft.state;
+    for (long index : state.reserved.keySet()) {
+      InFlightItem item = draft.items.get(index);
+      if (item != null && keepsRoom(draft, item)) {
+        continue;
+      }
+      if (item != null && item.step == Step.WAITING) {
+        draft.putOrDrop(item.resetTo(Step.PARKED, state.backlogDue));
+      }
+      state.reserved = state.reserved.minus(index);
+      state.returned = state.returned.plus(index);
+    }
+  }
+
+  private static boolean keepsRoom(WorkerDraft draft, InFlightItem item) {
+    return switch (item.step) {
+      case CLAIMING, RUNNING, ENDED, COMMITTING, RELEASING -> true;
+      case PARKED, SETTLED -> false;
+      case WAITING ->
+          item.outcome != null
+              || item.equals(Isolation.next(draft))
+              || (item.offered && draft.state.reserved.size() <= usableSlots(draft));
+    };
+  }
+
+  private static long usableSlots(WorkerDraft draft) {
+    return draft.takesNothing() ? 0 : Math.min(draft.slots(), draft.remainingItems());
+  }
+
+  /**
+   * Asks for items when room is freed, items are announced or delivered, and otherwise regularly.
+   */
+  static void take(WorkerDraft draft) {
+    WorkerState state = draft.state;
+    if (!draft.working()
+        || !draft.canSend(LedgerRequest.TakeItems.class)
+        || !draft.due(state.claimsPausedUntil)) {
+      return;
+    }
+    List<InFlightItem> delivered = draft.items.inStep(Step.WAITING);
+    delivered.removeIf(item -> mayClaim(draft, item));
+    int freeSlots = (int) Math.max(0, usableSlots(draft) - state.reserved.size());
+    if (draft.due(state.backlogDue)) {
+      state.backlogDue = draft.now + 2 * draft.settings.pollMillis();
+    } else if (delivered.isEmpty()
+        && state.returned.isEmpty()
+        && !(state.offersAnnounced && freeSlots > 0)) {
+      return;
+    }
+    WorkerSize size = Objects.requireNonNull(state.size);
+    List<Backlog.Entry> added = new ArrayList<>();
+    long bytes = 0;
+    for (InFlightItem item : delivered) {
+      if (item.bodyWanted && bytes < MAX_REQUEST_BYTES) {
+        added.add(new Backlog.Entry(item.work, size.needs().apply(item.work), Backlog.Entry.LAST));
+        bytes += item.work.body().size();
+      }
+      draft.putOrDrop(item.resetTo(Step.PARKED, state.backlogDue));
+    }
+    Backlog.Room room =
+        new Backlog.Room(
+            size.capacity(),
+            size.least(),
+            freeSlots,
+            AllocationRules.millisLeft(draft),
+            List.copyOf(state.reserved.values()));
+    draft.send(
+        new LedgerRequest.TakeItems(
+            draft.settings.id(),
+            room,
+            List.copyOf(state.returned),
+            added,
+            delivered.stream().map(InFlightItem::index).toList()));
+    state.returned = TreePSet.empty();
+    state.offersAnnounced = false;
+  }
+
+  static void assigned(WorkerDraft draft, LedgerReply.Assigned reply) {
+    reply.over().forEach(index -> wake(draft, index, item -> item.over = true));
+    reply.unknown().forEach(index -> wake(draft, index, item -> item.bodyWanted = true));
+    for (LedgerReply.Assigned.Item next : reply.items()) {
+      long index = next.work().index();
+      if (draft.items.get(index) == null) {
+        draft.items.put(new InFlightItem(next.work(), TreePSet.empty()));
+      }
+      wake(draft, index, item -> item.offered = true);
+      draft.state.reserved = draft.state.reserved.plus(index, next.reservation());
+    }
+  }
+
+  /** Makes an item wait for its next request, unless the worker is doing something with it. */
+  private static void wake(WorkerDraft draft, long index, Consumer<InFlightItem> change) {
+    InFlightItem item = draft.items.get(index);
+    if (item != null
+        && item.outcome == null
+        && (item.step == Step.PARKED || item.step == Step.WAITING)) {
+      draft.items.put(item.resetTo(Step.WAITING, 0).copyWith(change));
+    }
+  }
+}
