@@ -489,6 +489,28 @@ public final class JobSettings {
               .help(
                   "Maximum number of items in one queue message: 0 (no batching), 8, 16, and so on up to 512. Items are batched only while a batch finishes within a second. Default: 32 when run starts a command for each item, otherwise 512."));
 
+  public static final Setting<String> LONGEST_FIRST =
+      declare(
+          forLedger("--longest-first", SettingType.TEXT)
+              .label("WEIGHT")
+              .field("longestFirst")
+              .method("longestFirst")
+              .resuming(FIXED)
+              .section(Setting.Section.ITEMS)
+              .help(
+                  "Start the items in descending order of WEIGHT, a placeholder such as '{size}' that gives each item a number, a size or a duration. The whole list is read first. Item numbers and --keep-order still follow the input."));
+
+  public static final Setting<String> LARGEST_FIRST =
+      declare(
+          forLedger("--largest-first", SettingType.TEXT)
+              .label("FILE")
+              .field("largestFirst")
+              .method("largestFirst")
+              .resuming(FIXED)
+              .section(Setting.Section.ITEMS)
+              .help(
+                  "Like --longest-first, but by the size of each item's file or folder. FILE has placeholders, and is usually '{}'."));
+
   private JobSettings() {}
 
   /** Returns all settings, in the order of their declarations. */

@@ -44,6 +44,7 @@ public final class Setting<T> {
 
   /** The section of {@code gleaner run --help} that lists a setting. */
   public enum Section {
+    ITEMS,
     COMMAND,
     RESOURCES,
     FAILURES

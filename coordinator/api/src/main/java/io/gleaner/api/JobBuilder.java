@@ -113,6 +113,29 @@ public final class JobBuilder {
   }
 
   /**
+   * Starts the items in descending order of a weight, so that no long item runs alone at the end.
+   * All items are read before the first one starts. Their indexes and {@link Job#resultsInOrder}
+   * still follow the input.
+   *
+   * @param weight a placeholder, such as <code>{size}</code>, that gives each item a number, a size
+   *     or a duration
+   * @return this builder
+   */
+  public JobBuilder longestFirst(String weight) {
+    return set(JobSettings.LONGEST_FIRST, weight);
+  }
+
+  /**
+   * Works like {@link #longestFirst}, with the size of each item's file or folder as its weight.
+   *
+   * @param path a path on this machine with placeholders, usually <code>{}</code>
+   * @return this builder
+   */
+  public JobBuilder largestFirst(String path) {
+    return set(JobSettings.LARGEST_FIRST, path);
+  }
+
+  /**
    * Runs a program for each item, without a shell, in this JVM's working directory. The
    * placeholders are those of {@code gleaner run}, such as <code>{}</code> for the item. Without
    * one, the item is the last argument.

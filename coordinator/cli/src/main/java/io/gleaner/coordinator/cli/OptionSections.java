@@ -59,7 +59,8 @@ final class OptionSections {
             FillCommand.class,
             ParallelismOptions.class,
             Backends.class)
-        + sections.take("Items", ItemOptions.class, CutOptions.class, BlockOptions.class)
+        + sections.take(
+            "Items", Section.ITEMS, ItemOptions.class, CutOptions.class, BlockOptions.class)
         + sections.take("The command", Section.COMMAND)
         + sections.take("Resources and environment", Section.RESOURCES)
         + sections.take("Results", ResultOptions.class)

@@ -18,6 +18,14 @@ public interface ItemSource extends AutoCloseable {
   }
 
   /**
+   * Returns a cursor over all items in the order in which they are published. They keep the indexes
+   * that they have in the input.
+   */
+  default ItemCursor inStartOrder() {
+    return items();
+  }
+
+  /**
    * Makes the items read so far survive a kill. Any thread may call this, even while a cursor waits
    * for input.
    */
