@@ -43,8 +43,13 @@ public final class Quantities {
             .results()
             .map(part -> unit(part.group(2)).multipliedBy(Long.parseLong(part.group(1))))
             .reduce(Duration.ZERO, Duration::plus);
-    refuseIf(sum.compareTo(MAX_DURATION) > 0, "'" + text + "' is longer than 100 years.");
-    return sum;
+    return requireRealistic(sum, text);
+  }
+
+  /** Returns the duration that was read from a text, unless it is longer than 100 years. */
+  public static Duration requireRealistic(Duration duration, String text) {
+    refuseIf(duration.compareTo(MAX_DURATION) > 0, "'" + text + "' is longer than 100 years.");
+    return duration;
   }
 
   private static Duration unit(String name) {

@@ -43,4 +43,22 @@ public final class TextTemplate {
   public Bytes expand(ReplacementValues values) {
     return Bytes.latin1(new Expansion(command, values, false).mark(text).joined());
   }
+
+  /** Returns the text for one item, or null if a column that it uses is missing or blank. */
+  public @Nullable Bytes expandIfComplete(ReplacementValues values) {
+    MarkedText marked = new Expansion(command, values, false).mark(text);
+    return lacksColumn(marked) || marked.values().stream().anyMatch(it -> it.joined().isBlank())
+        ? null
+        : Bytes.latin1(marked.joined());
+  }
+
+  /** Returns whether the item has all the columns that the text uses, even if they are blank. */
+  public boolean hasColumns(ReplacementValues values) {
+    return !lacksColumn(new Expansion(command, values, false).mark(text));
+  }
+
+  private static boolean lacksColumn(MarkedText marked) {
+    return Expansion.BRACES.matcher(marked.text()).find()
+        || marked.values().stream().anyMatch(it -> it.texts().isEmpty());
+  }
 }

@@ -1,31 +1,68 @@
 package io.gleaner.resources;
 
+import io.gleaner.item.Size;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Set;
 
 /**
- * What each item needs while it runs. An amount of 0 means that the user has not stated one.
+ * What each item needs while it runs. An amount of 0 means that the user has not stated one, or
+ * that each item has its own.
  *
  * @param cpus the number of CPUs, which may be a fraction
  * @param memoryBytes the memory of an item that has not yet run out of memory
  * @param gpus a whole number of GPUs, or a fraction of one
  * @param gpuDevices the GPUs to hand out, or an empty list if each worker finds its own
+ * @param perItem the resources of which each item has its own amount
+ * @param worker the CPUs and memory that a worker's items may reserve together; the worker measures
+ *     an amount that is 0
  */
-public record ItemResources(double cpus, long memoryBytes, double gpus, List<String> gpuDevices) {
+public record ItemResources(
+    double cpus,
+    long memoryBytes,
+    double gpus,
+    List<String> gpuDevices,
+    Set<Resource> perItem,
+    Size worker) {
   /** The resources of an item whose needs are not stated. */
   public static final ItemResources NONE = new ItemResources(0, 0, 0, List.of());
 
   /** The number of parts into which a CPU or a GPU can be divided. */
   public static final int PARTS = 1000;
 
-  /** Copies the list of devices. */
-  public ItemResources {
-    gpuDevices = List.copyOf(gpuDevices);
+  /** What an item can reserve. */
+  public enum Resource {
+    CPUS,
+    MEMORY,
+    GPUS
   }
 
-  /** Returns true if any amount is stated. */
+  /** Copies the collections. */
+  public ItemResources {
+    gpuDevices = List.copyOf(gpuDevices);
+    perItem = Set.copyOf(perItem);
+  }
+
+  /** Creates the needs that all items have in common, for workers that measure what they have. */
+  public ItemResources(double cpus, long memoryBytes, double gpus, List<String> gpuDevices) {
+    this(cpus, memoryBytes, gpus, gpuDevices, Set.of(), Size.NONE);
+  }
+
+  /** Returns true if any amount is stated, for all items or for each. */
   public boolean isStated() {
-    return cpus > 0 || memoryBytes > 0 || gpus > 0;
+    return cpus > 0 || memoryBytes > 0 || gpus > 0 || !perItem.isEmpty();
+  }
+
+  /** Returns true if Gleaner chooses the GPUs that each item sees. */
+  public boolean usesGpus() {
+    return gpus > 0 || perItem.contains(Resource.GPUS);
+  }
+
+  /**
+   * Returns the amounts to reserve. A fraction of a GPU is rounded up to a half, a third and so on.
+   */
+  public Size size() {
+    return new Size(milliCpus(), memoryBytes, (long) devicesPerItem() * PARTS / itemsPerDevice());
   }
 
   /** Returns the CPUs in thousandths. */

@@ -15,7 +15,7 @@ public final class MemorySize {
 
   private static final long GIB = 1 << 30;
   private static final Pattern SIZE =
-      Pattern.compile("(\\d{1,18}(?:\\.\\d{1,6})?)(?:([kmgt])i?)?b?", Pattern.CASE_INSENSITIVE);
+      Pattern.compile("(\\d{1,18}(?:\\.\\d{1,20})?)(?:([kmgt])i?)?b?", Pattern.CASE_INSENSITIVE);
 
   private MemorySize() {}
 

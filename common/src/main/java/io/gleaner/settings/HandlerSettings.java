@@ -13,11 +13,13 @@ import static io.gleaner.settings.JobSettings.GPU_DEVICES;
 import static io.gleaner.settings.JobSettings.GRACE;
 import static io.gleaner.settings.JobSettings.HANDLER;
 import static io.gleaner.settings.JobSettings.ITEM_CPUS;
+import static io.gleaner.settings.JobSettings.ITEM_DURATION;
 import static io.gleaner.settings.JobSettings.ITEM_GPUS;
 import static io.gleaner.settings.JobSettings.ITEM_MEMORY;
 import static io.gleaner.settings.JobSettings.ITEM_TIMEOUT;
 import static io.gleaner.settings.JobSettings.ITEM_USE;
 import static io.gleaner.settings.JobSettings.KNOWN_KEYS;
+import static io.gleaner.settings.JobSettings.LEAST_SIZE;
 import static io.gleaner.settings.JobSettings.LINGER;
 import static io.gleaner.settings.JobSettings.MAX_CONCURRENCY;
 import static io.gleaner.settings.JobSettings.MAX_RESULT;
@@ -34,17 +36,22 @@ import static io.gleaner.settings.JobSettings.STDIN;
 import static io.gleaner.settings.JobSettings.WARN_SIGNAL;
 import static io.gleaner.settings.JobSettings.WHEN_NEWER;
 import static io.gleaner.settings.JobSettings.WORKDIR;
+import static io.gleaner.settings.JobSettings.WORKER_CPUS;
+import static io.gleaner.settings.JobSettings.WORKER_MEMORY;
 
 import io.gleaner.config.SizeLimits;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
+import io.gleaner.item.Size;
 import io.gleaner.placeholder.CommandStyle;
 import io.gleaner.placeholder.CommandWords;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ItemResources;
+import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.settings.Setting.Applier;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -86,6 +93,11 @@ public record HandlerSettings(Settings values) {
   /** Returns a copy in which the setting has this value. */
   public <T> HandlerSettings with(Setting<T> setting, T value) {
     return new HandlerSettings(values.with(setting, value));
+  }
+
+  /** Returns a copy in which a text with placeholders gives each item its own value. */
+  public HandlerSettings withPlaceholder(Setting<?> setting, String text) {
+    return new HandlerSettings(values.withPlaceholder(setting, text));
   }
 
   /** Returns the number of items that the worker runs at once. */
@@ -168,9 +180,50 @@ public record HandlerSettings(Settings values) {
     return Set.copyOf(get(KNOWN_KEYS));
   }
 
-  /** Returns the CPUs, memory and GPUs that each item needs. */
+  /** Returns the CPUs, memory and GPUs that all items need. An amount that is per item is 0. */
   public ItemResources resources() {
-    return new ItemResources(get(ITEM_CPUS), get(ITEM_MEMORY), get(ITEM_GPUS), get(GPU_DEVICES));
+    Set<Resource> perItem = EnumSet.allOf(Resource.class);
+    perItem.removeIf(resource -> !values.isPerItem(settingOf(resource)));
+    Size worker =
+        new Size(Math.round(get(WORKER_CPUS) * ItemResources.PARTS), get(WORKER_MEMORY), 0);
+    return new ItemResources(
+        get(ITEM_CPUS), get(ITEM_MEMORY), get(ITEM_GPUS), get(GPU_DEVICES), perItem, worker);
+  }
+
+  private static Setting<?> settingOf(Resource resource) {
+    return switch (resource) {
+      case CPUS -> ITEM_CPUS;
+      case MEMORY -> ITEM_MEMORY;
+      case GPUS -> ITEM_GPUS;
+    };
+  }
+
+  /** Returns whether each item has its own amount of CPUs, memory or GPUs. */
+  public boolean hasItemSizes() {
+    return !resources().perItem().isEmpty();
+  }
+
+  /**
+   * Returns whether workers choose their items by what these need, instead of taking them in the
+   * queue's order.
+   */
+  public boolean usesBacklog() {
+    return hasItemSizes() || values.has(ITEM_DURATION);
+  }
+
+  /** Returns a reader of each item's needs. The settings must be valid. */
+  public ItemNeeds needs() {
+    return new ItemNeeds(this);
+  }
+
+  /**
+   * Returns a copy for a worker whose items may reserve the CPUs and memory of {@code capacity},
+   * and that takes only items of at least the size {@code least}.
+   */
+  public HandlerSettings forWorker(Size capacity, Size least) {
+    return with(WORKER_CPUS, (double) capacity.milliCpus() / ItemResources.PARTS)
+        .with(WORKER_MEMORY, capacity.memoryBytes())
+        .with(LEAST_SIZE, least);
   }
 
   /** Returns the resources and environment variables of each item. */
@@ -217,6 +270,9 @@ public record HandlerSettings(Settings values) {
 
   /** How many items a {@link Chunk} should have for such a handler. */
   public int chunk() {
+    if (usesBacklog()) {
+      return 0;
+    }
     return classpath() == null && handler() == null ? Chunk.COMMAND_SIZE : Chunk.SIZE;
   }
 
@@ -381,12 +437,8 @@ public record HandlerSettings(Settings values) {
     return JobSettings.all().stream()
         .filter(wanted)
         .filter(setting -> passed.has(setting) || setting.isAlwaysPassed())
-        .flatMap(setting -> arguments(setting, passed))
+        .flatMap(setting -> setting.arguments(passed))
         .toList();
-  }
-
-  private static <T> Stream<String> arguments(Setting<T> setting, Settings passed) {
-    return setting.arguments(passed.get(setting));
   }
 
   /** Returns the values with a Python function written as a handler, as workers are given it. */

@@ -47,7 +47,7 @@ public record ItemSetup(
   public List<String> demandedGpuVariables() {
     return exported.stream()
         .flatMap(list -> Stream.of(list.split(",", -1)))
-        .filter(name -> resources.gpus() > 0 && GpuDevices.AMD_VARIABLES.contains(name))
+        .filter(name -> resources.usesGpus() && GpuDevices.AMD_VARIABLES.contains(name))
         .toList();
   }
 

@@ -10,6 +10,7 @@ import static io.gleaner.settings.Setting.forWorkers;
 
 import io.gleaner.config.SizeLimits;
 import io.gleaner.item.Chunk;
+import io.gleaner.item.Size;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.placeholder.CommandStyle.ItemUse;
 import io.gleaner.resources.ItemResources;
@@ -43,6 +44,7 @@ public final class JobSettings {
   public static final Duration RUN_MAX_LEASE = Duration.ofHours(1);
 
   private static final String AMOUNT_RANGE = "must be between 0.001 and 10000.";
+  private static final String MEMORY_RANGE = "must be at least 1M: write a unit, as in 500M or 2G.";
   private static final String NOT_NEGATIVE = "must not be negative.";
 
   // The settings that workers apply.
@@ -138,10 +140,11 @@ public final class JobSettings {
           forWorkers("--item-timeout", SettingType.DURATION)
               .field("handler.itemTimeout")
               .method("itemTimeout")
+              .orPlaceholder()
               .require(
                   atLeast(Duration.ofMillis(1)), "must be more than 0; leave it out for no limit.")
               .help(
-                  "Stop an item's attempt and count it as failed if it runs longer than this duration, such as 30s or 5m. Default: no limit."));
+                  "Stop an item's attempt and count it as failed if it runs longer than this duration, such as 30s or 5m, or a placeholder such as '{limit}'. Default: no limit."));
 
   public static final Setting<Boolean> CHECKPOINTS =
       declare(
@@ -269,30 +272,31 @@ public final class JobSettings {
           forWorkers("--item-cpus", SettingType.AMOUNT)
               .field("handler.itemCpus")
               .method("itemCpus")
+              .orPlaceholder()
               .byDefault(0.0)
               .section(RESOURCES)
               .require(JobSettings::isAmount, AMOUNT_RANGE)
               .help(
-                  "Number of CPUs that each item uses, which decides how many items run at once. It may be a fraction. Also sets OMP_NUM_THREADS and similar variables, unless you have set them."));
+                  "Number of CPUs that each item uses, which decides how many items run at once. It may be a fraction, or a placeholder such as '{threads}'. Also sets OMP_NUM_THREADS and similar variables, unless you have set them."));
 
   public static final Setting<Long> ITEM_MEMORY =
       declare(
           forWorkers("--item-memory", SettingType.MEMORY)
               .field("handler.itemMemory")
               .method("itemMemory")
+              .orPlaceholder()
               .byDefault(0L)
               .section(RESOURCES)
-              .require(
-                  bytes -> bytes == 0 || bytes >= MemorySize.MIB,
-                  "must be at least 1M: write a unit, as in 500M or 2G.")
+              .require(JobSettings::isMemory, MEMORY_RANGE)
               .help(
-                  "Memory that each item may use, such as 500M or 4G, which limits how many items run at once. An item that uses more is stopped, and its next attempt gets twice as much."));
+                  "Memory that each item may use, such as 500M, 4G or the placeholder '{memory}', which limits how many items run at once. An item that uses more is stopped, and its next attempt gets twice as much."));
 
   public static final Setting<Double> ITEM_GPUS =
       declare(
           forWorkers("--item-gpus", SettingType.AMOUNT)
               .field("handler.itemGpus")
               .method("itemGpus")
+              .orPlaceholder()
               .byDefault(0.0)
               .section(RESOURCES)
               .require(JobSettings::isAmount, AMOUNT_RANGE)
@@ -300,7 +304,51 @@ public final class JobSettings {
                   count -> count <= 1 || count == Math.rint(count),
                   "must be a whole number, or a fraction below 1.")
               .help(
-                  "Give each running item N GPUs of its own, through CUDA_VISIBLE_DEVICES, and ROCR_VISIBLE_DEVICES unless they are NVIDIA's. With 0.5, two items share each GPU. By default, as many items run at once as fit."));
+                  "Give each running item N GPUs of its own, through CUDA_VISIBLE_DEVICES, and ROCR_VISIBLE_DEVICES unless they are NVIDIA's. With 0.5, two items share each GPU. With a placeholder such as '{gpus}', an item with 0 sees no GPU. By default, as many items run at once as fit."));
+
+  public static final Setting<List<String>> ITEM_DEFAULT =
+      declare(
+          forWorkers("--item-default", SettingType.ASSIGNMENTS)
+              .field("handler.itemDefaults")
+              .method("itemDefault")
+              .section(RESOURCES)
+              .help(
+                  "The cpus, memory, gpus or timeout of an item whose cell is empty or whose field is missing, as in memory=2G or timeout=none. Can be repeated. Without it, such an item is an error."));
+
+  public static final Setting<String> ITEM_DURATION =
+      declare(
+          forWorkers("--item-duration", SettingType.TEXT)
+              .visibility(INTERNAL)
+              .help("A placeholder for the time that an item is expected to take."));
+
+  public static final Setting<Double> WORKER_CPUS =
+      declare(
+          forWorkers("--worker-cpus", SettingType.AMOUNT)
+              .field("handler.workerCpus")
+              .method("workerCpus")
+              .byDefault(0.0)
+              .section(RESOURCES)
+              .require(JobSettings::isAmount, AMOUNT_RANGE)
+              .help(
+                  "Number of CPUs that the items on one machine may reserve together. Default: the worker's GLEANER_WORKER_CPUS, or else all that it may use."));
+
+  public static final Setting<Long> WORKER_MEMORY =
+      declare(
+          forWorkers("--worker-memory", SettingType.MEMORY)
+              .field("handler.workerMemory")
+              .method("workerMemory")
+              .byDefault(0L)
+              .section(RESOURCES)
+              .require(JobSettings::isMemory, MEMORY_RANGE)
+              .help(
+                  "Memory that the items on one machine may reserve together. Default: the worker's GLEANER_WORKER_MEMORY, or else all that it may use, less 256M for itself."));
+
+  public static final Setting<Size> LEAST_SIZE =
+      declare(
+          forWorkers("--least-size", SettingType.SIZE)
+              .byDefault(Size.NONE)
+              .visibility(INTERNAL)
+              .help("The worker takes only items that need at least this much."));
 
   public static final Setting<List<String>> GPU_DEVICES =
       declare(
@@ -525,6 +573,10 @@ public final class JobSettings {
 
   private static <T extends Comparable<T>> Predicate<T> atLeast(T minimum) {
     return value -> value.compareTo(minimum) >= 0;
+  }
+
+  private static boolean isMemory(long bytes) {
+    return bytes == 0 || bytes >= MemorySize.MIB;
   }
 
   /** An amount of 0 means that the user has not stated one. */

@@ -108,6 +108,27 @@ public final class Setting<T> {
     return declared.section;
   }
 
+  /** Returns whether a placeholder may give each item its own value. */
+  public boolean takesPlaceholder() {
+    return declared.takesPlaceholder;
+  }
+
+  /** Reads a manifest's field from the text of its value, or the texts of its entries. */
+  public Settings fromField(List<String> texts) {
+    return read(texts, type()::fromField);
+  }
+
+  /** Reads a flag from the text of each of its occurrences. */
+  Settings fromArguments(List<String> texts) {
+    return read(texts, type()::fromArguments);
+  }
+
+  private Settings read(List<String> texts, Function<List<String>, T> parser) {
+    return takesPlaceholder() && ItemValue.hasPlaceholder(texts.get(0))
+        ? Settings.NONE.withPlaceholder(this, texts.get(0))
+        : Settings.NONE.with(this, parser.apply(texts));
+  }
+
   /** Returns all names on the command line, the one-letter names first. */
   List<String> flags() {
     List<String> names = new ArrayList<>(declared.aliases);
@@ -143,10 +164,12 @@ public final class Setting<T> {
     declared.rules.forEach(rule -> rule.accept(value, problems));
   }
 
-  /** Returns the arguments that give {@code gleaner worker} this value. */
-  Stream<String> arguments(T value) {
+  /** Returns the arguments that give {@code gleaner worker} the value that this setting has. */
+  Stream<String> arguments(Settings values) {
     String name = flags().stream().filter(Setting::isLong).findFirst().orElseThrow();
-    return type().toArguments(name, value);
+    return values.isPerItem(this)
+        ? Stream.of(name + "=" + values.placeholder(this))
+        : type().toArguments(name, values.get(this));
   }
 
   private static boolean isLong(String flag) {
@@ -173,6 +196,7 @@ public final class Setting<T> {
     private Visibility visibility = Visibility.HELP;
     private Section section;
     private boolean alwaysPassed;
+    private boolean takesPlaceholder;
     private List<String> help = List.of();
 
     private Builder(String flag, SettingType<T> type, Applier applier, Section section) {
@@ -225,6 +249,12 @@ public final class Setting<T> {
 
     Builder<T> section(Section where) {
       section = where;
+      return this;
+    }
+
+    /** Lets a placeholder give each item its own value. */
+    Builder<T> orPlaceholder() {
+      takesPlaceholder = true;
       return this;
     }
 

@@ -56,14 +56,10 @@ public abstract class SettingOptions {
     Settings values = Settings.NONE;
     for (OptionSpec option : command.options()) {
       if (option.userObject() instanceof Setting<?> setting && !option.stringValues().isEmpty()) {
-        values = read(values, setting, option.stringValues());
+        values = values.withAll(setting.fromArguments(option.stringValues()));
       }
     }
     return values;
-  }
-
-  private static <T> Settings read(Settings values, Setting<T> setting, List<String> texts) {
-    return values.with(setting, setting.type().fromArguments(texts));
   }
 
   private static OptionSpec option(Setting<?> setting) {
@@ -77,7 +73,7 @@ public abstract class SettingOptions {
       return option.type(boolean.class).build();
     }
     // The converter lets picocli report a malformed value while it parses, with the option's name.
-    ITypeConverter<?> converter = text -> Converters.read(text, it -> checked(type, it));
+    ITypeConverter<?> converter = text -> Converters.read(text, it -> checked(setting, it));
     return option
         .paramLabel(setting.label())
         .type(type.isRepeatable() ? List.class : String.class)
@@ -86,8 +82,8 @@ public abstract class SettingOptions {
         .build();
   }
 
-  private static String checked(SettingType<?> type, String text) {
-    var unused = type.fromArguments(List.of(text));
+  private static String checked(Setting<?> setting, String text) {
+    var unused = setting.fromArguments(List.of(text));
     return text;
   }
 }

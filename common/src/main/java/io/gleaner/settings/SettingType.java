@@ -4,6 +4,7 @@ import static io.gleaner.failure.GleanerException.refuseIf;
 
 import io.gleaner.config.Quantities;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Size;
 import io.gleaner.placeholder.CommandStyle.ItemUse;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.MemorySize;
@@ -100,6 +101,15 @@ public abstract class SettingType<T> {
         }
       };
 
+  /** The three amounts of a {@link Size}, separated by commas. */
+  static final SettingType<Size> SIZE =
+      new Single<>("SIZE", "size", SettingType::size) {
+        @Override
+        String format(Size value) {
+          return value.milliCpus() + "," + value.memoryBytes() + "," + value.milliGpus();
+        }
+      };
+
   static final SettingType<WarnSignal> WARN_SIGNAL =
       new Single<>("SIGNAL@D", "signal", WarnSignal::parse);
 
@@ -187,6 +197,13 @@ public abstract class SettingType<T> {
 
   boolean isRepeatable() {
     return false;
+  }
+
+  private static Size size(String text) {
+    List<Long> amounts =
+        Stream.of(text.split(",", -1)).map(it -> wholeNumber(it, Long::valueOf)).toList();
+    refuseIf(amounts.size() != 3, "'" + text + "' is not a list of three numbers.");
+    return new Size(amounts.get(0), amounts.get(1), amounts.get(2));
   }
 
   private static <N> N wholeNumber(String text, Function<String, N> parser) {

@@ -16,11 +16,14 @@ public final class Settings {
 
   private final Map<Setting<?>, Object> given;
 
+  /** Stands in for the value of a setting that each item has for itself. */
+  private record Placeholder(String text) {}
+
   private Settings(Map<Setting<?>, Object> given) {
     this.given = given;
   }
 
-  /** Returns whether a value was given, even if it equals the default. */
+  /** Returns whether a value or a placeholder was given, even if it equals the default. */
   public boolean has(Setting<?> setting) {
     return given.containsKey(setting);
   }
@@ -30,16 +33,34 @@ public final class Settings {
     return Objects.requireNonNull(getOrNull(setting), setting.flag());
   }
 
-  /** Returns the given value, or else the default, or null if the setting has no default. */
+  /** Returns the given constant, or else the default, or null if the setting has no default. */
   public <T> @Nullable T getOrNull(Setting<T> setting) {
     @SuppressWarnings("unchecked") // The signature of with lets only a T be stored under this key.
-    T value = (T) given.get(setting);
+    T value = isPerItem(setting) ? null : (T) given.get(setting);
     return value != null ? value : setting.defaultValue();
   }
 
   /** Returns a copy in which the setting has this value. */
   public <T> Settings with(Setting<T> setting, T value) {
     return withAll(new Settings(Map.of(setting, value)));
+  }
+
+  /**
+   * Returns a copy in which each item has its own value, which an {@link ItemValue} with this text
+   * gives.
+   */
+  public Settings withPlaceholder(Setting<?> setting, String text) {
+    return withAll(new Settings(Map.of(setting, new Placeholder(text))));
+  }
+
+  /** Returns the text that gives each item its value, or null if all items have the same. */
+  public @Nullable String placeholder(Setting<?> setting) {
+    return given.get(setting) instanceof Placeholder placeholder ? placeholder.text() : null;
+  }
+
+  /** Returns whether each item has its own value. */
+  public boolean isPerItem(Setting<?> setting) {
+    return placeholder(setting) != null;
   }
 
   /** Returns a copy in which the values that {@code other} gives replace those given here. */

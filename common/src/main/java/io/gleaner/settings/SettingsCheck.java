@@ -6,6 +6,7 @@ import static io.gleaner.settings.JobSettings.CLASSPATH;
 import static io.gleaner.settings.JobSettings.ENV;
 import static io.gleaner.settings.JobSettings.GPU_DEVICES;
 import static io.gleaner.settings.JobSettings.HANDLER;
+import static io.gleaner.settings.JobSettings.ITEM_DEFAULT;
 import static io.gleaner.settings.JobSettings.ITEM_GPUS;
 import static io.gleaner.settings.JobSettings.ITEM_TIMEOUT;
 import static io.gleaner.settings.JobSettings.LEASE;
@@ -24,6 +25,7 @@ import static io.gleaner.settings.JobSettings.WARN_SIGNAL;
 import static io.gleaner.settings.JobSettings.WHEN_NEWER;
 import static io.gleaner.settings.JobSettings.WORKDIR;
 
+import io.gleaner.failure.GleanerException;
 import io.gleaner.placeholder.PathTemplate;
 import io.gleaner.resources.GpuDevices;
 import java.util.List;
@@ -73,10 +75,17 @@ public final class SettingsCheck {
     check.checkRetries();
     check.checkLeases();
     check.checkCheckpoints();
+    check.checkItemSizes();
+    check.checkItemDefaults();
   }
 
   private <T> void checkValue(Setting<T> setting) {
-    if (settings.has(setting)) {
+    String placeholder = settings.placeholder(setting);
+    if (placeholder != null) {
+      if (!ItemValue.hasPlaceholder(placeholder) || placeholder.contains("{%}")) {
+        refuse(setting, "needs a placeholder for a column or a field, such as '{size}'.");
+      }
+    } else if (settings.has(setting)) {
       setting.check(settings.get(setting), problem -> refuse(setting, problem));
     }
   }
@@ -112,7 +121,7 @@ public final class SettingsCheck {
     if (settings.has(WORKDIR)) {
       refuse(WORKDIR, inside + ".");
     }
-    if (settings.get(ITEM_GPUS) > 0) {
+    if (handler.resources().usesGpus()) {
       refuse(ITEM_GPUS, inside + ", and shares its GPUs.");
     }
     if (!handler.setup().variables().isEmpty()) {
@@ -163,7 +172,7 @@ public final class SettingsCheck {
   }
 
   private void checkEnvironment() {
-    if (!settings.get(GPU_DEVICES).isEmpty() && settings.get(ITEM_GPUS) == 0) {
+    if (!settings.get(GPU_DEVICES).isEmpty() && !handler.resources().usesGpus()) {
       refuse(GPU_DEVICES, "needs the number of GPUs that each item uses.");
     }
     for (String variable : handler.setup().variables()) {
@@ -172,13 +181,13 @@ public final class SettingsCheck {
         refuse(ENV, "has '%s', which is not a variable's name.".formatted(name));
       } else if (variable.indexOf('\0') >= 0) {
         refuse(ENV, "has a NUL character in the value of %s.".formatted(name));
-      } else if (settings.get(ITEM_GPUS) > 0 && GpuDevices.AMD_VARIABLES.contains(name)) {
+      } else if (handler.resources().usesGpus() && GpuDevices.AMD_VARIABLES.contains(name)) {
         refuse(
             ENV,
             "cannot give %1$s a value, because Gleaner chooses each item's GPUs. To have it set on NVIDIA's GPUs too, write --env %1$s."
                 .formatted(name));
       } else if (name.matches(OWN_VARIABLES)
-          || (settings.get(ITEM_GPUS) > 0 && GpuDevices.VARIABLES.contains(name))) {
+          || (handler.resources().usesGpus() && GpuDevices.VARIABLES.contains(name))) {
         refuse(ENV, "cannot set %s, which Gleaner sets for each item.".formatted(name));
       }
     }
@@ -224,8 +233,44 @@ public final class SettingsCheck {
   /** Returns whether the warning of an item's timeout would be due before the item has run. */
   static boolean warnsBeforeStart(Settings settings) {
     return settings.has(WARN_SIGNAL)
-        && settings.has(ITEM_TIMEOUT)
+        && settings.getOrNull(ITEM_TIMEOUT) != null
         && settings.get(WARN_SIGNAL).lead().compareTo(settings.get(ITEM_TIMEOUT)) >= 0;
+  }
+
+  private void checkItemSizes() {
+    if (handler.hasItemSizes() && settings.get(SPECULATE)) {
+      refuse(SPECULATE, "cannot be used when each item has its own CPUs, memory or GPUs.");
+    }
+  }
+
+  private void checkItemDefaults() {
+    for (String entry : settings.get(ITEM_DEFAULT)) {
+      if (ItemSetting.ALL.stream().noneMatch(target -> entry.startsWith(target.name() + "="))) {
+        refuse(
+            ITEM_DEFAULT,
+            "has '%s', but must give cpus, memory, gpus or timeout a value, as in memory=2G."
+                .formatted(entry));
+      }
+    }
+    ItemSetting.ALL.forEach(this::checkItemDefault);
+  }
+
+  private void checkItemDefault(ItemSetting<?> target) {
+    String text = target.defaultIn(settings);
+    if (text == null) {
+      return;
+    }
+    if (!settings.isPerItem(target.setting())) {
+      refuse(
+          ITEM_DEFAULT,
+          "has a value for %s, which needs a placeholder in %s."
+              .formatted(target.name(), naming.of(target.setting())));
+    }
+    try {
+      var unused = target.apply(settings, text);
+    } catch (GleanerException e) {
+      refuse(ITEM_DEFAULT, "has a wrong value for %s: %s".formatted(target.name(), e.getMessage()));
+    }
   }
 
   private void checkLeases() {

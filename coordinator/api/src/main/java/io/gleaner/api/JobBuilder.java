@@ -250,6 +250,17 @@ public final class JobBuilder {
   }
 
   /**
+   * Works like {@link #itemCpus(double)}, but each item has its own number of CPUs.
+   *
+   * @param placeholder names a column of a CSV file or a field of a JSON item, as in <code>
+   *     {threads}</code>
+   * @return this builder
+   */
+  public JobBuilder itemCpus(String placeholder) {
+    return setPerItem(JobSettings.ITEM_CPUS, placeholder);
+  }
+
+  /**
    * States how much memory each item may use, which limits how many items run at once. A command
    * that uses more is killed, and its next attempt gets twice as much. A handler is not measured:
    * its limit is the heap that {@link #workerJavaOptions} sets.
@@ -262,6 +273,17 @@ public final class JobBuilder {
   }
 
   /**
+   * Works like {@link #itemMemory(long)}, but each item has its own amount, such as 500M or 2G.
+   *
+   * @param placeholder names a column of a CSV file or a field of a JSON item, as in <code>{memory}
+   *     </code>
+   * @return this builder
+   */
+  public JobBuilder itemMemory(String placeholder) {
+    return setPerItem(JobSettings.ITEM_MEMORY, placeholder);
+  }
+
+  /**
    * Gives each running command GPUs of its own, through {@code CUDA_VISIBLE_DEVICES}, and {@code
    * ROCR_VISIBLE_DEVICES} unless they are NVIDIA's.
    *
@@ -270,6 +292,51 @@ public final class JobBuilder {
    */
   public JobBuilder itemGpus(double count) {
     return set(JobSettings.ITEM_GPUS, count);
+  }
+
+  /**
+   * Works like {@link #itemGpus(double)}, but each item has its own number of GPUs, which may be 0.
+   *
+   * @param placeholder names a column of a CSV file or a field of a JSON item, as in <code>{gpus}
+   *     </code>
+   * @return this builder
+   */
+  public JobBuilder itemGpus(String placeholder) {
+    return setPerItem(JobSettings.ITEM_GPUS, placeholder);
+  }
+
+  /**
+   * Gives a value to the items whose cell is empty or whose field is missing. Without one, such an
+   * item is an error.
+   *
+   * @param need {@code cpus}, {@code memory}, {@code gpus} or {@code timeout}
+   * @param value the text that stands for the cell, such as {@code 2G}
+   * @return this builder
+   */
+  public JobBuilder itemDefault(String need, String value) {
+    return add(JobSettings.ITEM_DEFAULT, need + "=" + value);
+  }
+
+  /**
+   * States how many CPUs the items on one machine may reserve together. By default, each worker
+   * measures its machine.
+   *
+   * @param count a number such as 16
+   * @return this builder
+   */
+  public JobBuilder workerCpus(double count) {
+    return set(JobSettings.WORKER_CPUS, count);
+  }
+
+  /**
+   * States how much memory the items on one machine may reserve together. By default, each worker
+   * measures its machine.
+   *
+   * @param bytes at least 1 MiB
+   * @return this builder
+   */
+  public JobBuilder workerMemory(long bytes) {
+    return set(JobSettings.WORKER_MEMORY, bytes);
   }
 
   /**
@@ -328,6 +395,18 @@ public final class JobBuilder {
    */
   public JobBuilder itemTimeout(Duration timeout) {
     return set(JobSettings.ITEM_TIMEOUT, timeout);
+  }
+
+  /**
+   * Works like {@link #itemTimeout(Duration)}, but each item has its own limit, such as 90s or
+   * 01:30:00.
+   *
+   * @param placeholder names a column of a CSV file or a field of a JSON item, as in <code>{limit}
+   *     </code>
+   * @return this builder
+   */
+  public JobBuilder itemTimeout(String placeholder) {
+    return setPerItem(JobSettings.ITEM_TIMEOUT, placeholder);
   }
 
   /**
@@ -544,6 +623,11 @@ public final class JobBuilder {
 
   private <T> JobBuilder set(Setting<T> setting, T value) {
     settings = settings.with(setting, value);
+    return this;
+  }
+
+  private JobBuilder setPerItem(Setting<?> setting, String placeholder) {
+    settings = settings.withPlaceholder(setting, Objects.requireNonNull(placeholder));
     return this;
   }
 

@@ -56,6 +56,7 @@ class SpecDifferenceTest {
               case "boolean" -> "true";
               case "duration" -> "7s";
               case "rate" -> "7/s";
+              case "size" -> "7,7,7";
               case "[]ExitRule" -> "7=Ignore";
               default ->
                   setting.equals(JobSettings.ITEM_USE)

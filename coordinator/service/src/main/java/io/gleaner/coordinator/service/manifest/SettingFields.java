@@ -50,14 +50,10 @@ final class SettingFields {
     for (Map.Entry<String, Setting<?>> field : BY_PATH.entrySet()) {
       JsonNode value = spec.at("/" + field.getKey().replace('.', '/'));
       if (!value.isMissingNode() && !value.isNull()) {
-        settings = read(settings, field.getValue(), value);
+        settings = settings.withAll(field.getValue().fromField(texts(value)));
       }
     }
     return settings;
-  }
-
-  private static <T> Settings read(Settings settings, Setting<T> setting, JsonNode value) {
-    return settings.with(setting, setting.type().fromField(texts(value)));
   }
 
   /** Returns a value's text, or the text of each entry, as it would be written after a flag. */

@@ -1,0 +1,125 @@
+package io.gleaner.settings;
+
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Columns;
+import io.gleaner.item.Needs;
+import io.gleaner.item.OneLine;
+import io.gleaner.item.Size;
+import io.gleaner.item.WorkItem;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the resources and the time limit of each item from its columns. Instances are immutable.
+ */
+public final class ItemNeeds {
+  private static final int MAX_MESSAGE_LENGTH = 300;
+
+  private final Settings settings;
+  private final Limits constants;
+  private final List<Source> sources = new ArrayList<>();
+  private final @Nullable ItemValue duration;
+
+  /**
+   * What one item may use.
+   *
+   * @param timeout the time limit for one attempt, or null for none
+   */
+  public record Limits(Size size, @Nullable Duration timeout) {}
+
+  private record Source(ItemSetting<?> target, ItemValue value, @Nullable String ifEmpty) {}
+
+  ItemNeeds(HandlerSettings handler) {
+    settings = handler.values();
+    constants = limits(handler);
+    for (ItemSetting<?> target : ItemSetting.ALL) {
+      String text = settings.placeholder(target.setting());
+      if (text != null) {
+        sources.add(
+            new Source(target, new ItemValue(text, handler.columns()), target.defaultIn(settings)));
+      }
+    }
+    String expected = settings.getOrNull(JobSettings.ITEM_DURATION);
+    duration = expected == null ? null : new ItemValue(expected, handler.columns());
+  }
+
+  /** Returns whether any resource or the time limit differs from item to item. */
+  public boolean isPerItem() {
+    return !sources.isEmpty();
+  }
+
+  /**
+   * Returns what a worker must have to start the item. An item whose values cannot be read needs
+   * nothing, so that any worker can take it and report its failure.
+   */
+  public Needs of(WorkItem item) {
+    try {
+      return new Needs(limitsOf(item).size(), expectedMillis(item));
+    } catch (GleanerException e) {
+      return Needs.NONE;
+    }
+  }
+
+  private long expectedMillis(WorkItem item) {
+    Bytes text = duration == null ? null : duration.of(item);
+    try {
+      return text == null ? 0 : Weight.parse(text.text()).millis();
+    } catch (GleanerException e) {
+      // The duration is only a hint, and the item still needs its resources.
+      return 0;
+    }
+  }
+
+  /**
+   * Returns what the item may use, or throws a configuration error that names its row and column.
+   */
+  public Limits limitsOf(WorkItem item) {
+    if (sources.isEmpty()) {
+      return constants;
+    }
+    Settings own = settings;
+    for (Source source : sources) {
+      Bytes cell = source.value().of(item);
+      String text = cell == null ? source.ifEmpty() : cell.text().strip();
+      if (text == null) {
+        throw unreadable(
+            item,
+            source,
+            "%s Give a value for such items, as in --item-default %s=%s."
+                .formatted(
+                    source.value().hasColumns(item) ? "the cell is empty." : noSuchColumn(item),
+                    source.target().name(),
+                    source.target().example()));
+      }
+      try {
+        own = source.target().apply(own, text);
+      } catch (GleanerException e) {
+        throw unreadable(
+            item, source, OneLine.of(String.valueOf(e.getMessage()), MAX_MESSAGE_LENGTH));
+      }
+    }
+    return limits(new HandlerSettings(own));
+  }
+
+  private static Limits limits(HandlerSettings handler) {
+    return new Limits(handler.resources().size(), handler.itemTimeout());
+  }
+
+  private static String noSuchColumn(WorkItem item) {
+    List<String> names = Columns.of(item.body()).names();
+    return names.isEmpty()
+        ? "there is no such column."
+        : "there is no such column, only "
+            + OneLine.of(String.join(", ", names), MAX_MESSAGE_LENGTH)
+            + ".";
+  }
+
+  private static GleanerException unreadable(WorkItem item, Source source, String problem) {
+    return GleanerException.configuration(
+        "Row %s, column %s of %s: %s"
+            .formatted(item.number(), source.value(), source.target().setting().flag(), problem));
+  }
+}
