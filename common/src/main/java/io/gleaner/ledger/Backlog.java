@@ -21,6 +21,11 @@ public record Backlog(long items, List<SizeClass> classes, Map<String, Size> wor
   /** A backlog without items or workers. */
   public static final Backlog EMPTY = new Backlog(0, List.of(), Map.of());
 
+  /** Returns the first items of all classes. */
+  public List<Waiting> next() {
+    return classes.stream().flatMap(each -> each.first().stream()).toList();
+  }
+
   /**
    * Items with similar needs.
    *

@@ -4,6 +4,7 @@ import io.gleaner.item.Size;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What each item needs while it runs. An amount of 0 means that the user has not stated one, or
@@ -84,5 +85,21 @@ public record ItemResources(
   /** Formats a number of CPUs or GPUs without an exponent or trailing zeros. */
   public static String text(double amount) {
     return BigDecimal.valueOf(amount).stripTrailingZeros().toPlainString();
+  }
+
+  /** Names the amounts of a size that are not 0, as in "2 CPUs and 1 GPU". */
+  public static String describe(Size size) {
+    return Stream.of(
+            size.milliCpus() == 0 ? "" : count(size.milliCpus(), "CPU"),
+            size.memoryBytes() == 0 ? "" : MemorySize.text(size.memoryBytes()) + " of memory",
+            size.milliGpus() == 0 ? "" : count(size.milliGpus(), "GPU"))
+        .filter(amount -> !amount.isEmpty())
+        .reduce((first, second) -> first + " and " + second)
+        .orElse("no resources");
+  }
+
+  /** Formats thousandths of CPUs or GPUs with their noun, as in "0.5 CPUs". */
+  public static String count(long thousandths, String noun) {
+    return text((double) thousandths / PARTS) + " " + noun + (thousandths == PARTS ? "" : "s");
   }
 }

@@ -2,8 +2,10 @@ package io.gleaner.coordinator.backend.kubernetes;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.settings.HandlerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +33,12 @@ public interface Cluster extends AutoCloseable {
    * not open yet.
    */
   void check(ClusterJob job);
+
+  /**
+   * Returns an applied Job with pods that can hold each of its items, which differ in their needs.
+   * Throws a configuration error if the pod template or the namespace allows no such pod.
+   */
+  ClusterJob sizedFor(ClusterJob job, HandlerSettings handler, ItemCursor items);
 
   /** Returns the operations for runs that stay attached. */
   ClusterRuns runs();

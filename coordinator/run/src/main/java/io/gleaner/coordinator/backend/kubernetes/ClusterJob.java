@@ -121,6 +121,25 @@ public record ClusterJob(
           handler.values().getOrNull(JobSettings.MAX_LEASE));
     }
 
+    /** Returns a copy with the parts that depend on what is found in the cluster. */
+    public WorkerPod with(
+        String image, String template, List<String> entryPoint, List<String> options) {
+      return new WorkerPod(
+          image,
+          pullPolicy,
+          pullSecret,
+          cpu,
+          memory,
+          options,
+          command,
+          grace,
+          template,
+          applied,
+          entryPoint,
+          variables,
+          maxLease);
+    }
+
     private static boolean isPassedAsOption(Setting<?> setting) {
       return setting.applier() == Applier.WORKERS && !setting.equals(JobSettings.MAX_LEASE);
     }

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.controller.job.JobSpec;
 import io.gleaner.coordinator.items.input.FileItemSource;
+import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.coordinator.items.input.ItemSource;
 import io.gleaner.coordinator.job.control.NamedJobHome;
 import io.gleaner.coordinator.job.control.RunRequest;
@@ -64,9 +65,10 @@ public final class ClusterApplier {
   /** Checks all manifests and then applies them, unless it is a dry run. It may be repeated. */
   public void apply(List<Manifest> manifests, boolean dryRun) {
     Endpoints inside = pods.servers(common);
-    List<Wanted> all = manifests.stream().map(manifest -> wanted(manifest, inside)).toList();
+    List<Wanted> read = manifests.stream().map(manifest -> wanted(manifest, inside)).toList();
     try (Cluster there = connector.get()) {
       manifests.forEach(manifest -> warnOfOtherNamespace(manifest, there));
+      List<Wanted> all = read.stream().map(wanted -> sized(wanted, there)).toList();
       all.forEach(wanted -> there.check(wanted.job()));
       for (Wanted wanted : all) {
         String done = dryRun ? "not applied (dry run)" : apply(wanted, there);
@@ -117,6 +119,18 @@ public final class ClusterApplier {
             pods.pod(spec, json.path("template")),
             pods.afterApplied(ttl == null ? null : Duration.ofSeconds(ttl)));
     return new Wanted(spec, job);
+  }
+
+  /** No process stays to start larger pods later, so every pod must be able to hold any item. */
+  private static Wanted sized(Wanted wanted, Cluster there) {
+    WorkQueueSpec spec = wanted.spec();
+    if (!spec.handler().hasItemSizes()) {
+      return wanted;
+    }
+    try (ItemSource source = items(spec);
+        ItemCursor items = source.items()) {
+      return new Wanted(spec, there.sizedFor(wanted.job(), spec.handler(), items));
+    }
   }
 
   private String apply(Wanted wanted, Cluster there) {

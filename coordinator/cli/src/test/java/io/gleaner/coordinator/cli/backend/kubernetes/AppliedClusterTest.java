@@ -12,8 +12,10 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster.WorkerProblem;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterRuns;
 import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
+import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.settings.HandlerSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -106,6 +108,11 @@ class AppliedClusterTest {
 
     @Override
     public void check(ClusterJob job) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ClusterJob sizedFor(ClusterJob job, HandlerSettings handler, ItemCursor items) {
       throw new UnsupportedOperationException();
     }
 

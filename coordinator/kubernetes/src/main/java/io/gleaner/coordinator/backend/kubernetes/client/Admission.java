@@ -90,9 +90,14 @@ record Admission(Optional<NamespaceLimits> limits, boolean assignsUsers) {
   /** Throws a configuration error unless a run's Redis and one of its workers can run together. */
   void requireRoomForServer(RunPods pods, ClusterJob workers) {
     PodSpec worker = workers(workers).getSpec().getTemplate().getSpec();
+    limits.ifPresent(it -> it.requireRoomForBoth(serverResources(pods), resourcesOf(worker)));
+  }
+
+  /** Returns what a run's Redis takes from the quotas. */
+  ResourceRequirements serverResources(RunPods pods) {
     PodSpec server = ServerResources.basePod(pods.settings().server());
     fitServer(server, notice -> {});
-    limits.ifPresent(it -> it.requireRoomForBoth(resourcesOf(server), resourcesOf(worker)));
+    return resourcesOf(server);
   }
 
   private static ResourceRequirements resourcesOf(PodSpec pod) {

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.backend.kubernetes.client;
 
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
@@ -9,8 +10,12 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.backend.kubernetes.ProgressDeadline;
 import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Size;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.settings.HandlerSettings;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -32,6 +37,8 @@ final class AnyImagePool implements WorkerPool {
   private volatile @Nullable KubernetesWorkerPool workers;
   private @Nullable ProgramUploader uploader;
   private @Nullable RedisServer programServer;
+  private Backlog backlog = Backlog.EMPTY;
+  private Optional<Size> largest = Optional.empty();
   private boolean probing;
   private boolean over;
 
@@ -57,6 +64,7 @@ final class AnyImagePool implements WorkerPool {
     if (workers == null && ready && !over) {
       facts(job.view().suspended(), now).ifPresent(this::prepare);
     }
+    withWorkers(pool -> pool.observe(backlog));
     withWorkers(pool -> pool.tick(job, ready, now));
     if (uploader != null) {
       boolean stalled = !over && uploader.isFailing() && status().atWork() == 0;
@@ -100,7 +108,31 @@ final class AnyImagePool implements WorkerPool {
             : sendingProgram(facts);
     workers =
         new KubernetesWorkerPool(
-            cluster, job, listener, terminations::sawDeletionOf, KubernetesWorkerPool.PATIENCE);
+            cluster,
+            keeperOf(job),
+            listener,
+            terminations::sawDeletionOf,
+            KubernetesWorkerPool.PATIENCE);
+  }
+
+  private PodKeeper keeperOf(ClusterJob job) {
+    HandlerSettings handler = pods.settings().handler();
+    if (!handler.hasItemSizes()) {
+      return new UniformPods(cluster, job, this::say);
+    }
+    Admission admission = cluster.admission();
+    boolean hasServer = pods.settings().privateServer() || programServer != null;
+    PodSizing sizing =
+        new PodSizing(
+            job,
+            handler,
+            admission.limits(),
+            hasServer ? admission.serverResources(pods) : new ResourceRequirements());
+    largest = Optional.of(sizing.largest());
+    return sizing
+        .fixedPods()
+        .<PodKeeper>map(fixed -> new UniformPods(cluster, fixed, this::say))
+        .orElseGet(() -> new SizedPods(cluster, sizing, this::say));
   }
 
   private ClusterJob sendingProgram(ImageFacts facts) {
@@ -179,6 +211,16 @@ final class AnyImagePool implements WorkerPool {
   @Override
   public OptionalInt capacity() {
     return OptionalInt.of(pods.job().parallelism() * pods.settings().handler().concurrency());
+  }
+
+  @Override
+  public void observe(Backlog latest) {
+    backlog = latest;
+  }
+
+  @Override
+  public Optional<List<Size>> largestWorkers() {
+    return largest.map(List::of);
   }
 
   @Override

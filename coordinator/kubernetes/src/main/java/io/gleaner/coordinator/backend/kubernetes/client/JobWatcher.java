@@ -5,6 +5,7 @@ import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
@@ -69,12 +70,16 @@ final class JobWatcher implements AutoCloseable {
         reachable = false;
       }
       try {
-        // A large Job is polled less often, because each poll lists all its pods.
-        var unused = wake.tryAcquire(1000 + 5L * snapshot.pods().size(), TimeUnit.MILLISECONDS);
+        var unused = wake.tryAcquire(interval(snapshot).toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         return;
       }
     }
+  }
+
+  /** A large Job is polled less often, because each poll lists all its pods. */
+  static Duration interval(JobSnapshot snapshot) {
+    return Duration.ofMillis(1000 + 5L * snapshot.pods().size());
   }
 
   /** Returns the sentence that announces the retry. The workers do not depend on being watched. */

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.backend.kubernetes.client;
 
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.StatusDetails;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
@@ -18,7 +19,9 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterWorker;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterRuns;
 import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
+import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.settings.HandlerSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -61,6 +64,12 @@ record KubernetesCluster(
   /** Reads the rules by which the namespace admits pods now. */
   Admission admission() {
     return api.insist(() -> Admission.read(client));
+  }
+
+  @Override
+  public ClusterJob sizedFor(ClusterJob job, HandlerSettings handler, ItemCursor items) {
+    return new PodSizing(job, handler, admission().limits(), new ResourceRequirements())
+        .podsFor(items);
   }
 
   @Override

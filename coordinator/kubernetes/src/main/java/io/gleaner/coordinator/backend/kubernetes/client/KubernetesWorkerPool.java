@@ -11,18 +11,17 @@ import io.gleaner.coordinator.backend.kubernetes.ProgressDeadline;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The workers of a run on Kubernetes. This class creates and deletes the Kubernetes Job, whose
- * controller keeps the pods running.
+ * The workers of a run on Kubernetes. This class creates and deletes the main Kubernetes Job, and
+ * leaves the pods to a {@link PodKeeper}.
  */
 final class KubernetesWorkerPool implements WorkerPool {
   /**
@@ -36,13 +35,8 @@ final class KubernetesWorkerPool implements WorkerPool {
   private final WorkerListener listener;
   private final Predicate<String> knownDead;
   private final Duration patience;
+  private final PodKeeper pods;
   private JobWatcher watcher;
-  private PodReplacements replacements;
-  private final SurplusPods surplus = new SurplusPods();
-
-  /** The number of pods that the run was scaled to, or null if it never was. */
-  private @Nullable Integer scaledTo;
-
   private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
   private volatile boolean begun;
   private boolean over;
@@ -63,49 +57,46 @@ final class KubernetesWorkerPool implements WorkerPool {
 
   KubernetesWorkerPool(
       KubernetesCluster cluster,
-      ClusterJob job,
+      PodKeeper pods,
       WorkerListener listener,
       Predicate<String> knownDead,
       Duration patience) {
     this.cluster = cluster;
-    this.job = job;
+    this.pods = pods;
+    this.job = pods.mainJob();
     this.listener = listener;
     this.knownDead = knownDead;
     this.patience = patience;
     this.watcher = new JobWatcher(() -> cluster.look(job), knownDead, listener);
-    this.replacements = newReplacements();
   }
 
-  private PodReplacements newReplacements() {
-    return new PodReplacements(
-        new ReplacementJobs(cluster, job),
-        job.name().value(),
-        job.parallelism(),
-        notice -> listener.line("", notice));
+  @Override
+  public void observe(Backlog backlog) {
+    pods.observe(backlog);
   }
 
   @Override
   public void settle(String workerId, WorkerEnd end, Instant time) {
     // The cluster's controller replaces a lost pod by itself.
     if (!(end instanceof WorkerEnd.ContactLost)) {
-      replacements.judged(workerId, end instanceof WorkerEnd.Excused);
+      pods.judged(workerId, end instanceof WorkerEnd.Excused);
     }
   }
 
   @Override
-  public String scale(int pods) {
-    scaledTo = pods;
-    return pods + (pods == 1 ? " pod" : " pods");
+  public String scale(int count) {
+    pods.scale(count);
+    return count + (count == 1 ? " pod" : " pods");
   }
 
   @Override
   public Map<String, Integer> slots() {
-    return surplus.slots();
+    return pods.slots();
   }
 
   @Override
   public void countExcused(String workerId, Instant time) {
-    replacements.countExcused(workerId);
+    pods.countExcused(workerId);
   }
 
   /**
@@ -117,7 +108,6 @@ final class KubernetesWorkerPool implements WorkerPool {
     watcher.close();
     cluster.api().insist(() -> cluster.delete(job, DeletionPropagation.FOREGROUND));
     watcher = new JobWatcher(() -> cluster.look(job), knownDead, listener);
-    replacements = newReplacements();
     cluster.submit(job);
     watcher.start();
   }
@@ -135,14 +125,12 @@ final class KubernetesWorkerPool implements WorkerPool {
       givenUpAt = now.plus(patience);
     }
     active = !seen.ended() && !deleted && !suspended;
-    if (active && !replacements.reconcile(watcher.snapshot().pods())) {
+    var workers = seen.workers().stream().map(JobSummary.RegisteredWorker::info).toList();
+    if (active && !pods.reconcile(watcher.snapshot(), workers, now)) {
       resubmit();
     }
-    List<PodState> pods = watcher.snapshot().pods();
-    // Until an ended pod is handled, it is not known which Kubernetes Job has one pod too many.
-    if (scaledTo != null && active && watcher.seen() && !replacements.isUndecided(pods)) {
-      var workers = seen.workers().stream().map(JobSummary.RegisteredWorker::info).toList();
-      replacements.scale(surplus.reconcile(scaledTo, pods, workers));
+    if (awaitsMainJob() && watcher.snapshot().running() == 0) {
+      pods.finish(watcher.snapshot());
     }
     if (watcher.seen() && watcher.snapshot().job() == null && !over && !deleted) {
       throw GleanerException.permanent(
@@ -156,6 +144,15 @@ final class KubernetesWorkerPool implements WorkerPool {
     standstill.requireProgress(stalled, time);
   }
 
+  /** A main Job without pods needs one in order to finish, and that pod needs the run's servers. */
+  private boolean awaitsMainJob() {
+    return begun
+        && over
+        && job.after().keep()
+        && job.parallelism() == 0
+        && !watcher.snapshot().finished();
+  }
+
   @Override
   public boolean expectsHosts(JobSummary seen) {
     return watcher.snapshot().notEnded() > Math.max(1, seen.workers().size());
@@ -166,17 +163,17 @@ final class KubernetesWorkerPool implements WorkerPool {
     JobSnapshot snapshot = watcher.snapshot();
     // While the Job is being deleted its controller may still replace a pod that has stopped.
     long leaving = Math.max(snapshot.notEnded(), snapshot.job() == null ? 0 : 1);
-    long atWork = now.isAfter(givenUpAt) ? 0 : deleted ? leaving : snapshot.running();
+    long running = Math.max(snapshot.running(), awaitsMainJob() ? 1 : 0);
+    long atWork = now.isAfter(givenUpAt) ? 0 : deleted ? leaving : running;
     Optional<String> exceeded = Optional.of(PodReplacements.BACKOFF_LIMIT_EXCEEDED);
     if (active
         && !deleted
         && snapshot.failure().equals(exceeded)
-        && replacements.isUndecided(snapshot.pods())) {
+        && pods.isUndecided(snapshot.pods())) {
       return new Status(atWork, false, Optional.empty());
     }
     boolean finished = over || snapshot.finished();
-    Optional<String> failure =
-        deleted ? Optional.empty() : replacements.isLimitExceeded() ? exceeded : snapshot.failure();
+    Optional<String> failure = deleted ? Optional.empty() : pods.failure().or(snapshot::failure);
     return new Status(atWork, finished, failure);
   }
 
@@ -186,12 +183,12 @@ final class KubernetesWorkerPool implements WorkerPool {
       // This is set first, because the Job may be created even if no answer arrives.
       begun = true;
       if (!cluster.submit(job, notice -> listener.line("", notice))) {
-        replacements.adopt();
+        pods.adopt();
       }
       watcher.start();
     }
     if (suspend) {
-      replacements.withdraw();
+      pods.withdraw();
     }
     if (!cluster.suspend(job.name(), job.uid(), suspend)) {
       listener.line(job.name().value(), Cluster.NO_SUSPENSION);
@@ -225,7 +222,7 @@ final class KubernetesWorkerPool implements WorkerPool {
           awaitStoppedPods();
         }
       } else if (begun && !deleted) {
-        replacements.forget();
+        pods.finish(watcher.snapshot());
       }
     }
   }

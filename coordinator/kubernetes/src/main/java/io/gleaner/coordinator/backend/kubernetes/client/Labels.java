@@ -15,6 +15,9 @@ final class Labels {
   /** The annotation with the {@link ImageFacts} of a pod whose image is not Gleaner's own. */
   static final String IMAGE_FACTS = "gleaner.io/image-facts";
 
+  /** The annotation with a pod's {@link PodSize}, in JSON. */
+  static final String SIZE = "gleaner.io/size";
+
   /** The label that puts a Job into a queue of Kueue. */
   static final String QUEUE = "kueue.x-k8s.io/queue-name";
 

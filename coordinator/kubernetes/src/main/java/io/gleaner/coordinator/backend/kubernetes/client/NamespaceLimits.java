@@ -7,7 +7,9 @@ import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.gleaner.coordinator.backend.kubernetes.RunSettings.ServerSettings;
 import io.gleaner.coordinator.backend.kubernetes.client.ResourceBounds.Resource;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Size;
 import io.gleaner.resources.Capacity;
+import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.MemorySize;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,12 +38,14 @@ final class NamespaceLimits {
   private final String namespace;
   private final ResourceBounds cpu;
   private final ResourceBounds memory;
+  private final List<ResourceQuota> quotas;
   private final boolean allowsTwoPods;
 
   NamespaceLimits(String namespace, List<LimitRange> ranges, List<ResourceQuota> quotas) {
     this.namespace = namespace;
     this.cpu = ResourceBounds.of(Resource.CPU, ranges, quotas);
     this.memory = ResourceBounds.of(Resource.MEMORY, ranges, quotas);
+    this.quotas = quotas;
     this.allowsTwoPods =
         ResourceBounds.hardLimits(quotas, "pods", "count/pods")
             .allMatch(pods -> pods.getNumericalAmount().longValue() >= 2);
@@ -134,6 +138,18 @@ final class NamespaceLimits {
   private long serverCpuLimit() {
     long allowed = Math.min(cpu.max(), cpu.limitQuota() / 2);
     return Math.max(Math.max(1, cpu.min()), Math.min(ONE_CPU, allowed));
+  }
+
+  /** Returns the capacity of the largest worker that is admitted beside a fitted server. */
+  Size largestWorker(ResourceRequirements server, String gpuKind) {
+    long gpus =
+        ResourceBounds.hardLimits(quotas, "requests." + gpuKind)
+            .mapToLong(it -> it.getNumericalAmount().longValue())
+            .reduce(Integer.MAX_VALUE, Math::min);
+    return new Size(
+        cpu.mostBeside(server),
+        ItemRequests.memoryForItems(memory.mostBeside(server)),
+        gpus * ItemResources.PARTS);
   }
 
   /** Throws unless the quotas can hold a fitted server and one fitted worker at the same time. */

@@ -62,7 +62,7 @@ final class PodProblems {
   }
 
   private static List<PodState> live(List<PodState> pods) {
-    return pods.stream().filter(pod -> !pod.ended() && !pod.deleted()).toList();
+    return pods.stream().filter(PodState::live).toList();
   }
 
   private static Optional<PodRefusal> latest(List<String> refusals) {
@@ -238,7 +238,8 @@ final class PodProblems {
     return text.strip().replaceAll("\\s*\\R\\s*", " / ").replaceAll("\\p{Cntrl}", "?");
   }
 
-  private static String sentence(String text) {
+  /** Returns a message of the cluster as one line that ends with a full stop. */
+  static String sentence(String text) {
     String line = oneLine(text);
     return line.endsWith(".") ? line : line + ".";
   }

@@ -168,13 +168,13 @@ final class PodReplacements {
     } else if (!ofMain) {
       return true;
     }
-    if (isDisrupted(pod)) {
+    if (pod.disrupted()) {
       disrupted.add(pod.name());
     }
     boolean queued = jobs.isQueued();
     Optional<Job> main =
         jobs.resize(
-            Math.max(0, mainParallelism() - (queued ? 0 : 1)), ofMain && !isDisrupted(pod) ? 1 : 0);
+            Math.max(0, mainParallelism() - (queued ? 0 : 1)), ofMain && !pod.disrupted() ? 1 : 0);
     Optional<String> failure =
         main.flatMap(it -> new JobSnapshot(it, List.of(), List.of()).failure());
     if (main.isEmpty() || failure.isPresent()) {
@@ -202,7 +202,7 @@ final class PodReplacements {
     boolean stopped = code == ExitCode.STOPPED.code();
     if (replacements.remove(owner(pod))) {
       jobs.deleteReplacement(owner(pod));
-      if (stopped || isDisrupted(pod)) {
+      if (stopped || pod.disrupted()) {
         jobs.resize(mainParallelism(), 0);
       } else {
         lowerLimit();
@@ -233,13 +233,6 @@ final class PodReplacements {
   }
 
   private String owner(PodState pod) {
-    return pod.pod().getMetadata().getLabels().getOrDefault("job-name", mainJob);
-  }
-
-  private static boolean isDisrupted(PodState pod) {
-    return pod.status().getConditions().stream()
-        .anyMatch(
-            it ->
-                it.getType().equals("DisruptionTarget") && Objects.equals(it.getStatus(), "True"));
+    return pod.job().orElse(mainJob);
   }
 }

@@ -49,6 +49,24 @@ record PodState(Pod pod, PodStatus status) {
     return terminated().filter(end -> Objects.equals(end.getExitCode(), 0)).isPresent();
   }
 
+  /** Returns true if the pod runs or may still start, and is not being deleted. */
+  boolean live() {
+    return !ended() && !deleted();
+  }
+
+  /** Returns true if the cluster has ended the pod for its own reasons, as by an eviction. */
+  boolean disrupted() {
+    return status.getConditions().stream()
+        .anyMatch(
+            it ->
+                it.getType().equals("DisruptionTarget") && Objects.equals(it.getStatus(), "True"));
+  }
+
+  /** Returns the name of the pod's Kubernetes Job. */
+  Optional<String> job() {
+    return Optional.ofNullable(pod.getMetadata().getLabels().get("job-name"));
+  }
+
   boolean deleted() {
     return pod.getMetadata().getDeletionTimestamp() != null;
   }

@@ -12,7 +12,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Makes the API requests for {@link PodReplacements}. Each of them may safely be repeated. */
+/**
+ * Makes the API requests for the Jobs of one pod that take the place of the main Job's own pods,
+ * for {@link PodReplacements} and {@link SizedPods}. Each of them may safely be repeated.
+ */
 record ReplacementJobs(KubernetesCluster cluster, ClusterJob job) implements PodReplacements.Jobs {
   /** The label that marks a replacement Job. Its value is the Gleaner Job's uid in the ledger. */
   private static final String REPLACES = "gleaner.io/replaces";
@@ -85,12 +88,25 @@ record ReplacementJobs(KubernetesCluster cluster, ClusterJob job) implements Pod
 
   @Override
   public List<String> listReplacements() {
-    var all = cluster.client().resources(Job.class).withLabel(REPLACES, job.uid());
     Job main = cluster.api().insist(() -> named(job.name().value()).get());
-    return cluster.api().insist(() -> all.list().getItems()).stream()
+    return main == null
+        ? List.of()
+        : cluster.api().insist(() -> ownedBy(main)).stream()
+            .map(it -> it.getMetadata().getName())
+            .toList();
+  }
+
+  /** Lists the Jobs of one pod. The caller sends this request through {@link ApiRequests}. */
+  List<Job> ownedBy(Job main) {
+    return cluster
+        .client()
+        .resources(Job.class)
+        .withLabel(REPLACES, job.uid())
+        .list()
+        .getItems()
+        .stream()
         // Skip the replacements of an earlier main Job, which the garbage collector will delete.
-        .filter(it -> main != null && it.hasOwnerReferenceFor(main))
-        .map(it -> it.getMetadata().getName())
+        .filter(it -> it.hasOwnerReferenceFor(main))
         .toList();
   }
 

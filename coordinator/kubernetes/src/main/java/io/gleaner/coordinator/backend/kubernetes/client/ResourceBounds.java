@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.LimitRangeItem;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.gleaner.resources.MemorySize;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -108,6 +109,15 @@ record ResourceBounds(
   /** Returns true if the namespace refuses a container that ends up without a limit. */
   boolean demandsLimit() {
     return limitQuota != UNBOUNDED || max != UNBOUNDED || Double.isFinite(ratio);
+  }
+
+  /** Returns the most that a container can have while another one exists. */
+  long mostBeside(ResourceRequirements other) {
+    return Math.min(
+        max,
+        Math.min(
+            requestQuota - resource.in(other.getRequests()),
+            limitQuota - resource.in(other.getLimits())));
   }
 
   /** Returns the smallest request that a container with this limit may have. */

@@ -8,7 +8,6 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 import io.fabric8.kubernetes.api.model.SeccompProfile;
@@ -16,27 +15,18 @@ import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
-import io.gleaner.coordinator.backend.kubernetes.ClusterJob.WorkerPod;
 import io.gleaner.coordinator.backend.kubernetes.RunSettings;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ItemResources;
-import io.gleaner.resources.MemorySize;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Combines the user's pod template, the items' resources and the facts about the image into the
  * pods of a run. The class does no I/O.
  */
 record RunPods(ClusterJob job, RunSettings settings) {
-  private static final String NVIDIA_GPU = "nvidia.com/gpu";
-  private static final String NVIDIA_MIG = "nvidia.com/mig-";
-
   JobName name() {
     return job.name();
   }
@@ -128,33 +118,17 @@ record RunPods(ClusterJob job, RunSettings settings) {
 
   /** Requests the resources of the items. {@code --cpu} and {@code --memory} override them. */
   private void request(Container worker) {
-    int items = settings.handler().concurrency();
     ResourceRequirements resources = new ResourceRequirementsBuilder(worker.getResources()).build();
     worker.setResources(resources);
-    Map<String, Quantity> requests = resources.getRequests();
-    if (needs().cpus() > 0) {
-      requests.put("cpu", new Quantity(items * needs().milliCpus() + "m"));
+    ItemRequests.request(resources, items() * needs().milliCpus(), items() * needs().memoryBytes());
+    if (needs().usesGpus()) {
+      ItemRequests.requestGpus(resources, gpus());
     }
-    if (needs().memoryBytes() > 0) {
-      long bytes = items * needs().memoryBytes() + Capacity.WORKER_MEMORY;
-      requests.put("memory", new Quantity(-Math.floorDiv(-bytes, MemorySize.MIB) + "Mi"));
-    }
-    if (gpus() > 0) {
-      String gpu =
-          resources.getLimits().keySet().stream()
-              .filter(resource -> resource.endsWith("/gpu") || resource.startsWith("nvidia.com/"))
-              .findFirst()
-              .orElse(NVIDIA_GPU);
-      // CUDA does not number the MIG devices of one GPU, so items could not be told which is
-      // theirs.
-      GleanerException.refuseIf(
-          gpu.startsWith(NVIDIA_MIG) && gpus() > 1,
-          "The items of one pod need %s devices of %s, but a pod can use only one MIG device. Lower -c or --item-gpus, and raise -p instead."
-              .formatted(gpus(), gpu));
-      Quantity count = new Quantity(String.valueOf(gpus()));
-      requests.put(gpu, count);
-      resources.getLimits().put(gpu, count);
-    }
+  }
+
+  /** Returns how many items to request room for. {@link PodSizing} adds to that if they differ. */
+  private int items() {
+    return settings.handler().hasItemSizes() ? 1 : settings.handler().concurrency();
   }
 
   private ItemResources needs() {
@@ -163,39 +137,21 @@ record RunPods(ClusterJob job, RunSettings settings) {
 
   /** Returns the number of whole GPUs that one pod needs. */
   private int gpus() {
-    int shares = settings.handler().concurrency() * needs().devicesPerItem();
+    int shares = items() * needs().devicesPerItem();
     return -Math.floorDiv(-shares, needs().itemsPerDevice());
   }
 
-  /** A container sees only its own GPUs, numbered from 0, but its image may lack nvidia-smi. */
   private List<String> options() {
     List<String> options = new ArrayList<>(job.pod().options());
     if (gpus() > 0 && needs().gpuDevices().isEmpty()) {
-      options.add(
-          IntStream.range(0, gpus())
-              .mapToObj(String::valueOf)
-              .collect(Collectors.joining(",", "--gpu-devices=", "")));
+      options.add("--gpu-devices=" + String.join(",", ItemRequests.devices(gpus())));
     }
     return options;
   }
 
   private ClusterJob with(PodTemplateSpec template, List<String> entryPoint, List<String> options) {
-    WorkerPod pod = job.pod();
     return job.withPod(
-        new WorkerPod(
-            image(),
-            pod.pullPolicy(),
-            pod.pullSecret(),
-            pod.cpu(),
-            pod.memory(),
-            options,
-            pod.command(),
-            pod.grace(),
-            Serialization.asJson(template),
-            /* applied= */ false,
-            entryPoint,
-            pod.variables(),
-            pod.maxLease()));
+        job.pod().with(image(), Serialization.asJson(template), entryPoint, options));
   }
 
   private static Container worker(PodTemplateSpec template) {

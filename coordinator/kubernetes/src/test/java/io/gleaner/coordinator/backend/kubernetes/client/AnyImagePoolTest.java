@@ -12,6 +12,7 @@ import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
+import io.gleaner.item.Size;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -195,6 +196,39 @@ class AnyImagePoolTest {
     await()
         .untilAsserted(
             () -> assertThat(heard).contains("killed: out of memory", "survived: exit 0"));
+  }
+
+  @Test
+  void podsFollowTheItemsUpToWhatTheQuotaLeavesBesideTheServer() {
+    server.setQuota("{\"limits.memory\": \"10496Mi\", \"requests.nvidia.com/gpu\": \"1\"}");
+    WorkerPool pool =
+        cluster
+            .runs()
+            .pool(
+                Jobs.running(Jobs.perItem(), null),
+                Jobs.settings(null, Jobs.perItem(), /* privateServer= */ true),
+                new Listener());
+    pools.add(pool);
+    List<Size> items = List.of(Jobs.gib(1, 0), Jobs.gib(8, 1), Jobs.gib(9, 0), Jobs.gib(1, 2));
+    pool.observe(Jobs.backlog(items));
+
+    await()
+        .pollInSameThread()
+        .until(
+            () -> {
+              now = now.plusSeconds(1);
+              pool.tick(Jobs.summary(/* suspended= */ false), /* ready= */ true, now);
+              return !server.ownedJobs().isEmpty();
+            });
+
+    Size largest = pool.largestWorkers().orElseThrow().get(0);
+    assertThat(items).filteredOn(it -> it.fitsIn(largest)).isEqualTo(items.subList(0, 2));
+    assertThat(server.ownedJobs())
+        .extracting(it -> PodSizing.sizeOf(it).capacity())
+        .containsExactlyInAnyOrderElementsOf(items.subList(0, 2));
+    assertThat(requireNonNull(server.job()).getSpec().getParallelism()).isZero();
+    pool.tick(Jobs.summary(/* suspended= */ true), /* ready= */ true, now);
+    assertThat(server.ownedJobs()).isEmpty();
   }
 
   /** Lets the node refuse every probe that runs as the image's own user. */

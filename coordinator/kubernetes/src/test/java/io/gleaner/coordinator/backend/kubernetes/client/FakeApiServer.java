@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An API server with at most one Job, which it makes, shows, patches and deletes; pods and events
- * are what a test says, and everything is allowed. Old ones do not know suspension. A run's probes
- * and servers are kept in {@link #objects}.
+ * An API server with at most one main Job and those that it owns, which it makes, shows, patches
+ * and deletes; pods and events are what a test says, and everything is allowed. Old ones do not
+ * know suspension. A run's probes and servers are kept in {@link #objects}.
  */
 final class FakeApiServer implements AutoCloseable {
   private static final String JOBS = "/apis/batch/v1/namespaces/batch/jobs";
@@ -40,6 +40,7 @@ final class FakeApiServer implements AutoCloseable {
   private final boolean suspends;
   private final List<String> requests = new ArrayList<>();
   private final List<String> patches = new ArrayList<>();
+  private final Map<String, Job> owned = new HashMap<>();
   private @Nullable Job job;
   private @Nullable String refusal;
   private List<String> pods = List.of();
@@ -114,6 +115,10 @@ final class FakeApiServer implements AutoCloseable {
 
   synchronized @Nullable Job job() {
     return job;
+  }
+
+  synchronized List<Job> ownedJobs() {
+    return List.copyOf(owned.values());
   }
 
   synchronized List<String> patches() {
@@ -216,12 +221,23 @@ final class FakeApiServer implements AutoCloseable {
       case "GET jobs" ->
           list(
               "JobList",
-              Stream.concat(others.stream(), Stream.ofNullable(job).map(Serialization::asJson))
+              Stream.concat(
+                      others.stream(),
+                      Stream.concat(Stream.ofNullable(job), owned.values().stream())
+                          .map(Serialization::asJson))
                   .toList());
       case "PATCH secrets/thumbs-gleaner-uris" -> new Answer(200, body);
       case "GET jobs/thumbs", "PATCH jobs/thumbs", "DELETE jobs/thumbs" -> one(request, body);
-      default -> status(404, "NotFound", "there is no " + request);
+      default -> ownedJob(request);
     };
+  }
+
+  private Answer ownedJob(String request) {
+    String name = request.replaceFirst("\\w+ jobs/", "");
+    Job found = request.startsWith("DELETE") ? owned.remove(name) : owned.get(name);
+    return found == null
+        ? status(404, "NotFound", "there is no " + request)
+        : new Answer(200, Serialization.asJson(found));
   }
 
   private Answer one(String request, String body) {
@@ -233,6 +249,7 @@ final class FakeApiServer implements AutoCloseable {
       patch(there, body);
     } else if (request.startsWith("DELETE")) {
       job = null;
+      owned.clear();
     }
     return new Answer(200, Serialization.asJson(there));
   }
@@ -243,7 +260,9 @@ final class FakeApiServer implements AutoCloseable {
     }
     Job wanted = Serialization.unmarshal(body, Job.class);
     wanted.getMetadata().setUid("made-" + (dry ? "dry" : ++made));
-    if (!dry) {
+    if (job != null && wanted.hasOwnerReferenceFor(job)) {
+      owned.put(wanted.getMetadata().getName(), wanted);
+    } else if (!dry) {
       job = wanted;
     }
     return new Answer(201, Serialization.asJson(wanted));

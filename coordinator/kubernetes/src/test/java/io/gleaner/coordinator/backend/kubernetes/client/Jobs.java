@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.backend.kubernetes.client;
 
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.bundle.JavaRuntime;
@@ -7,6 +8,9 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob.WorkerPod;
 import io.gleaner.coordinator.backend.kubernetes.PodProgram;
 import io.gleaner.coordinator.backend.kubernetes.RunSettings;
+import io.gleaner.item.Needs;
+import io.gleaner.item.Size;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
@@ -15,8 +19,11 @@ import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Jobs to try. */
@@ -108,5 +115,55 @@ final class Jobs {
             /* variables= */ Map.of(),
             maxLease),
         new ClusterJob.After(false, null));
+  }
+
+  /** Returns the settings for items that each have their own memory and GPUs. */
+  static HandlerSettings perItem() {
+    return handler()
+        .withPlaceholder(JobSettings.ITEM_MEMORY, "{memory}")
+        .withPlaceholder(JobSettings.ITEM_GPUS, "{gpus}");
+  }
+
+  /** Returns a Job whose pods have these settings, and neither --cpu nor --memory. */
+  static ClusterJob running(HandlerSettings handler, @Nullable String manifest) {
+    var container =
+        new ClusterJob.ContainerSettings("me/worker:1", "IfNotPresent", null, null, null);
+    return of(List.of())
+        .withPod(WorkerPod.of(container, handler, List.of("true"), manifest, Map.of()));
+  }
+
+  /** Returns the sizes of a run's pods in a namespace whose limits are unknown. */
+  static PodSizing sizing(@Nullable String template, HandlerSettings handler) {
+    RunPods pods =
+        new RunPods(
+            running(handler, null), settings(template, handler, /* privateServer= */ false));
+    return new PodSizing(
+        pods.forImage(ImageFacts.OWN_WORKER),
+        handler,
+        Optional.empty(),
+        new ResourceRequirements());
+  }
+
+  static Size gib(long memory, long gpus) {
+    return new Size(0, memory << 30, gpus * 1000);
+  }
+
+  /** Returns the snapshot that the ledger gives of these waiting items. */
+  static Backlog backlog(List<Size> items) {
+    Map<String, List<Backlog.Waiting>> classes = new TreeMap<>();
+    for (int i = 0; i < items.size(); i++) {
+      Needs needs = new Needs(items.get(i), 0);
+      classes
+          .computeIfAbsent(needs.sizeClass(), key -> new ArrayList<>())
+          .add(new Backlog.Waiting(i, needs));
+    }
+    return new Backlog(
+        items.size(),
+        classes.values().stream()
+            .map(
+                all ->
+                    new Backlog.SizeClass(all.size(), all.stream().limit(Backlog.SAMPLE).toList()))
+            .toList(),
+        Map.of());
   }
 }

@@ -235,7 +235,7 @@ class KubernetesWorkerPoolTest {
   void aJobThatStaysAfterCtrlCIsToldOf() {
     try (WorkerPool pool =
         new KubernetesWorkerPool(
-            (KubernetesCluster) cluster, JOB, heard, pod -> false, Duration.ZERO)) {
+            (KubernetesCluster) cluster, uniform(JOB), heard, pod -> false, Duration.ZERO)) {
       pool.tick(ACTIVE, true, Instant.EPOCH);
       server.close();
       pool.dismiss(Instant.EPOCH);
@@ -253,7 +253,15 @@ class KubernetesWorkerPoolTest {
 
   private WorkerPool newPool(ClusterJob job) {
     return new KubernetesWorkerPool(
-        (KubernetesCluster) cluster, job, heard, pod -> false, KubernetesWorkerPool.PATIENCE);
+        (KubernetesCluster) cluster,
+        uniform(job),
+        heard,
+        pod -> false,
+        KubernetesWorkerPool.PATIENCE);
+  }
+
+  private PodKeeper uniform(ClusterJob job) {
+    return new UniformPods((KubernetesCluster) cluster, job, heard.lines::add);
   }
 
   private WorkerPool begun(ClusterJob job) {

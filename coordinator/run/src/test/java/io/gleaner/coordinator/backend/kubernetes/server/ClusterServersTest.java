@@ -25,6 +25,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.controller.cronjob.CronJob.ObservedJob.State;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.embedded.RedisAnswer;
+import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.settings.HandlerSettings;
@@ -278,6 +279,11 @@ class ClusterServersTest {
     @Override
     public ClusterAddress address() {
       return address;
+    }
+
+    @Override
+    public ClusterJob sizedFor(ClusterJob job, HandlerSettings handler, ItemCursor items) {
+      throw new UnsupportedOperationException();
     }
 
     @Override
