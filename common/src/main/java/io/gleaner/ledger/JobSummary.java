@@ -9,7 +9,8 @@ import java.util.List;
  * @param generation increases each time the Job is reopened
  * @param told true if the {@code --on-end} notification of this generation has been delivered
  * @param openedAt when the Job was opened, in milliseconds since the epoch on the Redis clock
- * @param mark the number of input items that the broker has confirmed
+ * @param mark the number of input items that the broker has confirmed, or all of them if the Job
+ *     sorts its items
  * @param total the number of input items plus found items, or -1 until the Job is sealed
  * @param failed the number of dead letters
  * @param leased the number of leases, including those of prefetched items and those whose expiry
@@ -23,6 +24,8 @@ import java.util.List;
  * @param continuations the number of attempts that were stopped at no cost after saving a
  *     checkpoint
  * @param failingHosts the hosts that are paused or left out, in the order of their names
+ * @param estimatedMillis the time left, as the leader estimates it from the weights of a sorted
+ *     Job; 0 if it cannot tell, and -1 if no leader makes such estimates
  */
 public record JobSummary(
     String job,
@@ -47,7 +50,8 @@ public record JobSummary(
     List<RegisteredWorker> workers,
     long cancelled,
     long continuations,
-    List<FailingHost> failingHosts) {
+    List<FailingHost> failingHosts,
+    long estimatedMillis) {
   /** Returns true if the worker may still be running an item, because a lease may be valid. */
   public boolean isLive(RegisteredWorker worker) {
     return !isSilent(worker) || worker.heldItems() > 0;

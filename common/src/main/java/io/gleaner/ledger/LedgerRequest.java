@@ -56,9 +56,13 @@ public sealed interface LedgerRequest {
 
   /**
    * Records that the broker has confirmed every item with an index below {@code mark}. {@code
-   * digest} covers the bodies of those items.
+   * digest} covers the bodies of those items. A Job that sorts its items records all of them before
+   * it publishes any.
    */
   record Filled(long leader, long mark, String digest) implements OfLeader {}
+
+  /** Stores the leader's estimate of the time left, for {@link JobSummary#estimatedMillis}. */
+  record Estimate(long leader, long millis) implements OfLeader {}
 
   /** Records that the input has ended after {@code total} items. */
   record Seal(long leader, long total) implements OfLeader {}

@@ -21,7 +21,6 @@ public interface ItemPublisher extends AutoCloseable {
    *
    * @throws io.gleaner.failure.GleanerException a transient error if the connection was lost, or a
    *     permanent one if the queue was deleted
-   * @throws IllegalArgumentException if the first index is not higher than the last one published
    */
   void publish(List<WorkItem> chunk);
 
@@ -29,8 +28,9 @@ public interface ItemPublisher extends AutoCloseable {
   default void whenFull(FullQueuePolicy policy) {}
 
   /**
-   * Returns the index below which the broker has confirmed every published item. The value never
-   * decreases, and any thread may call this.
+   * Returns the index below which the broker has confirmed every published item. It is meaningful
+   * only if items are published by ascending index, and then never decreases. Any thread may call
+   * this.
    */
   long confirmedBelow();
 

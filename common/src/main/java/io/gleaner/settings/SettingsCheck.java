@@ -2,6 +2,7 @@ package io.gleaner.settings;
 
 import static io.gleaner.settings.JobSettings.CHECKPOINTS;
 import static io.gleaner.settings.JobSettings.CHECKPOINT_DIR;
+import static io.gleaner.settings.JobSettings.CHUNK;
 import static io.gleaner.settings.JobSettings.CLASSPATH;
 import static io.gleaner.settings.JobSettings.ENV;
 import static io.gleaner.settings.JobSettings.GPU_DEVICES;
@@ -9,7 +10,9 @@ import static io.gleaner.settings.JobSettings.HANDLER;
 import static io.gleaner.settings.JobSettings.ITEM_DEFAULT;
 import static io.gleaner.settings.JobSettings.ITEM_GPUS;
 import static io.gleaner.settings.JobSettings.ITEM_TIMEOUT;
+import static io.gleaner.settings.JobSettings.LARGEST_FIRST;
 import static io.gleaner.settings.JobSettings.LEASE;
+import static io.gleaner.settings.JobSettings.LONGEST_FIRST;
 import static io.gleaner.settings.JobSettings.MAX_LEASE;
 import static io.gleaner.settings.JobSettings.MAX_RETRY_DELAY;
 import static io.gleaner.settings.JobSettings.OUTPUT;
@@ -77,6 +80,7 @@ public final class SettingsCheck {
     check.checkCheckpoints();
     check.checkItemSizes();
     check.checkItemDefaults();
+    check.checkOrder();
   }
 
   private <T> void checkValue(Setting<T> setting) {
@@ -270,6 +274,25 @@ public final class SettingsCheck {
       var unused = target.apply(settings, text);
     } catch (GleanerException e) {
       refuse(ITEM_DEFAULT, "has a wrong value for %s: %s".formatted(target.name(), e.getMessage()));
+    }
+  }
+
+  private void checkOrder() {
+    if (settings.has(LONGEST_FIRST) && settings.has(LARGEST_FIRST)) {
+      refuse(
+          LONGEST_FIRST,
+          "cannot be combined with %s: give one of them.".formatted(naming.of(LARGEST_FIRST)));
+    }
+    for (Setting<String> order : List.of(LONGEST_FIRST, LARGEST_FIRST)) {
+      if (settings.has(order) && !ItemValue.hasPlaceholder(settings.get(order))) {
+        refuse(order, "needs a placeholder, such as '{}' for the item or '{name}' for a column.");
+      }
+      if (settings.has(order) && settings.has(CHUNK) && settings.get(CHUNK) > 0) {
+        refuse(
+            CHUNK,
+            "cannot be combined with %s, which hands out items one by one."
+                .formatted(naming.of(order)));
+      }
     }
   }
 

@@ -30,6 +30,17 @@ abstract class FillingRules extends LedgerFixture {
   }
 
   @Test
+  void anEstimateIsShownWhileTheJobHasALeader() {
+    Ledger ledger = opened(SPEC);
+    long token = ((LedgerReply.Leading) ask(ledger, new LedgerRequest.Lead("a", 600_000))).token();
+    assertThat(summary(ledger).estimatedMillis()).isEqualTo(-1);
+    ask(ledger, new LedgerRequest.Estimate(token, 90_000));
+    assertThat(summary(ledger).estimatedMillis()).isEqualTo(90_000);
+    ask(ledger, new LedgerRequest.StepDown(token));
+    assertThat(summary(ledger).estimatedMillis()).isEqualTo(-1);
+  }
+
+  @Test
   void aNameIsTakenByAJobWithOtherParameters() {
     Ledger ledger = opened(SPEC);
     LedgerSpec other = Specs.of("another");

@@ -132,6 +132,9 @@ public final class LedgerRules {
       return new Accepted();
     } else if (request instanceof LedgerRequest.Told) {
       return JobEnd.told(draft);
+    } else if (request instanceof LedgerRequest.Estimate estimate) {
+      draft.state.estimate = estimate.millis();
+      return new Accepted();
     } else if (request instanceof LedgerRequest.Suspend suspend) {
       draft.state.suspended = suspend.suspended();
       draft.state.draining = false;

@@ -59,6 +59,9 @@ public final class LedgerState implements Cloneable {
   /** The generation whose end was told. */
   public long told;
 
+  /** The leader's estimate of the time left in milliseconds, or -1 if none was made. */
+  public long estimate = -1;
+
   /** Nothing is granted. */
   public boolean suspended;
 

@@ -173,7 +173,8 @@ public final class LedgerTraffic {
       case 12 ->
           new LedgerRequest.Revoke(
               token, name(random.nextInt(clients)), reason(), random.nextBoolean());
-      case 20, 21 -> new LedgerRequest.Excuse(token, name(random.nextInt(clients)), reason());
+      case 20 -> new LedgerRequest.Estimate(token, random.nextInt(5_000));
+      case 21 -> new LedgerRequest.Excuse(token, name(random.nextInt(clients)), reason());
       case 22 -> new LedgerRequest.Announce(token, new ScaleMessage.Request("scale", clients));
       case 13 ->
           random.nextInt(3) == 0

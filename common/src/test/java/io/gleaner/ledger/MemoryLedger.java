@@ -119,7 +119,8 @@ public final class MemoryLedger implements Ledger, LedgerReading {
             state.workers.values().stream().map(it -> ExtendedLeases.summarize(draft, it)).toList(),
             state.cancelled.size(),
             state.continuations,
-            new Hosts(draft).failing()));
+            new Hosts(draft).failing(),
+            draft.now < state.leader.until() ? state.estimate : -1));
   }
 
   @Override

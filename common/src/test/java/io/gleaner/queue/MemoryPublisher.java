@@ -28,20 +28,17 @@ final class MemoryPublisher implements ItemPublisher {
 
   @Override
   public void publish(WorkItem item) {
-    publish(item, item.index(), item.index());
+    publish(item, item.index());
   }
 
   @Override
   public void publish(List<WorkItem> chunk) {
     long first = chunk.get(0).index();
-    publish(Chunk.pack(chunk), first, first + chunk.size() - 1);
+    publish(Chunk.pack(chunk), first + chunk.size() - 1);
   }
 
-  private void publish(WorkItem item, long first, long last) {
+  private void publish(WorkItem item, long last) {
     synchronized (queue) {
-      if (first <= lastIndex) {
-        throw new IllegalArgumentException("index " + first + " after " + lastIndex);
-      }
       if (failure == null && !queue.exists()) {
         fail(ErrorKind.PERMANENT, "The queue " + queue.name() + " is not there in memory.");
       }

@@ -100,15 +100,14 @@ public abstract class QueueFillingContract extends QueueTestCase {
   }
 
   @Test
-  void indexesMustGrow() {
+  void indexesNeedNotAscend() {
     admin.create();
     ItemPublisher publisher = closedAtEnd(backend.publisher(UID, 16));
     publisher.publish(new WorkItem(5, Bytes.EMPTY));
-    assertThatThrownBy(() -> publisher.publish(new WorkItem(5, Bytes.EMPTY)))
-        .isInstanceOf(IllegalArgumentException.class);
+    publisher.publish(new WorkItem(2, Bytes.EMPTY));
     publisher.publish(new WorkItem(9, Bytes.EMPTY));
     publisher.flush();
-    assertThat(publisher.confirmedBelow()).isEqualTo(10);
+    assertThat(admin.depth().items()).isEqualTo(3);
   }
 
   @Test

@@ -169,7 +169,8 @@ public final class RedisLedger implements Ledger, LedgerReading {
             in.array().all(ReplyFields::array).stream()
                 .map(host -> FailingHost.of(host.text(), host.flag(), host.text()))
                 .sorted(Comparator.comparing(FailingHost::name))
-                .toList()));
+                .toList(),
+            in.number()));
   }
 
   /** Reads one worker of a summary, or nothing if an older release wrote its record. */

@@ -62,6 +62,8 @@ final class RequestEncoder {
       call.number(filled.mark()).text(filled.digest());
     } else if (request instanceof LedgerRequest.Seal seal) {
       call.number(seal.total());
+    } else if (request instanceof LedgerRequest.Estimate estimate) {
+      call.number(estimate.millis());
     } else if (request instanceof LedgerRequest.Revoke revoke) {
       call.text(id(revoke.worker())).text(revoke.reason()).flag(revoke.refund());
     } else if (request instanceof LedgerRequest.Excuse excuse) {

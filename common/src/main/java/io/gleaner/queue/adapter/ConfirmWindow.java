@@ -39,14 +39,9 @@ public final class ConfirmWindow {
   /**
    * Returns the next sequence number for a message with these items. Waits while the window is full
    * or the broker blocks publishers, and throws if the window has failed.
-   *
-   * @throws IllegalArgumentException if the first index is not higher than the last one reserved
    */
   public synchronized long reserve(List<WorkItem> items) {
     long index = items.get(0).index();
-    if (index <= lastIndex) {
-      throw new IllegalArgumentException("index " + index + " after " + lastIndex);
-    }
     waitWhile(() -> blocked || unconfirmed.size() >= size);
     unconfirmed.put(++last, index);
     lastIndex = items.get(items.size() - 1).index();
@@ -60,6 +55,7 @@ public final class ConfirmWindow {
 
   /**
    * Returns the index below which every item is confirmed, or 0 if nothing has been reserved yet.
+   * It is meaningful only if the indexes ascend.
    */
   public synchronized long confirmedBelow() {
     return unconfirmed.isEmpty() ? lastIndex + 1 : unconfirmed.firstEntry().getValue();

@@ -89,6 +89,11 @@ function requests.Unseal()
   end
 end
 
+-- Stores the leader's estimate of the time left, which no rule depends on. ARGV: milliseconds.
+function requests.Estimate()
+  redis.call('HSET', JOB, 'estimate', text())
+end
+
 -- Records that the --on-end notification of this generation was delivered (model: JobEnd.told).
 function requests.Told()
   if ended() then

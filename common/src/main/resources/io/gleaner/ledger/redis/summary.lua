@@ -6,7 +6,8 @@
 --          the --on-end notification was delivered, openedAt, mark, total, done, failed, leased, retries, the number of
 --          uncollected results, the position of the first one, their bytes, the milliseconds left of a pause, the
 --          leader, an array with each worker's id, record, number of extended leases and their end, the number of
---          cancelled dead letters, that of continuations, and the hosts that are paused or left out (see JobSummary).
+--          cancelled dead letters, that of continuations, the hosts that are paused or left out, and the leader's
+--          estimate of the time left (see JobSummary).
 if not job.uid then
   return {micros, 'none'}
 end
@@ -32,4 +33,5 @@ return {
   micros, 'summary', job.uid, job.generation, redis.call('HGET', JOB, 'spec'), view(), job.told == job.generation and 1 or 0, job.openedAt, job.mark, job.total,
   job.doneCount, dead(), redis.call('HLEN', LEASES), job.retries, job.resultsAdded - job.resultsFrom, job.resultsFrom,
   job.resultBytes, math.max(0, math.ceil((job.pausedUntil - micros) / 1000)),
-  now < job.leaderUntil and job.leaderHolder or '', workers, redis.call('HLEN', CANCELLED), job.continuations, failing}
+  now < job.leaderUntil and job.leaderHolder or '', workers, redis.call('HLEN', CANCELLED), job.continuations, failing,
+  now < job.leaderUntil and tonumber(redis.call('HGET', JOB, 'estimate')) or -1}

@@ -128,13 +128,6 @@ class ConfirmWindowTest {
     assertThat(window.confirmedBelow()).isZero();
   }
 
-  @Test
-  void indexesMustGrow() throws InterruptedException {
-    reserve(window, 4);
-    assertThatThrownBy(() -> reserve(window, 4)).isInstanceOf(IllegalArgumentException.class);
-    assertThat(reserve(window, 5)).isEqualTo(2);
-  }
-
   /** Runs something on another thread, until it waits. */
   private static <T> FutureTask<T> waiting(Callable<T> call) {
     FutureTask<T> task = new FutureTask<>(call);

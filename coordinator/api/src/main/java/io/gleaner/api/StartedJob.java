@@ -156,6 +156,7 @@ final class StartedJob implements Job, ResultIterator.Source {
         end = run.runAgain(owner);
       }
     } catch (GleanerException e) {
+      run.discardIfUnsortable(e);
       throw owner.withWorkerError(e);
     }
     requireAllResults(run.results().log(), run.session().summary());

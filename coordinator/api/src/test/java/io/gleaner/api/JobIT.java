@@ -82,6 +82,17 @@ public class JobIT {
   }
 
   @Test
+  void theLongestItemStartsFirstOnceAWrongPlaceholderIsCorrected() {
+    JobBuilder builder = script("echo $1").items(List.of(1, 2)).parallelism(1);
+    try (Job job = builder.longestFirst("{size}").start()) {
+      assertThatThrownBy(job::await).hasMessageContaining("Cannot sort item 1");
+    }
+    try (Job job = builder.longestFirst("{}").start()) {
+      assertThat(job.results().map(Result::index)).containsExactly(1L, 0L);
+    }
+  }
+
+  @Test
   void workerProcessesDoNotHandOutTheSameGpu() {
     // No item ends before both devices are in use. mkdir fails if the item's device already is.
     String script =

@@ -213,7 +213,8 @@ public abstract class WorkerBackendContract {
         List.of(),
         0,
         0,
-        List.of());
+        List.of(),
+        -1);
   }
 
   private record Report(String worker, WorkerEnd end) {}

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.cli.options;
 
 import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.items.order.StartOrder;
 import io.gleaner.coordinator.job.notify.EndNotice.EndListener;
 import io.gleaner.settings.MetricsOptions;
 import java.net.URI;
@@ -40,6 +41,11 @@ public final class FillOptions {
     CommonOptions.require(
         onEnd == null || onEndUrl == null, "Give --on-end or --on-end-url, not both.");
     var unused = endListener();
+  }
+
+  /** Returns whether the items are sorted before they start. */
+  public boolean sortsItems() {
+    return StartOrder.of(job.values(), items.haveColumns()).isPresent();
   }
 
   /** Returns the URIs among these options, which may hold passwords. */

@@ -157,7 +157,8 @@ public final class ItemOptions {
     }
   }
 
-  boolean haveColumns() {
+  /** Returns whether the input is cut into columns. */
+  public boolean haveColumns() {
     return combined.size() > 1 || cut().hasColumns();
   }
 

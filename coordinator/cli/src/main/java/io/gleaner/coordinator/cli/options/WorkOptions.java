@@ -17,6 +17,8 @@ import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.coordinator.items.input.ItemFormat;
 import io.gleaner.coordinator.items.input.Spool;
 import io.gleaner.coordinator.items.input.UsedKeys;
+import io.gleaner.coordinator.items.order.OrderFile;
+import io.gleaner.coordinator.items.order.StartOrder;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -40,6 +42,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -136,12 +139,15 @@ public final class WorkOptions extends HandlerOptions {
     return settings().words(command());
   }
 
-  public void print(ItemOptions items, CliContext context) {
+  /** Prints the command of each item, in the order in which they would start. */
+  public void print(ItemOptions items, Optional<StartOrder> order, CliContext context) {
     OutputStream out = new BufferedOutputStream(context.out());
     // The output is flushed even after an error in the input, so that the lines before it are
     // printed.
     try (Closeable unused = out::flush;
-        ItemCursor cursor = items.read(context, bytes -> {})) {
+        ItemCursor list = items.read(context, bytes -> {});
+        ItemCursor sorted = order.map(it -> OrderFile.temporary(list, it)).orElse(null)) {
+      ItemCursor cursor = sorted == null ? list : sorted;
       Function<WorkItem, Bytes> lines = lines();
       Set<String> keys = settings().keys();
       for (WorkItem item = cursor.next(); item != null; item = cursor.next()) {

@@ -13,6 +13,7 @@ import io.gleaner.coordinator.job.control.RunRequest;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.run.JobRun;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerSpec;
 import java.time.Duration;
@@ -88,6 +89,9 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
     require(
         !(noSeal && items.update),
         "--update takes the whole list, and with --no-seal more will come: leave one out.");
+    require(
+        !(noSeal && options.sortsItems()),
+        "--longest-first and --largest-first sort the whole list, and with --no-seal more will come: leave one out.");
     require(follow || !options.page.wanted(), "--ui shows a job up to its end: add --follow.");
     require(
         follow || !cluster.isGiven(),
@@ -107,7 +111,13 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
 
   private ExitCode run(Interruption interruption) {
     LedgerSpec spec =
-        options.job.policy().ledgerSpec(JobParameters.text(options.items.format()), Chunk.SIZE);
+        options
+            .job
+            .policy()
+            .ledgerSpec(
+                JobParameters.text(options.items.format()),
+                Chunk.SIZE,
+                options.items.haveColumns());
     JobServers servers = locator().shared(job);
     RunRequest request =
         new ListUpdate(
@@ -121,10 +131,16 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
             .request("fill", spec, /* newCommand= */ false);
     try (JobRun run = JobRun.openToFill(NamedJobHome.on(servers, request), interruption.stop)) {
       ForegroundFill shown = new ForegroundFill(options, context, run, interruption);
-      return follow
-          ? shown.follow(
-              (open, listener) -> cluster.workers(servers, run.session(), seen -> Optional.empty()))
-          : shown.fill(!noSeal, missing);
+      try {
+        return follow
+            ? shown.follow(
+                (open, listener) ->
+                    cluster.workers(servers, run.session(), seen -> Optional.empty()))
+            : shown.fill(!noSeal, missing);
+      } catch (GleanerException e) {
+        run.discardIfUnsortable(e);
+        throw e;
+      }
     }
   }
 }

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.items.input.Spool;
 import io.gleaner.coordinator.job.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.job.run.JobRun;
 import io.gleaner.coordinator.job.run.RunEnd;
@@ -46,8 +47,11 @@ abstract class Foreground implements RunOwner {
 
   @Override
   public final ItemSource openInput(JobFiles files) {
-    return options.results.remaining(
-        options.items.open(files, context, bytes -> interruption.checkEnd()));
+    ItemSource input = options.items.open(files, context, bytes -> interruption.checkEnd());
+    if (options.sortsItems() && input instanceof Spool pipe && !pipe.complete()) {
+      context.say("sorting needs the whole list, so no item starts before the input has ended.");
+    }
+    return options.results.remaining(input);
   }
 
   @Override

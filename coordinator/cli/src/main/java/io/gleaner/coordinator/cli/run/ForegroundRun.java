@@ -13,6 +13,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.watch.progress.MemoryAdvice;
+import io.gleaner.coordinator.watch.progress.OrderAdvice;
 import io.gleaner.coordinator.watch.progress.RunSummary;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
@@ -33,6 +34,7 @@ final class ForegroundRun extends Foreground {
   private final JobFiles files;
   private final Function<WorkItem, Bytes> lines;
   private final ClientReports reports;
+  private final OrderAdvice orderAdvice = new OrderAdvice();
 
   /** Whether the Job has ended and that has been reported. */
   volatile boolean ended;
@@ -68,9 +70,19 @@ final class ForegroundRun extends Foreground {
     long began = System.nanoTime();
     JobSummary before = run.start(this);
     reports.reportEnds(run, context.err());
+    if (!options.sortsItems() && !options.results.hasClient()) {
+      orderAdvice.beginAt(before.now());
+      run.results().tell(orderAdvice);
+    }
     RunEnd end = run.runToEnd(this);
     if (!before.ended() && end.job().ended()) {
       MemoryAdvice.of(run.results().log(), handler.resources().memoryBytes()).ifPresent(this::say);
+    }
+    // No order applies to items that others have added, and a run that stopped early has no last
+    // items.
+    if (end.job().mark() == end.job().total()
+        && end.job().done() + end.job().failed() == end.job().total()) {
+      orderAdvice.sentence().ifPresent(this::say);
     }
     ExitCode verdict = before.ended() ? endedBefore(before) : verdict(before, end.job(), began);
     ExitCode code = unlessUnread(verdict, end.shown());
@@ -107,6 +119,7 @@ final class ForegroundRun extends Foreground {
   @Override
   void observe(JobSummary job) {
     observer.accept(job, run.checked());
+    orderAdvice.running(job.running());
     reports.reportSlots(run, context.err());
   }
 

@@ -144,7 +144,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     work.checkItems(items, context);
     work.warn(context, self.optionsMap().keySet(), arguments());
     if (dryRun) {
-      work.print(items, context);
+      work.print(items, describe().order(), context);
       return ExitCode.COMPLETE.code();
     }
     // The printed command for resuming repeats a generated name.

@@ -35,6 +35,6 @@ class JobOptionsTest {
   private static LedgerSpec spec(String... options) {
     JobOptions job = CommandLine.populateCommand(new JobOptions(), options);
     job.check();
-    return job.policy().ledgerSpec("p", 512);
+    return job.policy().ledgerSpec("p", 512, false);
   }
 }

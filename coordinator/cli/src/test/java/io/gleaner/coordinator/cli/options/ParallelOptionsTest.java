@@ -120,7 +120,7 @@ class ParallelOptionsTest {
   private static LedgerSpec spec(int slots, String... options) {
     JobOptions job = new JobOptions();
     CommandLine.populateCommand(new ParallelOptions(), options).applyTo(job, slots);
-    return job.policy().ledgerSpec("p", 32);
+    return job.policy().ledgerSpec("p", 32, false);
   }
 
   private int dryRun(String options) {

@@ -8,6 +8,8 @@ import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.coordinator.items.input.ItemDigest;
 import io.gleaner.coordinator.items.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.items.order.SortedItems;
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
@@ -28,7 +30,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the items of an input to an open Job's queue, and then seals the Job, which fixes its
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Progress is recorded in the ledger as a high-water mark: the number of items that the broker
  * has confirmed. If the process is killed, another filler with the same input resumes from the
  * mark. An item may then be published twice, which is harmless, but is never skipped.
+ *
+ * <p>A Job that sorts its items does not publish them by ascending index. Its mark therefore covers
+ * the whole list from the start, and only the seal shows that all items are published.
  */
 public final class Filler {
   private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
@@ -71,8 +75,8 @@ public final class Filler {
   private long confirmed;
 
   /**
-   * How many items have been compared with an earlier run's input, or -1 if no comparison is in
-   * progress.
+   * How many items have been compared with an earlier run's input or read for sorting, or -1 if
+   * neither is in progress.
    */
   private volatile long checked;
 
@@ -94,7 +98,10 @@ public final class Filler {
       Consumer<String> notices) {
     this.session = session;
     this.queue = queue;
-    this.input = input;
+    this.input =
+        JobParameters.order(session.spec().parameters())
+            .<ItemSource>map(order -> new SortedItems(input, order, files.order()))
+            .orElse(input);
     this.files = files;
     this.retry = new RetryLoop(stopToken, notices);
     this.audit = new Audit(queue.admin());
@@ -118,6 +125,11 @@ public final class Filler {
     marked = next;
   }
 
+  /** Returns the input. Its order of starts can be read once the queue has been declared. */
+  public ItemSource input() {
+    return input;
+  }
+
   /** Returns the number of items in the input, once it is known. May be called from any thread. */
   public OptionalLong total() {
     return input.total();
@@ -132,8 +144,9 @@ public final class Filler {
   }
 
   /**
-   * Returns how many items have been compared with an earlier run's input. It is empty unless that
-   * comparison, which precedes the start of workers, is in progress. May be called from any thread.
+   * Returns how many items have been compared with an earlier run's input, or read for sorting. It
+   * is empty unless that step, which precedes the start of workers, is in progress. May be called
+   * from any thread.
    */
   public OptionalLong checked() {
     long items = checked;
@@ -142,12 +155,15 @@ public final class Filler {
 
   /**
    * Publishes every item and waits for the broker's confirmations. With {@code seal}, it then seals
-   * the Job durably. Returns early if it is stopped. Throws a configuration error if the Job was
-   * started with a different input.
+   * the Job durably. If it is stopped, it returns early or throws a {@code StoppedException}.
+   * Throws a configuration error if the Job was started with a different input.
    */
   public FillResult fill(boolean seal) {
     // Check before publishing anything, so that a wrong input changes nothing.
     requireSameInput();
+    if (input instanceof SortedItems sorted) {
+      sort(sorted);
+    }
     declare();
     Thread unused = Background.run("proof", returnCheck, error -> {});
     try {
@@ -173,7 +189,7 @@ public final class Filler {
    */
   public void requireSameInput() {
     try (ItemCursor cursor = input.items()) {
-      ItemDigest unused = mark.check(mark.items() == 0 ? cursor : () -> counted(cursor.next()));
+      ItemDigest unused = mark.check(mark.items() == 0 ? cursor : cursor.watchedBy(this::count));
       if (session.opened().total() >= 0 && cursor.next() != null) {
         throw HighWaterMark.otherInput(
             "it has more than the " + mark.items() + " items of before.");
@@ -182,11 +198,22 @@ public final class Filler {
     checked = -1;
   }
 
-  private @Nullable WorkItem counted(@Nullable WorkItem item) {
-    if (item != null) {
-      checked = item.index() + 1;
+  private void count(WorkItem item) {
+    checked = item.number();
+  }
+
+  private void sort(SortedItems sorted) {
+    HighWaterMark all = sorted.sort(mark.items(), retry.stopToken(), this::count);
+    checked = -1;
+    itemsRead = all.items();
+    if (all.items() > mark.items()) {
+      advance(all);
     }
-    return item;
+  }
+
+  /** Returns whether items below the mark may still have to be published for the first time. */
+  private boolean isMarkAhead() {
+    return input instanceof SortedItems && session.summary().total() < 0;
   }
 
   /** Ensures that the queue exists and holds every unfinished item below the high-water mark. */
@@ -225,7 +252,10 @@ public final class Filler {
   private void restore(String sentence) {
     recreateQueueIfLost();
     if (files.mayMissItems() && !session.summary().ended()) {
-      publishMissing(sentence);
+      // Until a sorted Job is sealed, each pass publishes all unfinished items anyway.
+      if (!isMarkAhead()) {
+        publishMissing(sentence);
+      }
       files.mayMissItems(false);
     }
   }
@@ -239,23 +269,29 @@ public final class Filler {
    */
   public long publishMissing(String sentence) {
     BitSet settled = session.read(LedgerReading::settled);
+    long count =
+        publishMarked(settled) + new Republisher(session, queue, retry).publishFound(settled);
+    if (count > 0) {
+      String items = "%s item%s published again.".formatted(count, count == 1 ? " was" : "s were");
+      retry.notices().accept(sentence.formatted(items));
+    }
+    return count;
+  }
+
+  /** Publishes the items below the mark that are not settled, and returns their number. */
+  private long publishMarked(BitSet settled) {
     long count = 0;
-    try (ItemCursor cursor = input.items();
+    try (ItemCursor cursor = input.inStartOrder();
         ItemPublisher publisher = publisher()) {
-      for (long index = 0; index < mark.items(); index++) {
+      for (long read = 0; read < mark.items(); read++) {
         WorkItem item = cursor.next();
-        if (item != null && !settled.get(Math.toIntExact(index))) {
+        if (item != null && !settled.get(Math.toIntExact(item.index()))) {
           publisher.publish(item);
           count++;
         }
         retry.stopToken().goOnOrThrow(Duration.ZERO);
       }
       publisher.flush();
-    }
-    count += new Republisher(session, queue, retry).publishFound(settled);
-    if (count > 0) {
-      String items = "%s item%s published again.".formatted(count, count == 1 ? " was" : "s were");
-      retry.notices().accept(sentence.formatted(items));
     }
     return count;
   }
@@ -300,6 +336,10 @@ public final class Filler {
   private FillResult pass() {
     if (passes++ > 0) {
       restore(QUEUE_RECREATED);
+    }
+    if (input instanceof SortedItems) {
+      long unused = publishMarked(session.read(LedgerReading::settled));
+      return new FillResult(mark.items(), true);
     }
     try (ItemCursor cursor = input.bufferedItems();
         ItemPublisher publisher = publisher()) {

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.items.input;
 
 import io.gleaner.item.WorkItem;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Iterates over a sequence of items. Not thread-safe. */
@@ -10,6 +11,17 @@ public interface ItemCursor extends AutoCloseable {
    * invalid.
    */
   @Nullable WorkItem next();
+
+  /** Returns a view that shows each item to a listener. Closing it does not close this cursor. */
+  default ItemCursor watchedBy(Consumer<WorkItem> listener) {
+    return () -> {
+      WorkItem item = next();
+      if (item != null) {
+        listener.accept(item);
+      }
+      return item;
+    };
+  }
 
   @Override
   default void close() {}

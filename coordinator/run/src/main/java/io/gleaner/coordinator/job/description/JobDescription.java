@@ -2,6 +2,7 @@ package io.gleaner.coordinator.job.description;
 
 import io.gleaner.coordinator.items.input.InputRule;
 import io.gleaner.coordinator.items.input.ItemFormat;
+import io.gleaner.coordinator.items.order.StartOrder;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;
@@ -11,6 +12,7 @@ import io.gleaner.settings.Setting.Applier;
 import io.gleaner.settings.Settings;
 import io.gleaner.settings.SettingsCheck;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -45,7 +47,8 @@ public record JobDescription(
   public LedgerSpec ledgerSpec(InputRule rule) {
     return policy.ledgerSpec(
         JobParameters.withInputRule(JobParameters.text(format, handler, command), rule),
-        handler.chunk());
+        handler.chunk(),
+        handler.columns());
   }
 
   /**
@@ -56,6 +59,11 @@ public record JobDescription(
     boolean chosen =
         policy.values().has(JobSettings.LEASE) || handler.values().has(JobSettings.MAX_LEASE);
     return chosen ? this : with(handler.with(JobSettings.MAX_LEASE, JobSettings.RUN_MAX_LEASE));
+  }
+
+  /** Returns the rule by which the Job sorts its items, if it does. */
+  public Optional<StartOrder> order() {
+    return StartOrder.of(policy.values(), handler.columns());
   }
 
   /** Returns a copy with other handler settings. */

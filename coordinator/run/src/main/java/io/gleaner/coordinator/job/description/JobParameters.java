@@ -9,8 +9,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.gleaner.coordinator.items.input.InputRule;
 import io.gleaner.coordinator.items.input.ItemFormat;
+import io.gleaner.coordinator.items.order.StartOrder;
 import io.gleaner.item.Bytes;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.Setting;
@@ -19,6 +21,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 
@@ -86,20 +89,56 @@ public final class JobParameters {
     String members =
         "\"cleaned\":%s,\"slots\":%s,\"updated\":%s"
             .formatted(rule.cleaned(), rule.slots(), rule.updated());
-    return parameters.substring(0, parameters.length() - 1) + ",\"input\":{" + members + "}}";
+    return withObject(parameters, "input", members);
   }
 
   /** Returns the input rule in a Job's parameters, which is the raw one if they have none. */
   public static InputRule inputRule(String parameters) {
+    JsonNode rule = member(parameters, "input");
+    return new InputRule(
+        rule.path("cleaned").asBoolean(),
+        rule.path("slots").asInt(),
+        rule.path("updated").asBoolean());
+  }
+
+  /** Adds the rule by which a Job sorts its items to its parameters. */
+  static String withOrder(String parameters, StartOrder order) {
+    return withObject(
+        parameters,
+        "order",
+        "%s,\"bySize\":%s,\"columns\":%s"
+            .formatted(field("by", order.template()), order.bySize(), order.columns()));
+  }
+
+  /** Returns the rule by which a Job sorts its items, if it does. */
+  public static Optional<StartOrder> order(String parameters) {
+    // Most Jobs have none, and are spared the start of a mapper.
+    if (!parameters.contains("\"order\":{")) {
+      return Optional.empty();
+    }
+    JsonNode order = member(parameters, "order");
+    return Optional.ofNullable(order.path("by").textValue())
+        .map(
+            by ->
+                new StartOrder(
+                    by, order.path("bySize").asBoolean(), order.path("columns").asBoolean()));
+  }
+
+  private static String withObject(String parameters, String name, String members) {
+    return parameters.substring(0, parameters.length() - 1)
+        + ","
+        + quoted(name)
+        + ":{"
+        + members
+        + "}}";
+  }
+
+  private static JsonNode member(String parameters, String name) {
     try {
-      JsonNode rule = new JsonMapper().readTree(parameters).path("input");
-      return new InputRule(
-          rule.path("cleaned").asBoolean(),
-          rule.path("slots").asInt(),
-          rule.path("updated").asBoolean());
+      return new JsonMapper().readTree(parameters).path(name);
     } catch (JsonProcessingException e) {
       // Another program has opened the Job. The comparison of the parameters will refuse it.
-      return InputRule.RAW;
+      return MissingNode.getInstance();
     }
   }
 

@@ -13,6 +13,7 @@ import static io.gleaner.settings.JobSettings.RETRY_DELAY;
 import static io.gleaner.settings.JobSettings.SPECULATE;
 import static io.gleaner.settings.JobSettings.TOLERATE_FAILED_ITEMS;
 
+import io.gleaner.coordinator.items.order.StartOrder;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.FailureRule;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The settings that the ledger applies: the rules for a Job's leases, retries and failures. */
@@ -94,11 +96,13 @@ public record JobPolicy(Settings values) {
    *
    * @param parameters the Job's identity, from {@link JobParameters}
    * @param defaultChunk the chunk size that suits the handler
+   * @param columns whether the items are read as columns
    */
-  public LedgerSpec ledgerSpec(String parameters, int defaultChunk) {
+  public LedgerSpec ledgerSpec(String parameters, int defaultChunk, boolean columns) {
+    Optional<StartOrder> order = StartOrder.of(values, columns);
     Duration deadline = activeDeadline();
     return new LedgerSpec(
-        parameters,
+        order.map(it -> JobParameters.withOrder(parameters, it)).orElse(parameters),
         lease().toMillis(),
         new RetryPolicy(
             maxAttempts(),
@@ -110,7 +114,7 @@ public record JobPolicy(Settings values) {
         deadline == null ? LedgerSpec.UNSET : deadline.toMillis(),
         maxWaitingResultBytes(),
         speculate(),
-        speculate() ? 0 : Objects.requireNonNullElse(chunk(), defaultChunk),
+        speculate() || order.isPresent() ? 0 : Objects.requireNonNullElse(chunk(), defaultChunk),
         stepMicros());
   }
 }

@@ -10,6 +10,7 @@ import io.gleaner.coordinator.items.input.ItemSource;
 import io.gleaner.coordinator.items.input.Spool;
 import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.leftovers.Leftovers;
 import io.gleaner.coordinator.job.notify.EndNotice;
 import io.gleaner.coordinator.job.notify.EndNotice.EndListener;
@@ -23,6 +24,7 @@ import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.results.store.ResultSink;
 import io.gleaner.coordinator.watch.progress.MissingResults;
+import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
@@ -281,6 +283,26 @@ public final class JobRun implements AutoCloseable {
   /** Sets whether {@link #close} deletes an adopted Job and its state folder, or keeps them. */
   public void discardOnClose(boolean wanted) {
     discard.set(wanted);
+  }
+
+  /**
+   * Discards a Job that this run has created if an error has refused its list during sorting.
+   * Nothing has run, and the Job would refuse a corrected option or list.
+   */
+  public void discardIfUnsortable(GleanerException error) {
+    if (error.kind() != ErrorKind.CONFIGURATION
+        || JobParameters.order(session().spec().parameters()).isEmpty()
+        || !session().opened().created()
+        || files().haveEarlier()
+        || session().summary().mark() > 0) {
+      return;
+    }
+    if (adopted != null) {
+      discard.set(true);
+    } else {
+      pipeline.deleteQueue();
+      session().delete();
+    }
   }
 
   /** Returns whether the Job is deleted on closing, or has been. */

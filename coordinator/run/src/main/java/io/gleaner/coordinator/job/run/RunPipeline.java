@@ -114,7 +114,8 @@ final class RunPipeline {
             whileRunning,
             owner::notice);
     filler = items;
-    try (sender) {
+    try (sender;
+        TimeLeftReporter timeLeft = TimeLeftReporter.start(session, items.input(), results)) {
       return withWorkers(
           backend,
           owner,

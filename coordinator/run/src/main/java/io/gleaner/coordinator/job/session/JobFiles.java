@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBeforeUpgrade) {
   private static final Pattern JOB_FILE_NAME =
       Pattern.compile(
-          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts|sources)-.*");
+          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts|sources|order|sorting)-.*");
 
   /**
    * The prefix of the file that tells the next Job of this name to inherit an earlier Job's files.
@@ -59,6 +59,11 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   /** Returns the file with the copy of an input that can be read only once, such as a pipe. */
   public Path items() {
     return file("items");
+  }
+
+  /** Returns the file with the order in which the items start, if the Job sorts them. */
+  public Path order() {
+    return file("order");
   }
 
   /** Returns true if a folder has a log of results, which runs of release c732534 did not keep. */

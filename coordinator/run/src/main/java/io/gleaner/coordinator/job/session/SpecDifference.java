@@ -3,6 +3,7 @@ package io.gleaner.coordinator.job.session;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerSpec;
 import java.util.LinkedHashMap;
@@ -45,6 +46,11 @@ public final class SpecDifference {
     if (names.isEmpty()) {
       return;
     }
+    if (names.contains("order") && !order(old).equals(order(asked))) {
+      throw GleanerException.configuration(
+          "Job %s was started %s, and cannot resume %s. Give the same options to resume it, or add --update to run its remaining items in the new order."
+              .formatted(job, order(old), order(asked)));
+    }
     StringJoiner differences = new StringJoiner("; ");
     for (String name : names) {
       String there = before.getOrDefault(name, "not set");
@@ -56,6 +62,12 @@ public final class SpecDifference {
     throw GleanerException.configuration(
         "Job %s exists with other parameters: %s. Give the same ones to resume it, %sor another name for a new job."
             .formatted(job, differences, hint));
+  }
+
+  private static String order(LedgerSpec spec) {
+    return JobParameters.order(spec.parameters())
+        .map(order -> "with " + order)
+        .orElse("in the order of its input");
   }
 
   /**

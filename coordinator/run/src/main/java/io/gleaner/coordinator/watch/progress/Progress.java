@@ -110,7 +110,7 @@ public final class Progress implements Screen {
 
   /**
    * Updates the display like the other overload, but shows how many items were {@code checked}
-   * while a resumed run compares its input.
+   * while a resumed run compares its input, or a new Job sorts it.
    */
   public synchronized void update(JobSummary job, OptionalLong total, OptionalLong checked) {
     if (json || checked.isEmpty()) {
@@ -119,7 +119,10 @@ public final class Progress implements Screen {
       show(
           checked,
           job.done() + job.failed(),
-          (perSecond, width) -> ProgressLine.checking(checked.getAsLong(), job.mark(), width));
+          (perSecond, width) ->
+              job.mark() == 0
+                  ? ProgressLine.sorting(checked.getAsLong(), width)
+                  : ProgressLine.checking(checked.getAsLong(), job.mark(), width));
     }
   }
 

@@ -51,14 +51,23 @@ final class ProgressLine {
       parts.add(new Part(2, ", ", "finishing, then suspended"));
     } else if (job.pausedMillis() > 0) {
       parts.add(new Part(2, ", ", "paused for " + Texts.about(job.pausedMillis())));
-    } else if (rate > 0) {
-      parts.add(new Part(4, ", ", Texts.rate(rate) + "/s"));
-      double left = (total.orElse(0) - ended) / rate;
+    } else {
+      if (rate > 0) {
+        parts.add(new Part(4, ", ", Texts.rate(rate) + "/s"));
+      }
+      double left = secondsLeft(job, total.orElse(0) - ended, rate);
       if (left > 0 && left < LONGEST_ETA_SECONDS) {
         parts.add(new Part(2, ", ", Texts.about((long) (left * 1000)) + " left"));
       }
     }
     return fitted(parts, width);
+  }
+
+  private static double secondsLeft(JobSummary job, long open, double rate) {
+    if (job.estimatedMillis() >= 0 && open > 0) {
+      return job.estimatedMillis() / 1000.0;
+    }
+    return rate > 0 ? open / rate : 0;
   }
 
   /** Returns the progress as a JSON object. The total is null until it is known. */
@@ -78,6 +87,13 @@ final class ProgressLine {
     List<Part> parts = new ArrayList<>();
     parts.add(new Part(0, "", Texts.count(published, "item") + " published"));
     perSecond.ifPresent(rate -> parts.add(new Part(1, ", ", Texts.rate(rate) + "/s")));
+    return fitted(parts, width);
+  }
+
+  static String sorting(long read, int width) {
+    List<Part> parts = new ArrayList<>();
+    parts.add(new Part(0, "", "sorting the list"));
+    parts.add(new Part(1, ": ", Texts.count(read, "item") + " read"));
     return fitted(parts, width);
   }
 

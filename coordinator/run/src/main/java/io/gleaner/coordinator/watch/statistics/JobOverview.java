@@ -108,12 +108,21 @@ public record JobOverview(
         : recentRate;
   }
 
-  /** Estimates the remaining time. There is no estimate when only stragglers are left. */
+  /**
+   * Returns the leader's estimate of the remaining time if it makes any. Otherwise the time follows
+   * from the rate, unless only stragglers are left.
+   */
   private static OptionalLong left(JobSummary job, long open, long slow, OptionalDouble perSecond) {
-    return open > slow
-            && perSecond.orElse(0) > 0
-            && !job.view().suspended()
-            && !job.view().draining()
+    if (job.ended()
+        || job.view().suspended()
+        || job.view().draining()
+        || job.estimatedMillis() == 0) {
+      return OptionalLong.empty();
+    }
+    if (job.estimatedMillis() > 0) {
+      return OptionalLong.of(job.estimatedMillis());
+    }
+    return open > slow && perSecond.orElse(0) > 0
         ? OptionalLong.of(Math.round(open * 1_000.0 / perSecond.getAsDouble()))
         : OptionalLong.empty();
   }

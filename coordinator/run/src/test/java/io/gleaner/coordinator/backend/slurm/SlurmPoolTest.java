@@ -806,7 +806,8 @@ class SlurmPoolTest implements WorkerListener {
         List.copyOf(registered.values()),
         0,
         0,
-        List.of());
+        List.of(),
+        -1);
   }
 
   @Override

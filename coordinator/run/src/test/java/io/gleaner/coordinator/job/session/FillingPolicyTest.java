@@ -135,7 +135,8 @@ class FillingPolicyTest {
           workers,
           0,
           0,
-          List.of());
+          List.of(),
+          -1);
     }
 
     private static RegisteredWorker worker(int running, long seenAt) {

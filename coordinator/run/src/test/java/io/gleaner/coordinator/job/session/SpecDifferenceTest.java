@@ -70,7 +70,8 @@ class SpecDifferenceTest {
   private static LedgerSpec spec(Settings settings) {
     JobDescription job = JobDescription.of(ItemFormat.LINES, List.of(Bytes.utf8("cat")), settings);
     return job.policy()
-        .ledgerSpec(JobParameters.text(job.format(), job.handler(), job.command()), Chunk.SIZE);
+        .ledgerSpec(
+            JobParameters.text(job.format(), job.handler(), job.command()), Chunk.SIZE, false);
   }
 
   private static boolean resumes(LedgerSpec before, LedgerSpec after, boolean newCommand) {

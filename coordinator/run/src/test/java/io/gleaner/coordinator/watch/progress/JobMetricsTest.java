@@ -155,6 +155,7 @@ class JobMetricsTest {
         List.of(worker),
         0,
         0,
-        List.of());
+        List.of(),
+        -1);
   }
 }

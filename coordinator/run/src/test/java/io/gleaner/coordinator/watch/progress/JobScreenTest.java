@@ -125,7 +125,8 @@ class JobScreenTest {
             workers,
             0,
             0,
-            List.of());
+            List.of(),
+            -1);
     FailedItem failed =
         new FailedItem(7, "x", 1, 1, "exited with 1", "a\nno such file\n", 0, List.of());
     return JobOverview.of(

@@ -265,6 +265,13 @@ class ProgressTest {
             "{\"total\":3,\"filled\":3,\"done\":2,\"failed\":1,\"running\":0,\"perSecond\":2.500}");
   }
 
+  @Test
+  void theLeadersEstimateReplacesTheOneFromTheRate() {
+    assertThat(line(job(9, 9, 0, 0, 2, 0, 40_000), 0, 200)).endsWith("2 running, 40 s left");
+    assertThat(line(job(9, 9, 1, 0, 2, 0, 40_000), 1, 200)).endsWith("/s, 40 s left");
+    assertThat(line(job(9, 9, 1, 0, 2, 0, 0), 1, 200)).endsWith("/s");
+  }
+
   private Progress progress(boolean terminal) {
     return new Progress(err, terminal, () -> 80, () -> now);
   }
@@ -279,6 +286,17 @@ class ProgressTest {
 
   private static JobSummary job(
       long mark, long total, long done, long failed, long running, long pausedMillis) {
+    return job(mark, total, done, failed, running, pausedMillis, -1);
+  }
+
+  private static JobSummary job(
+      long mark,
+      long total,
+      long done,
+      long failed,
+      long running,
+      long pausedMillis,
+      long estimate) {
     WorkerInfo worker =
         new WorkerInfo("w", "h", 1, "running", 0, 99, 99, Collections.emptySortedMap());
     return new JobSummary(
@@ -304,7 +322,8 @@ class ProgressTest {
         List.of(new RegisteredWorker(worker, 0, 0)),
         0,
         0,
-        List.of());
+        List.of(),
+        estimate);
   }
 
   private static void update(Progress progress, JobSummary job) {

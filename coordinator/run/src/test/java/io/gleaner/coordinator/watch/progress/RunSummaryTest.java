@@ -74,7 +74,7 @@ class RunSummaryTest {
     JobSummary end =
         new JobSummary(
             "x", "u", 1, spec, view, false, 0, total, total, done, failed, 0, retries, 0, 0, 0, 0,
-            "", 0, List.of(), 0, 0, List.of());
+            "", 0, List.of(), 0, 0, List.of(), -1);
     return RunSummary.of(end, before, millis);
   }
 }

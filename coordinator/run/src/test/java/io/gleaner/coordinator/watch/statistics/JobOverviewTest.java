@@ -30,6 +30,7 @@ class JobOverviewTest {
 
   private final JobHistory history = new JobHistory();
   private LedgerSpec spec = Specs.of("sort");
+  private long estimate = -1;
 
   @Test
   void anItemIsAStragglerWhenItRunsLongerThanOthersAndThreeTimesTheMedian() {
@@ -68,6 +69,15 @@ class JobOverviewTest {
     spec = Specs.paced(spec, 60_000_000);
     ended(4, 100);
     assertThat(picture(List.of(held(7, 1))).perSecond()).hasValue(1 / 60.0);
+  }
+
+  @Test
+  void theLeadersEstimateReplacesTheForecast() {
+    ended(4, 600_000);
+    estimate = 5_000;
+    assertThat(picture(List.of(held(7, 1))).left()).hasValue(5_000);
+    estimate = 0;
+    assertThat(picture(List.of(held(7, 1))).left()).isEmpty();
   }
 
   @Test
@@ -170,7 +180,8 @@ class JobOverviewTest {
                     NOW)),
             0,
             0,
-            List.of());
+            List.of(),
+            estimate);
     return JobOverview.of(
         job, OptionalLong.empty(), leasedItems, FailedItems.NONE, OptionalDouble.of(0), history);
   }

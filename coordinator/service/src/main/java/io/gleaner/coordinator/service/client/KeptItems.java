@@ -6,6 +6,8 @@ import io.gleaner.coordinator.items.input.FileItemSource;
 import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.coordinator.items.input.ItemSource;
 import io.gleaner.coordinator.items.input.Spool;
+import io.gleaner.coordinator.items.order.SortedItems;
+import io.gleaner.coordinator.items.order.StartOrder;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
 import io.gleaner.disk.FileErrors;
@@ -46,15 +48,33 @@ public record KeptItems(Path folder, Consumer<String> notices) {
   }
 
   /**
-   * Copies a new Job's item file, if it has one. If an item is invalid, deletes the copy and
-   * throws.
+   * Copies a new Job's item file, if it has one, and sorts the items if the Job asks for that. If
+   * an item is invalid, deletes the copy and throws.
    */
   public void keep(JobName job, String uid, WorkQueueSpec spec) {
+    StateFolder own = folderOf(job, uid);
     String file = spec.items().file();
-    if (file == null) {
-      return;
+    try {
+      if (file != null) {
+        copy(file, own.create(), uid, spec);
+      }
+      spec.description().order().ifPresent(order -> sort(order, own.create(), uid, spec));
+    } catch (RuntimeException e) {
+      own.remove();
+      throw e;
     }
-    StateFolder own = folderOf(job, uid).create();
+  }
+
+  /** Sorting now reports a bad weight to the user, and finds files from the user's folder. */
+  private void sort(StartOrder order, StateFolder own, String uid, WorkQueueSpec spec) {
+    try (ItemSource items = open(own.job(), uid, spec)) {
+      var unused =
+          new SortedItems(items, order, new JobFiles(own, uid).order())
+              .sort(0, pause -> true, item -> {});
+    }
+  }
+
+  private void copy(String file, StateFolder own, String uid, WorkQueueSpec spec) {
     try (Spool spool = new Spool(new JobFiles(own, uid).items())) {
       InputStream in = FileItemSource.stream(Path.of(file));
       spec.items().cut().cleaning().notices().deliverTo(notices);
@@ -68,9 +88,6 @@ public record KeptItems(Path folder, Consumer<String> notices) {
       if (!known.handler().keys().isEmpty()) {
         own.write(KEYS, String.join("\0", known.handler().keys()));
       }
-    } catch (RuntimeException e) {
-      own.remove();
-      throw e;
     }
   }
 

@@ -47,7 +47,7 @@ final class FakeLedger implements RecordedWorkerPool.AppliedLedger, ExcusedDeath
     LedgerSpec spec = Specs.of("{}");
     return new JobSummary(
         "q", "u", 1, spec, view, false, 0, 10, 10, done, failed, 0, 0, 0, 0, 0, 0, "", 0, List.of(),
-        0, 0, List.of());
+        0, 0, List.of(), -1);
   }
 
   @Override

@@ -102,6 +102,20 @@ class WorkQueueSchedulerTest {
   }
 
   @Test
+  void itemsAreSortedByTheFilesOfTheTimeOfApplying() throws IOException {
+    Path file = Files.writeString(folder.resolve("video"), "frames");
+    String spec = "\"largestFirst\": \"{}\", \"items\": {\"list\": [\"%s\"]}, ".formatted(file);
+    kept().keep(NAME, UID, WorkQueueJob.of(object(spec)).spec());
+    Files.delete(file);
+    assertThatThrownBy(() -> kept().keep(NAME, "later", WorkQueueJob.of(object(spec)).spec()))
+        .hasMessageContaining("Cannot sort item 1");
+    apply(spec);
+
+    until(() -> town.ledger.state().total == 1);
+    until(() -> town.ledger.state().estimate == 0);
+  }
+
+  @Test
   void aFileThatIsWrongKeepsNothing() {
     WorkQueueJob job =
         WorkQueueJob.of(

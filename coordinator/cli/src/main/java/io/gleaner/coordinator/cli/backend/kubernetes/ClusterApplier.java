@@ -24,6 +24,7 @@ import io.gleaner.coordinator.service.manifest.Manifest;
 import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.service.objects.Namespace;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.queue.amqp.QueueType;
 import java.nio.file.Path;
@@ -149,7 +150,12 @@ public final class ClusterApplier {
       }
       WorkQueueSpec spec = wanted.spec().continuing(Optional.of(session.spec()));
       spec.items().cut().cleaning().notices().deliverTo(common.context::say);
-      run.startFilling(items(spec), common.context::say).fill(true);
+      try {
+        run.startFilling(items(spec), common.context::say).fill(true);
+      } catch (GleanerException e) {
+        run.discardIfUnsortable(e);
+        throw e;
+      }
       there.address().noteIn(run.files());
       // Replacing the Kubernetes Job deletes its pods, and with them the proof of their end.
       try (DeadPods deadPods = new DeadPods(there, session)) {

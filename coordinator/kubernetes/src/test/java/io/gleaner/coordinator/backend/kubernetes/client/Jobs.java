@@ -76,7 +76,8 @@ final class Jobs {
         List.of(),
         0,
         0,
-        List.of());
+        List.of(),
+        -1);
   }
 
   static HandlerSettings handler() {

@@ -1,0 +1,93 @@
+package io.gleaner.coordinator.items.order;
+
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.items.input.ItemCursor;
+import io.gleaner.coordinator.items.input.ItemDigest;
+import io.gleaner.coordinator.items.input.ItemDigest.HighWaterMark;
+import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.item.WorkItem;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/** An input whose items start in descending order of their weights. It does not close the input. */
+public final class SortedItems implements ItemSource {
+  private final ItemSource input;
+  private final StartOrder order;
+  private final Path file;
+  private volatile boolean sorted;
+
+  /** Wraps an input whose order is kept in {@code file}. */
+  public SortedItems(ItemSource input, StartOrder order, Path file) {
+    this.input = input;
+    this.order = order;
+    this.file = file;
+  }
+
+  /**
+   * Reads the whole input and stores its order, unless the order of these items is stored already.
+   * Returns the input's length and checksum, or throws a configuration error if an item has no
+   * weight.
+   *
+   * @param accepted how many items the Job has already; their files need not exist any more
+   * @param seen receives each item as it is read
+   */
+  public HighWaterMark sort(long accepted, StopToken stop, Consumer<WorkItem> seen) {
+    HighWaterMark all = storedForInput(stop).orElseGet(() -> write(accepted, stop, seen));
+    sorted = true;
+    return all;
+  }
+
+  private Optional<HighWaterMark> storedForInput(StopToken stop) {
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    try (OrderFile stored = OrderFile.open(file);
+        ItemCursor list = input.bufferedItems()) {
+      ItemDigest digest = new ItemDigest();
+      for (WorkItem item = list.next(); item != null; item = list.next()) {
+        stop.goOnOrThrow(Duration.ZERO);
+        digest.add(item.body());
+      }
+      return Optional.of(digest.mark()).filter(stored.input()::equals);
+    }
+  }
+
+  private HighWaterMark write(long accepted, StopToken stop, Consumer<WorkItem> seen) {
+    try (ItemCursor list = input.bufferedItems()) {
+      return OrderFile.write(file, list.watchedBy(seen), new Weigher(order, accepted), stop);
+    }
+  }
+
+  /** Returns whether {@link #sort} has finished. May be called from any thread. */
+  public boolean isSorted() {
+    return sorted;
+  }
+
+  /** Opens the stored order. Any thread may call this once {@link #sort} has finished. */
+  @Override
+  public OrderFile inStartOrder() {
+    if (!sorted) {
+      throw new IllegalStateException("the items are not sorted yet");
+    }
+    return OrderFile.open(file);
+  }
+
+  @Override
+  public ItemCursor items() {
+    return input.items();
+  }
+
+  @Override
+  public OptionalLong total() {
+    return input.total();
+  }
+
+  @Override
+  public void sync() {
+    input.sync();
+  }
+}
