@@ -12,7 +12,8 @@ public record Needs(Size size, long millis) {
 
   /**
    * Returns a word that similar needs share. The items of one class start in their order, and a Job
-   * has few classes however many values its items have.
+   * has few classes however many values its items have. The ledger reads the word as the lowest
+   * amounts of the class, which a size exceeds by at most a quarter.
    */
   public String sizeClass() {
     return roundDown(size.milliCpus(), 4)

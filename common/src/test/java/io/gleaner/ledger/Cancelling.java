@@ -19,20 +19,27 @@ final class Cancelling {
   }
 
   static LedgerReply bury(LedgerDraft draft, LedgerRequest.BuryCancelled request) {
-    int size = draft.state.spec.chunk();
     for (WorkItem item : request.items()) {
-      long index = item.index();
-      boolean held =
-          draft.settling()
-              || draft.state.leases.containsKey(index)
-              || (size > 0 && draft.state.leases.containsKey(Chunk.of(index, size)));
-      if (!draft.state.phase.terminal() && !held && isAsked(draft, index)) {
-        long unused = Chunks.leave(draft, index);
-        Claiming.buryIdle(draft, index, item.body(), "");
-        draft.state.suspended &= !draft.state.phase.terminal();
+      if (isAsked(draft, item.index())) {
+        buryIfIdle(draft, item, DeadLetter.CANCELLED);
       }
     }
     return new LedgerReply.Accepted();
+  }
+
+  /** Makes a dead letter of an item for the leader, unless a worker may be running it. */
+  static void buryIfIdle(LedgerDraft draft, WorkItem item, String reason) {
+    long index = item.index();
+    int size = draft.state.spec.chunk();
+    boolean held =
+        draft.settling()
+            || draft.state.leases.containsKey(index)
+            || (size > 0 && draft.state.leases.containsKey(Chunk.of(index, size)));
+    if (!draft.state.phase.terminal() && !held) {
+      long unused = Chunks.leave(draft, index);
+      Claiming.buryIdle(draft, index, item.body(), "", reason);
+      draft.state.suspended &= !draft.state.phase.terminal();
+    }
   }
 
   private static ItemState stateOf(LedgerDraft draft, long index) {

@@ -137,16 +137,16 @@ final class Claiming {
     if (claim.body() == null) {
       return new ClaimOutcome.BodyWanted();
     }
-    buryIdle(draft, claim.index(), claim.body(), worker);
+    buryIdle(draft, claim.index(), claim.body(), worker, draft.history(claim.index()).error());
     return new ClaimOutcome.OutOfAttempts();
   }
 
   /** Makes a dead letter of an item that is not running. */
-  static void buryIdle(LedgerDraft draft, long index, Bytes body, String worker) {
+  static void buryIdle(LedgerDraft draft, long index, Bytes body, String worker, String reason) {
     ItemHistory history = draft.history(index);
     boolean cancelled = Cancelling.isAsked(draft, index);
     Cancelling.noteIf(cancelled, draft, index);
-    String error = cancelled ? DeadLetter.CANCELLED : history.error();
+    String error = cancelled ? DeadLetter.CANCELLED : reason;
     Exchanging.bury(
         draft,
         index,

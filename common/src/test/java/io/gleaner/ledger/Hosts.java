@@ -16,7 +16,7 @@ record Hosts(LedgerDraft draft) {
     return 8 * unitMillis();
   }
 
-  private long unitMillis() {
+  long unitMillis() {
     return Math.min(draft.state.spec.leaseMillis(), 15_000);
   }
 
@@ -57,12 +57,18 @@ record Hosts(LedgerDraft draft) {
     return isUsable(host) && !isHealthy(host);
   }
 
+  boolean takesItems(String worker) {
+    JobSummary.RegisteredWorker it = draft.state.workers.get(worker);
+    return it != null
+        && draft.now < it.seenAt() + draft.state.spec.shortLeaseMillis()
+        && it.info().slots() > 0
+        && !it.info().state().equals(WorkerInfo.STOPPING);
+  }
+
   boolean anyUp(Predicate<String> test) {
-    return draft.state.workers.values().stream()
-        .filter(it -> draft.now < it.seenAt() + draft.state.spec.shortLeaseMillis())
-        .map(JobSummary.RegisteredWorker::info)
-        .filter(it -> it.slots() > 0 && !it.state().equals(WorkerInfo.STOPPING))
-        .map(WorkerInfo::host)
+    return draft.state.workers.keySet().stream()
+        .filter(this::takesItems)
+        .map(draft::hostOf)
         .anyMatch(test);
   }
 

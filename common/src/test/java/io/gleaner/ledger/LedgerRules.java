@@ -97,6 +97,14 @@ public final class LedgerRules {
       return Speculating.seek(draft, seek);
     } else if (request instanceof LedgerRequest.TakeOffers take) {
       return new Placements(draft).take(take);
+    } else if (request instanceof LedgerRequest.TakeItems take) {
+      return new Packing(draft, take).take();
+    } else if (request instanceof LedgerRequest.AddToBacklog add) {
+      return new Backlogs(draft).feed(add);
+    } else if (request instanceof LedgerRequest.ReadBacklog) {
+      return new Backlogs(draft).read();
+    } else if (request instanceof LedgerRequest.BuryUnfit bury) {
+      return new Backlogs(draft).bury(bury);
     } else if (request instanceof LedgerRequest.ExpectHosts expect) {
       return new Hosts(draft).expect(expect.more());
     } else if (request instanceof LedgerRequest.ForgetHosts) {

@@ -143,6 +143,24 @@ public final class LedgerState implements Cloneable {
   /** The bodies of the items that wait for another host. */
   public PSortedMap<Long, Bytes> offers = TreePMap.empty();
 
+  /** The items of the backlog, each of which is either ready or taken. */
+  public PSortedMap<Long, BacklogEntry> backlog = TreePMap.empty();
+
+  /** The items of the backlog that may be taken, by {@link BacklogEntry#key}. */
+  public PSortedMap<String, Long> ready = TreePMap.empty();
+
+  /** When to look again at each other item of the backlog. */
+  public PSortedMap<Long, Long> taken = TreePMap.empty();
+
+  /** The items of the backlog for which a worker is making room. */
+  public PSortedMap<Long, BacklogEntry.Awaited> awaited = TreePMap.empty();
+
+  /** The highest rank that the backlog has had. */
+  public long highestRank = -1;
+
+  /** The sizes of the workers that take items from the backlog. */
+  public PSortedMap<String, BacklogEntry.Range> sizes = TreePMap.empty();
+
   /** The reason with which each worker was excused. */
   public PSortedMap<String, String> excused = TreePMap.empty();
 

@@ -25,6 +25,7 @@ public final class LedgerTraffic {
   private long leader;
   private final BackupTraffic pairs;
   private final HostTraffic hosts;
+  private final boolean usesBacklog;
   private int uids;
 
   /** Traffic of so many clients, each a worker and, when it likes, a coordinator. */
@@ -33,6 +34,7 @@ public final class LedgerTraffic {
     this.clients = clients;
     this.pairs = new BackupTraffic(random);
     this.hosts = new HostTraffic(random);
+    this.usesBacklog = random.nextBoolean();
     for (int i = 0; i < clients; i++) {
       grants.add(new ArrayList<>());
     }
@@ -99,6 +101,9 @@ public final class LedgerTraffic {
 
   /** A client's next request. */
   public LedgerRequest next(int client, LedgerSpec spec) {
+    if (usesBacklog && random.nextInt(3) == 0) {
+      return new BacklogTraffic(random).next(client, leader());
+    }
     if (spec.speculate() && random.nextInt(5) > 0) {
       return pairs.next(info(client), grants.get(client), this::commit);
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides which host may run an item, and offers refused items to the other hosts. */
 record Placements(LedgerDraft draft, Hosts hosts) {
-  private static final int MAX_OFFERS = 100;
+  static final int MAX_OFFERS = 100;
   private static final long MAX_HOME_WAIT = 3_600_000;
   private static final long MAX_OFFERED_BYTES = 4L << 20;
 
@@ -18,7 +18,7 @@ record Placements(LedgerDraft draft, Hosts hosts) {
     this(draft, new Hosts(draft));
   }
 
-  private boolean belongsElsewhere(long index, String host) {
+  boolean belongsElsewhere(long index, String host) {
     Placement place = draft.state.placements.get(index);
     if (place == null) {
       return false;
@@ -83,15 +83,20 @@ record Placements(LedgerDraft draft, Hosts hosts) {
     } else if (!draft.state.offers.containsKey(index)) {
       return new ClaimOutcome.BodyWanted();
     }
+    beginWait(index);
+    hosts.beginWait();
+    draft.offered = true;
+    return new ClaimOutcome.NotYet(hosts.pauseMillis());
+  }
+
+  /** Limits the time for which an item waits for another host, unless that wait has begun. */
+  void beginWait(long index) {
     Placement place = draft.placement(index);
     if (place.waitUntil() == 0) {
       long invested =
           place.home().isEmpty() ? 0 : Math.min(draft.now - place.homeSince(), MAX_HOME_WAIT);
       draft.place(index, place.waitingUntil(draft.now + Math.max(hosts.waitMillis(), invested)));
     }
-    hosts.beginWait();
-    draft.offered = true;
-    return new ClaimOutcome.NotYet(hosts.pauseMillis());
   }
 
   /** Takes note of a new grant. */

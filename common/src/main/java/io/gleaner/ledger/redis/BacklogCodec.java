@@ -13,6 +13,9 @@ import java.util.stream.Collectors;
 
 /** Writes the arguments and reads the replies of the scripts about the {@link Backlog}. */
 final class BacklogCodec {
+  /** Lua's numbers are exact up to this amount, which no machine has. */
+  private static final long MAX_AMOUNT = 1L << 53;
+
   private BacklogCodec() {}
 
   static ScriptCall take(ScriptCall call, LedgerRequest.TakeItems take) {
@@ -31,7 +34,9 @@ final class BacklogCodec {
       call.number(entry.item().index())
           .blob(entry.item().body().array())
           .text(entry.needs().sizeClass());
-      size(call, entry.needs().size()).number(entry.needs().millis()).number(entry.rank());
+      size(call, entry.needs().size())
+          .number(Math.min(entry.needs().millis(), MAX_AMOUNT))
+          .number(entry.rank());
     }
     return call;
   }
@@ -71,6 +76,8 @@ final class BacklogCodec {
   }
 
   private static ScriptCall size(ScriptCall call, Size size) {
-    return call.number(size.milliCpus()).number(size.memoryBytes()).number(size.milliGpus());
+    return call.number(Math.min(size.milliCpus(), MAX_AMOUNT))
+        .number(Math.min(size.memoryBytes(), MAX_AMOUNT))
+        .number(Math.min(size.milliGpus(), MAX_AMOUNT));
   }
 }

@@ -38,6 +38,11 @@ do
     return size[1] <= room[1] and size[2] <= room[2] and size[3] <= room[3]
   end
 
+  -- Returns true if an item has ended, or the Job has no such item.
+  function Backlog.isOver(index)
+    return tonumber(index) >= (job.total < 0 and MAX_ITEMS or job.total) or terminal(index)
+  end
+
   function Backlog.has(index)
     return redis.call('HEXISTS', BACKLOG, index) == 1
   end
@@ -63,20 +68,22 @@ do
     end
     local wasReady = redis.call('ZREM', READY, member) == 1
     redis.call('ZREM', TAKEN, index)
-    if terminal(index) then
+    if Backlog.isOver(index) then
       redis.call('HDEL', BACKLOG, index, 'body ' .. index, 'awaited ' .. index)
       return
     end
     local lease, history = leaseOf(index) or job.chunk > 0 and leaseOf(chunkOf(index)), historyOf(index)
     if lease and now < lease.expiresAt then
       Backlog.hold(index, math.min(lease.expiresAt, now + HOLD))
-    elseif now < history.notBefore and not isCancelling(index) then
+    elseif now < history.notBefore then
       Backlog.hold(index, math.min(history.notBefore, now + HOLD))
     else
       member = string.match(member, '^.* ') .. timesOutOfMemory(history.failures)
       redis.call('HSET', BACKLOG, index, member)
       redis.call('ZADD', READY, 0, member)
+      -- An item that waits behind a similar one is no reason to wake the workers.
       offered = offered or not wasReady
+        and redis.call('ZLEXCOUNT', READY, '[' .. string.match(member, '^%S+ '), '(' .. member) == 0
     end
   end
 
@@ -92,7 +99,7 @@ do
     for _ = 1, number() do
       local index, body, class, size, millis, rank = text(), text(), text(), Backlog.readSize(), text(), number()
       local old = redis.call('HGET', BACKLOG, index)
-      if not terminal(index) and not (old and rank < 0) then
+      if not Backlog.isOver(index) and not (old and rank < 0) then
         local highest = tonumber(redis.call('HGET', BACKLOG, 'rank')) or -1
         rank = rank < 0 and highest + 1 or rank
         local member = string.format('%s %012.0f %s %s %s 0', class, rank, index, format(size), millis)
@@ -109,7 +116,7 @@ do
     while true do
       local member = redis.call('ZRANGEBYLEX', READY, from, to, 'LIMIT', 0, 1)[1]
       local entry = member and parse(member)
-      if not entry or not terminal(entry.index) then
+      if not entry or not Backlog.isOver(entry.index) then
         return entry
       end
       Backlog.review(entry.index)
@@ -145,14 +152,20 @@ do
     if other ~= worker and now < tonumber(time) then
       return false
     end
-    redis.call('HSET', BACKLOG, 'awaited ' .. index, digits(now + HOLD) .. ' ' .. worker)
+    redis.call('HSET', BACKLOG, 'awaited ' .. index, digits(now + shortLease()) .. ' ' .. worker)
     return true
   end
 
+  -- Records a worker's size. A new worker removes the sizes of those that have left.
   function Backlog.putWorker(worker, capacity, least)
     local value = format(capacity) .. ' ' .. format(least)
     if redis.call('HGET', SIZES, worker) ~= value then
       redis.call('HSET', SIZES, worker, value)
+      for _, id in ipairs(redis.call('HKEYS', SIZES)) do
+        if not seenAt(id) then
+          redis.call('HDEL', SIZES, id)
+        end
+      end
     end
   end
 
@@ -170,8 +183,6 @@ do
         local host = Hosts.takesItems(id) and Hosts.get(describedWorker(id).host)
         if host then
           workers[#workers + 1] = {id = id, host = host, capacity = {unpack(amounts, 1, 3)}, least = {unpack(amounts, 4)}}
-        elseif not seenAt(id) then
-          redis.call('HDEL', SIZES, id)
         end
       end
     end

@@ -268,17 +268,27 @@ function requests.BuryCancelled()
   end
 end
 
+-- Ends the expired lease of an item or chunk, which a claim would do if any worker had room for it.
+local function loseIfExpired(index)
+  local lease = leaseOf(index)
+  if lease and now >= math.max(lease.expiresAt, (backupOf(index) or lease).expiresAt) then
+    lose(index, lease, lease.expiresAt, 0)
+  end
+end
+
 -- Makes dead letters of items of the backlog that no worker holds (model: Backlogs.bury). ARGV: the number of items,
 -- and for each: index, reason.
 function requests.BuryUnfit()
   for _ = 1, number() do
     local index, reason = text(), text()
-    local lease = leaseOf(index)
-    if lease and now >= lease.expiresAt and not live(lease.worker) and not ended() and not backupOf(index) then
-      lose(index, lease, lease.expiresAt, 0) -- no worker is left that could claim it
-    end
-    if Backlog.has(index) and not terminal(index) and isIdle(index) then
-      buryAsLeader(index, Backlog.bodyOf(index), reason)
+    if Backlog.has(index) and not (Backlog.isOver(index) or ended() or settling()) then
+      loseIfExpired(index)
+      if job.chunk > 0 then
+        loseIfExpired(chunkOf(index))
+      end
+      if isIdle(index) then
+        buryAsLeader(index, Backlog.bodyOf(index), reason)
+      end
       Backlog.review(index)
     end
   end

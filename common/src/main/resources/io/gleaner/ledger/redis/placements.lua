@@ -4,7 +4,7 @@
 -- ledger offers the item's body to the other workers (see take-offers.lua).
 local Placements = {}
 do
-  local MAX_OFFERS = 100 -- with this many, the other hosts cannot keep up, and items are retried where they failed
+  Placements.MAX_OFFERS = 100 -- with this many, the other hosts cannot keep up, and items are retried where they failed
   local MAX_HOME_WAIT = 3600000
 
   -- Placements.of returns what is known about an item's hosts, or nil if nothing is. Placement describes the fields.
@@ -45,7 +45,7 @@ do
       and (Hosts.moreExpected() or Hosts.anyUp(function(other) return other.name == place.home end)) then
       return true
     elseif not place.failedOn[host.name]
-      or redis.call('HLEN', OFFERS) >= MAX_OFFERS and redis.call('HEXISTS', OFFERS, index) == 0 then
+      or redis.call('HLEN', OFFERS) >= Placements.MAX_OFFERS and redis.call('HEXISTS', OFFERS, index) == 0 then
       return false
     end
     local isFit = Hosts.isHealthy(host) and Hosts.isHealthy or Hosts.isUsable

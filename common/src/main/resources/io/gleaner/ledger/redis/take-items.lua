@@ -35,9 +35,10 @@ end
 Backlog.addFromArguments()
 Backlog.reviewDue()
 
+local isOpen = not ended() and not settling() and job.suspended == 0 and job.draining == 0
 local over, unknown = {}, {}
 for _, index in ipairs(texts()) do
-  if tonumber(index) >= (job.total < 0 and MAX_ITEMS or job.total) or terminal(index) then
+  if Backlog.isOver(index) or isOpen and isCancelling(index) then
     over[#over + 1] = tonumber(index)
   elseif not Backlog.has(index) then
     unknown[#unknown + 1] = tonumber(index)
@@ -46,6 +47,18 @@ end
 
 local function canHold(candidate, entry)
   return fits(entry.size, candidate.capacity) and fits(candidate.least, entry.size)
+end
+
+local function hasTimeFor(millis)
+  return millisLeft < 0 or millis <= millisLeft
+end
+
+-- Returns false if no item of a class can be for this worker. A class is named after its lowest amounts, which its sizes
+-- exceed by at most a quarter (Needs.sizeClass).
+local function mayHoldSome(class)
+  local cpus, memory, gpus, millis = string.match(class, '^(%d+)/(%d+)/(%d+)/(%d+)$')
+  return fits({tonumber(cpus), tonumber(memory), tonumber(gpus)}, me.capacity) and hasTimeFor(tonumber(millis))
+    and fits(me.least, {cpus * 1.25, memory * 1.25, gpus * 1.25})
 end
 
 -- Returns true if another host that passes the test can hold an item, or more hosts are starting.
@@ -59,37 +72,40 @@ local function hasOtherHost(entry, test)
   return Hosts.moreExpected()
 end
 
--- Returns true if the rules about hosts let this worker claim an item. They are waived if no other host can hold it.
+-- Returns false if an item should wait for another host. If no other can hold it, that wait ends, and so does a pause of
+-- this host. A worker whose host stays paused learns that from its claim.
 local function suitsHost(entry)
-  if Hosts.isHeldBack(host) and not host.leftOut and not hasOtherHost(entry, Hosts.isHealthy) then
+  if Hosts.isHeldBack(host) and Hosts.isUsable(host) and not hasOtherHost(entry, Hosts.isHealthy) then
     Hosts.clear(host)
-  end
-  if Placements.pauseOf(worker) then
-    return false
   end
   local place = Placements.of(entry.index)
   if not place or not Placements.belongsElsewhere(entry.index, place, host) then
     return true
+  elseif Hosts.isHeldBack(host) then
+    return false
   end
-  if hasOtherHost(entry, function(other) return other.name == place.home or not place.failedOn[other.name] end) then
+  local function isBetter(other)
+    return Hosts.isUsable(other) and (other.name == place.home or not place.failedOn[other.name])
+  end
+  if (place.home ~= '' or entry.skipped < Placements.MAX_OFFERS) and hasOtherHost(entry, isBetter) then
     Placements.beginWait(entry.index, place)
     return false
   end
   place.waitUntil = now
   Placements.put(entry.index, place)
-  return not Hosts.isHeldBack(host)
+  return true
 end
 
 -- Returns the room to reserve for an item, or nil if it is not for this worker. Memory doubles each time that it has run
 -- out, up to that of the largest worker.
 local function sizeHere(entry)
-  if isReserved[entry.index] or not canHold(me, entry) or millisLeft >= 0 and entry.millis > millisLeft
-      or host and not suitsHost(entry) then
+  if isReserved[entry.index] or not canHold(me, entry) or not hasTimeFor(entry.millis)
+    or host and not suitsHost(entry) then
     return nil
   end
   local most = me.capacity[2]
   for _, other in ipairs(entry.doublings > 0 and Backlog.workers() or {}) do
-    most = canHold(other, entry) and Hosts.isHealthy(other.host) and math.max(most, other.capacity[2]) or most
+    most = canHold(other, entry) and not Hosts.isHeldBack(other.host) and math.max(most, other.capacity[2]) or most
   end
   local size = {entry.size[1], math.min(entry.size[2] * 2 ^ entry.doublings, most), entry.size[3]}
   return fits(size, me.capacity) and size or nil
@@ -118,10 +134,16 @@ local function isLater(one, other)
 end
 
 -- The next entry of each class, with the first in rank at the end.
-local isOpen = not ended() and not settling() and job.suspended == 0 and job.draining == 0
-local candidates = isOpen and Backlog.heads() or {}
+local candidates = {}
+for _, head in ipairs(isOpen and Backlog.heads() or {}) do
+  if mayHoldSome(head.class) then
+    head.skipped = 0
+    candidates[#candidates + 1] = head
+  end
+end
 table.sort(candidates, isLater)
 
+-- Makes the next entry of a class a candidate, unless too many of that class were skipped.
 local function advance(entry, skipped)
   local following = skipped < MAX_SKIPPED and Backlog.after(entry)
   if following then
@@ -138,7 +160,7 @@ local assigned, bytes = {}, 0
 local free, isOvertaking = roomBeside(0, math.huge), false
 while #candidates > 0 and bytes < MAX_BYTES do
   local entry = table.remove(candidates)
-  local size, skipped = sizeHere(entry), entry.skipped or 0
+  local size, skipped = sizeHere(entry), entry.skipped
   if not size then
     advance(entry, skipped + 1)
   elseif fits(size, free) then

@@ -1,6 +1,10 @@
 package io.gleaner.ledger.redis;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.Needs;
+import io.gleaner.item.Size;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.BacklogEntry;
 import io.gleaner.ledger.Backup;
 import io.gleaner.ledger.FoundItem;
 import io.gleaner.ledger.Grant;
@@ -77,6 +81,7 @@ final class RedisDump {
     state.histories = byIndex("histories", RedisDump::history);
     refunds(state);
     hosts(state);
+    backlog(state);
     state.republish = byIndex("republish", Bytes::wrap);
     state.found = found();
     state.workers = workers();
@@ -227,6 +232,57 @@ final class RedisDump {
     hash("hosts").forEach((name, value) -> state.hosts = state.hosts.plus(name, host(value)));
     state.placements = byIndex("placements", RedisDump::placement);
     state.offers = byIndex("offers", Bytes::wrap);
+  }
+
+  private void backlog(LedgerState state) {
+    Map<String, byte[]> fields = hash("backlog");
+    for (Map.Entry<String, byte[]> field : fields.entrySet()) {
+      String[] name = field.getKey().split(" ", 2);
+      String[] value = utf8(field.getValue()).split(" ", -1);
+      switch (name[0]) {
+        case "rank" -> state.highestRank = Long.parseLong(value[0]);
+        case "awaited" ->
+            state.awaited =
+                state.awaited.plus(
+                    Long.valueOf(name[1]),
+                    new BacklogEntry.Awaited(value[1], Long.parseLong(value[0])));
+        default -> {
+          String index = name[name.length - 1];
+          state.backlog =
+              state.backlog.plus(Long.valueOf(index), entry(utf8(fields.get(index)), fields));
+        }
+      }
+    }
+    for (byte[] member : redis.zrange(keys.named("ready"), 0, -1)) {
+      BacklogEntry entry = entry(utf8(member), fields);
+      state.ready = state.ready.plus(entry.key(), entry.item().index());
+    }
+    for (var taken : redis.zrangeWithScores(keys.named("taken"), 0, -1)) {
+      state.taken = state.taken.plus(Long.valueOf(utf8(taken.getValue())), (long) taken.getScore());
+    }
+    for (Map.Entry<String, byte[]> worker : hash("sizes").entrySet()) {
+      String[] amounts = utf8(worker.getValue()).split(" ", -1);
+      state.sizes =
+          state.sizes.plus(
+              worker.getKey(), new BacklogEntry.Range(size(amounts, 0), size(amounts, 3)));
+    }
+  }
+
+  private static BacklogEntry entry(String member, Map<String, byte[]> fields) {
+    String[] parts = member.split(" ", -1);
+    Bytes body = Bytes.wrap(Objects.requireNonNull(fields.get("body " + parts[2])));
+    return new BacklogEntry(
+        new WorkItem(Long.parseLong(parts[2]), body),
+        new Needs(size(parts, 3), Long.parseLong(parts[6])),
+        Long.parseLong(parts[1]),
+        Integer.parseInt(parts[7]));
+  }
+
+  private static Size size(String[] amounts, int from) {
+    return new Size(
+        Long.parseLong(amounts[from]),
+        Long.parseLong(amounts[from + 1]),
+        Long.parseLong(amounts[from + 2]));
   }
 
   private static HostRecord host(byte[] value) {

@@ -42,8 +42,7 @@ final class AllocationRules {
     }
     // A worker whose items wait for a retry delay or a rate limit is not idle, nor is one that
     // waits for its run.
-    boolean hasNothing =
-        draft.usesBacklog() ? draft.state.reserved.isEmpty() : draft.items.isEmpty();
+    boolean hasNothing = draft.usesBacklog() ? Reservations.isIdle(draft) : draft.items.isEmpty();
     long idleSince =
         hasNothing && !draft.state.orphaned
             ? Math.min(allocation.idleSince(), draft.now)
@@ -114,12 +113,13 @@ final class AllocationRules {
 
   /**
    * Returns how long an item that starts now may be said to take. A new worker takes any, because
-   * no other would have more time.
+   * no other would have more time. It is new at its first request, however long it took to connect.
    */
   static long millisLeft(WorkerDraft draft) {
     AllocationState allocation = draft.state.allocation;
     return allocation == null
             || allocation.stopAt() == WorkerState.NEVER
+            || draft.state.backlogDue == 0
             || draft.now - allocation.startedAt() <= startupMillis(allocation) / 2
         ? Backlog.Room.ANY_TIME
         : Math.max(0, allocation.endsAt() - draft.now);

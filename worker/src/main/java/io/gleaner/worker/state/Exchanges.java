@@ -42,17 +42,17 @@ final class Exchanges {
       // Do not prefetch while claiming a suspect item, which may crash this worker.
       boolean suspect = !waiting.isEmpty() && waiting.get(0).suspect;
       boolean batch = !suspect && draft.state.prefetch.ahead() > 0;
-      int free = suspect ? draft.freeSlots() : draft.room();
-      // A reservation includes a slot, and the other claims of such a worker start nothing.
-      boolean reserved = draft.usesBacklog() && !draft.items.hasExclusive();
-      int room = Math.min(reserved ? waiting.size() : free, maxClaimsUnderRate(draft));
+      int room = Math.min(suspect ? draft.freeSlots() : draft.room(), maxClaimsUnderRate(draft));
       if (!waiting.isEmpty() && waiting.get(0).isolated && Isolation.isClear(draft)) {
         room = 1;
       }
+      // The claim of an item that is over starts nothing, so it needs no room.
+      waiting.addAll(Reservations.over(draft));
       long bytes = 0;
       for (InFlightItem item : waiting) {
         bytes += item.bodyWanted ? item.work.body().size() : 0;
-        if (claims.size() < room && (bytes <= MAX_REQUEST_BYTES || claims.isEmpty())) {
+        if ((item.over || claims.size() < room)
+            && (bytes <= MAX_REQUEST_BYTES || claims.isEmpty())) {
           claims.add(claim(item, batch, Pauses.apply(draft)));
           draft.items.put(item.forAnotherClaim(Step.CLAIMING, item.bodyWanted, batch));
         }
@@ -106,9 +106,11 @@ final class Exchanges {
     List<InFlightItem> waiting = new ArrayList<>(draft.items.inStep(Step.WAITING));
     waiting.removeIf(
         item -> item.outcome == null && (draft.draining() || !draft.due(draft.state.turnAt)));
-    waiting.removeIf(item -> !Reservations.mayClaim(draft, item));
+    waiting.removeIf(item -> item.outcome == null && !Reservations.mayRun(draft, item));
     waiting.sort(
-        Comparator.comparing(item -> item.isolated ? 0 : item.suspect ? 1 : item.offered ? 2 : 3));
+        Comparator.<InFlightItem>comparingInt(
+                item -> item.isolated ? 0 : item.suspect ? 1 : item.offered ? 2 : 3)
+            .thenComparingLong(item -> Reservations.rank(draft, item)));
     return waiting;
   }
 
@@ -173,6 +175,7 @@ final class Exchanges {
       // outcome is not lost.
       draft.items.put(item.moveTo(Step.PARKED, draft.now + draft.settings.pollMillis()));
     } else if (outcome instanceof CommitOutcome.RetryAfter retry) {
+      draft.state.lastRetryDue = Math.max(draft.state.lastRetryDue, draft.now + retry.waitMillis());
       draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + retry.waitMillis()));
     } else {
       // The commit was refused. Claim the item again to learn who holds it now. If another worker
@@ -210,7 +213,8 @@ final class Exchanges {
     } else if (outcome instanceof ClaimOutcome.Finder finder) {
       Acknowledgements.settle(draft, item.withItemsToPublish(finder.items()));
     } else if (outcome instanceof ClaimOutcome.BodyWanted) {
-      draft.items.put(item.waiting(true, item.suspect));
+      boolean over = !Reservations.mayRun(draft, item);
+      draft.items.put(item.waiting(true, item.suspect).copyWith(each -> each.over = over));
     } else if (outcome instanceof ClaimOutcome.Suspect) {
       // More suspect items may follow, so stop prefetching until they have been processed.
       draft.state.prefetch = draft.state.prefetch.stalled(draft.settings, draft.now);
@@ -250,11 +254,9 @@ final class Exchanges {
     }
     InFlightItem running = item.granted(grant, granted.attempt(), sentAt, until);
     running.due = Chunk.is(item.index()) ? draft.now + draft.settings.longestChunkMillis() : 0;
-    boolean mayRun = Reservations.mayRun(draft, item);
-    if (Chunk.is(item.index())
-        && (!mayRun || draft.settings.maxItems() != WorkerSettings.UNLIMITED)) {
-      // Room or the --max-items limit could run out in the middle of the chunk, so unpack the
-      // chunk without running it.
+    if (Chunk.is(item.index()) && draft.settings.maxItems() != WorkerSettings.UNLIMITED) {
+      // The --max-items limit could be reached in the middle of the chunk, so unpack the chunk
+      // without running it.
       Unpacking.ended(draft, running, List.of(), false);
       return;
     }
@@ -265,7 +267,11 @@ final class Exchanges {
     boolean fresh = grant.token() > draft.state.lastStartedToken;
     boolean brief = running.batch || Chunk.is(item.index());
     boolean inTime = draft.now < startBy && (brief || Leases.admit(draft, sentAt));
-    if (draft.working() && draft.slots() > 0 && fresh && inTime && mayRun) {
+    if (draft.working()
+        && draft.slots() > 0
+        && fresh
+        && inTime
+        && Reservations.mayRun(draft, item)) {
       draft.state.lastStartedToken = grant.token();
       draft.items.put(running);
       LeaseExtension.started(draft, running);

@@ -20,6 +20,9 @@ final class LaneCredit {
    */
   private static final int MAX_LANES = 256;
 
+  /** Limits the bytes of the deliveries that a worker asks for in order to fill the backlog. */
+  private static final int MAX_PARKED_BYTES = 16 << 20;
+
   static void adjust(WorkerDraft draft) {
     WorkerState state = draft.state;
     // The unused credit of each lane. For a cancelled lane, the value is minus the number of
@@ -27,11 +30,11 @@ final class LaneCredit {
     Map<Integer, Integer> unused = new HashMap<>(state.lanes);
     unused.replaceAll((lane, credit) -> credit - draft.items.deliveries(lane));
     state.aside.forEach(id -> unused.computeIfPresent(id.lane(), (lane, credit) -> credit - 1));
-    int wanted = wanted(draft);
     int free = 0;
     for (int credit : unused.values()) {
       free += Math.max(0, credit);
     }
+    int wanted = draft.usesBacklog() ? wantedForBacklog(draft, free) : wanted(draft);
     while (free > wanted) {
       Map.Entry<Integer, Integer> lane = laneToCancel(unused, free - wanted);
       free -= lane.getValue();
@@ -39,7 +42,7 @@ final class LaneCredit {
     }
     int missing = wanted - free;
     if (state.queueUp && missing >= minLaneCredit(draft)) {
-      if (state.prefetch.slowBarrier()) {
+      if (state.prefetch.slowBarrier() && !draft.usesBacklog()) {
         // With slow barriers, many deliveries are acknowledged at once, and their lanes would then
         // receive as many new ones. Prevent that by cancelling each lane whose credit is used up.
         state.lanes.forEach(
@@ -78,12 +81,6 @@ final class LaneCredit {
    */
   private static int wanted(WorkerDraft draft) {
     InFlightItems items = draft.items;
-    if (draft.usesBacklog()) {
-      // Without a coordinator, the backlog has only the items that workers have been delivered.
-      int held = draft.state.lanes.keySet().stream().mapToInt(items::deliveries).sum();
-      int window = draft.settings.maxParked() + draft.slots();
-      return draft.working() ? Math.max(0, window - held - draft.state.aside.size()) : 0;
-    }
     boolean taking =
         draft.working()
             && draft.due(draft.state.claimsPausedUntil)
@@ -98,6 +95,22 @@ final class LaneCredit {
             - Math.max(0, items.count(Step.SETTLED) - mayAwaitBarrier)
             - items.count(Step.RELEASING);
     return taking ? Math.max(0, coming) : 0;
+  }
+
+  /**
+   * Returns how many more deliveries a worker with a {@link WorkerSize} wants. It takes more than
+   * it can run, because without a coordinator the backlog has only delivered items. Its credit
+   * never shrinks, because a cancelled lane would be replaced by one lane for each acknowledgement.
+   */
+  private static int wantedForBacklog(WorkerDraft draft, int free) {
+    int credit = draft.state.lanes.values().stream().mapToInt(Integer::intValue).sum();
+    int largest =
+        draft.items.values().stream()
+            .mapToInt(item -> item.work.body().size())
+            .max()
+            .orElse(MAX_PARKED_BYTES);
+    int parked = Math.min(draft.settings.maxParked(), MAX_PARKED_BYTES / Math.max(1, largest));
+    return draft.working() ? free + Math.max(0, draft.slots() + parked - credit) : 0;
   }
 
   /**

@@ -11,7 +11,7 @@ import java.util.Objects;
 /** Renews leases with heartbeats, and stops handlers whose lease is running out. */
 final class Leases {
   /** A worker without a lease waits this many round trips between heartbeats, if that is longer. */
-  private static final int IDLE_ROUND_TRIPS = 32;
+  static final int IDLE_ROUND_TRIPS = 32;
 
   private static final long MAX_IDLE_PAUSE_MILLIS = 60_000;
 

@@ -1,6 +1,5 @@
 package io.gleaner.worker.state;
 
-import io.gleaner.item.Chunk;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -29,9 +28,26 @@ final class Reservations {
     return !draft.usesBacklog() || draft.state.reserved.containsKey(item.index());
   }
 
-  /** Returns true if an item may start here, or its claim has another purpose. */
-  static boolean mayClaim(WorkerDraft draft, InFlightItem item) {
-    return mayRun(draft, item) || item.over || item.outcome != null || Chunk.is(item.index());
+  /** Returns a reserved item's position in the order of starts, and 0 for any other item. */
+  static long rank(WorkerDraft draft, InFlightItem item) {
+    Backlog.Reservation reservation = draft.state.reserved.get(item.index());
+    return reservation == null ? 0 : reservation.rank();
+  }
+
+  /** Returns the items to claim only in order to settle their deliveries. */
+  static List<InFlightItem> over(WorkerDraft draft) {
+    return draft.usesBacklog()
+        ? draft.items.inStep(Step.WAITING).stream().filter(item -> item.over).toList()
+        : List.of();
+  }
+
+  /** Returns true if the worker has nothing but deliveries, and expects no retry. */
+  static boolean isIdle(WorkerDraft draft) {
+    return draft.state.reserved.keySet().stream()
+            .map(draft.items::get)
+            .noneMatch(item -> item != null && keepsRoom(draft, item))
+        && draft.items.values().stream().noneMatch(InFlightItem::held)
+        && draft.due(draft.state.lastRetryDue);
   }
 
   /**
@@ -79,10 +95,11 @@ final class Reservations {
       return;
     }
     List<InFlightItem> delivered = draft.items.inStep(Step.WAITING);
-    delivered.removeIf(item -> mayClaim(draft, item));
+    delivered.removeIf(item -> mayRun(draft, item) || item.over || item.outcome != null);
     int freeSlots = (int) Math.max(0, usableSlots(draft) - state.reserved.size());
+    long millisLeft = AllocationRules.millisLeft(draft);
     if (draft.due(state.backlogDue)) {
-      state.backlogDue = draft.now + 2 * draft.settings.pollMillis();
+      state.backlogDue = draft.now + intervalMillis(draft);
     } else if (delivered.isEmpty()
         && state.returned.isEmpty()
         && !(state.offersAnnounced && freeSlots > 0)) {
@@ -103,7 +120,7 @@ final class Reservations {
             size.capacity(),
             size.least(),
             freeSlots,
-            AllocationRules.millisLeft(draft),
+            millisLeft,
             List.copyOf(state.reserved.values()));
     draft.send(
         new LedgerRequest.TakeItems(
@@ -116,6 +133,13 @@ final class Reservations {
     state.offersAnnounced = false;
   }
 
+  /** Returns the time between polls, which grows when the ledger is slow. */
+  private static long intervalMillis(WorkerDraft draft) {
+    long underLoad = Leases.IDLE_ROUND_TRIPS * draft.state.heartbeatMillis;
+    return Math.min(
+        Math.max(2 * draft.settings.pollMillis(), underLoad), draft.shortLeaseMillis() / 3);
+  }
+
   static void assigned(WorkerDraft draft, LedgerReply.Assigned reply) {
     reply.over().forEach(index -> wake(draft, index, item -> item.over = true));
     reply.unknown().forEach(index -> wake(draft, index, item -> item.bodyWanted = true));
@@ -124,18 +148,21 @@ final class Reservations {
       if (draft.items.get(index) == null) {
         draft.items.put(new InFlightItem(next.work(), TreePSet.empty()));
       }
-      wake(draft, index, item -> item.offered = true);
-      draft.state.reserved = draft.state.reserved.plus(index, next.reservation());
+      if (wake(draft, index, item -> item.offered = true)) {
+        draft.state.reserved = draft.state.reserved.plus(index, next.reservation());
+      }
     }
   }
 
-  /** Makes an item wait for its next request, unless the worker is doing something with it. */
-  private static void wake(WorkerDraft draft, long index, Consumer<InFlightItem> change) {
+  /** Makes an item wait for its next request, or returns false if the worker is busy with it. */
+  private static boolean wake(WorkerDraft draft, long index, Consumer<InFlightItem> change) {
     InFlightItem item = draft.items.get(index);
     if (item != null
         && item.outcome == null
         && (item.step == Step.PARKED || item.step == Step.WAITING)) {
       draft.items.put(item.resetTo(Step.WAITING, 0).copyWith(change));
+      return true;
     }
+    return false;
   }
 }

@@ -84,6 +84,19 @@ final class Unpacking {
             .on(draft.settings.host()));
   }
 
+  /**
+   * Unpacks the waiting chunks instead of running them. That needs no claim, because the first
+   * claim of one of its items makes a chunk loose.
+   */
+  static void unpackWaiting(WorkerDraft draft) {
+    for (InFlightItem item : draft.items.inStep(Step.WAITING)) {
+      if (Chunk.is(item.index())) {
+        item.deliveries.forEach(id -> unpack(draft, id, Chunk.unpack(item.work)));
+        draft.drop(item);
+      }
+    }
+  }
+
   static void committed(
       WorkerDraft draft, LedgerRequest.CommitChunk request, LedgerReply.Exchanged reply) {
     boolean taken = reply.commits().get(0) instanceof CommitOutcome.Committed;

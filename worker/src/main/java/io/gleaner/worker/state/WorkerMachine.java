@@ -60,6 +60,7 @@ public record WorkerMachine(WorkerSettings settings) {
     Unpacking.splitSlow(draft);
     Shutdown.sendReleases(draft);
     if (draft.usesBacklog()) {
+      Unpacking.unpackWaiting(draft);
       Reservations.release(draft);
       Exchanges.exchange(draft);
       Reservations.take(draft);

@@ -164,6 +164,9 @@ public final class WorkerState implements Cloneable {
   /** The time at which the backlog is asked again even if nothing happens. */
   long backlogDue;
 
+  /** The time at which all retry delays of the items that have failed here are over. */
+  long lastRetryDue;
+
   Prefetch prefetch = Prefetch.UNKNOWN;
 
   // The numbers of items that this worker has committed as done and as dead letters.

@@ -1,0 +1,31 @@
+package io.gleaner.ledger;
+
+import io.gleaner.item.Needs;
+import io.gleaner.item.Size;
+import io.gleaner.item.WorkItem;
+
+/**
+ * An item in the backlog.
+ *
+ * @param doublings how often it had run out of memory when it last became ready
+ */
+public record BacklogEntry(WorkItem item, Needs needs, long rank, int doublings) {
+  /** A worker that is making room for an item, and when it stops counting as that. */
+  public record Awaited(String worker, long until) {}
+
+  /** The largest and the smallest item that a worker takes. */
+  public record Range(Size capacity, Size least) {
+    boolean holds(BacklogEntry entry) {
+      return entry.needs.size().fitsIn(capacity) && least.fitsIn(entry.needs.size());
+    }
+  }
+
+  long index() {
+    return item.index();
+  }
+
+  /** Returns a text that sorts entries by class and then by rank, as Redis does. */
+  public String key() {
+    return needs.sizeClass() + " " + (1_000_000_000_000L + rank) + " " + index();
+  }
+}

@@ -1,0 +1,209 @@
+package io.gleaner.ledger;
+
+import io.gleaner.item.Chunk;
+import io.gleaner.item.Size;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/** Keeps the backlog: adds items, finds out which of them may start, and describes them. */
+record Backlogs(LedgerDraft draft, LedgerState state) {
+  private static final int MAX_REVIEWS = 500;
+
+  Backlogs(LedgerDraft draft) {
+    this(draft, draft.state);
+  }
+
+  LedgerReply feed(LedgerRequest.AddToBacklog request) {
+    if (request.replace()) {
+      state.backlog = TreePMap.empty();
+      state.ready = TreePMap.empty();
+      state.taken = TreePMap.empty();
+      state.awaited = TreePMap.empty();
+      state.highestRank = -1;
+    }
+    request.entries().forEach(this::add);
+    return new LedgerReply.Accepted();
+  }
+
+  LedgerReply read() {
+    reviewDue();
+    List<Backlog.SizeClass> classes = heads().stream().map(this::describeClass).toList();
+    Map<String, Size> capacities = new HashMap<>();
+    workers(new Hosts(draft)::isUsable)
+        .forEach((id, range) -> capacities.put(id, range.capacity()));
+    return new LedgerReply.BacklogRead(new Backlog(state.backlog.size(), classes, capacities));
+  }
+
+  private Backlog.SizeClass describeClass(BacklogEntry head) {
+    List<Backlog.Waiting> sample = new ArrayList<>();
+    for (BacklogEntry it = head; it != null && sample.size() < Backlog.SAMPLE; it = after(it)) {
+      sample.add(new Backlog.Waiting(it.index(), it.needs()));
+    }
+    return new Backlog.SizeClass(state.ready.subMap(head.key(), endOfClass(head)).size(), sample);
+  }
+
+  LedgerReply bury(LedgerRequest.BuryUnfit request) {
+    request.reasons().forEach(this::bury);
+    return new LedgerReply.Accepted();
+  }
+
+  private void bury(long index, String reason) {
+    BacklogEntry entry = state.backlog.get(index);
+    if (entry == null || isOver(index) || state.phase.terminal() || draft.settling()) {
+      return;
+    }
+    loseIfExpired(index);
+    if (state.spec.chunk() > 0) {
+      loseIfExpired(Chunk.of(index, state.spec.chunk()));
+    }
+    Cancelling.buryIfIdle(draft, entry.item(), reason);
+    review(index);
+  }
+
+  private void loseIfExpired(long index) {
+    Lease lease = state.leases.get(index);
+    Lease backup = draft.backup(index);
+    if (lease != null
+        && draft.now >= lease.expiresAt()
+        && (backup == null || draft.now >= backup.expiresAt())) {
+      Exchanging.lose(draft, index, lease, lease.expiresAt(), 0);
+    }
+  }
+
+  /** Returns true if an item has ended, or the Job has no such item. */
+  boolean isOver(long index) {
+    return index >= (state.total < 0 ? LedgerSpec.MAX_ITEMS : state.total) || state.terminal(index);
+  }
+
+  void add(Backlog.Entry added) {
+    long index = added.item().index();
+    BacklogEntry old = state.backlog.get(index);
+    boolean last = added.rank() == Backlog.Entry.LAST;
+    if (isOver(index) || (old != null && last)) {
+      return;
+    }
+    long rank = last ? state.highestRank + 1 : added.rank();
+    state.highestRank = Math.max(state.highestRank, rank);
+    state.backlog =
+        state.backlog.plus(index, new BacklogEntry(added.item(), added.needs(), rank, 0));
+    if (old != null) {
+      state.ready = state.ready.minus(old.key());
+    }
+    if (!state.taken.containsKey(index)) {
+      review(index);
+    }
+  }
+
+  /** Keeps an item from being taken for long enough to claim it. */
+  void hold(long index) {
+    hold(index, Long.MAX_VALUE);
+  }
+
+  private void hold(long index, long latest) {
+    BacklogEntry entry = state.backlog.get(index);
+    if (entry != null) {
+      long until = Math.min(latest, draft.now + new Hosts(draft).unitMillis() / 5);
+      state.taken = state.taken.plus(index, until);
+      state.ready = state.ready.minus(entry.key());
+    }
+  }
+
+  /** Removes an item that has ended, holds one that cannot start now, and makes any other ready. */
+  void review(long index) {
+    BacklogEntry entry = state.backlog.get(index);
+    if (entry == null) {
+      return;
+    }
+    String key = entry.key();
+    state.taken = state.taken.minus(index);
+    Lease lease = state.leases.get(index);
+    if (lease == null && state.spec.chunk() > 0) {
+      lease = state.leases.get(Chunk.of(index, state.spec.chunk()));
+    }
+    if (isOver(index)) {
+      state.backlog = state.backlog.minus(index);
+      state.ready = state.ready.minus(key);
+      state.awaited = state.awaited.minus(index);
+    } else if (lease != null && draft.now < lease.expiresAt()) {
+      hold(index, lease.expiresAt());
+    } else if (draft.now < draft.history(index).notBefore()) {
+      hold(index, draft.history(index).notBefore());
+    } else {
+      int doublings = Refunds.outOfMemory(draft, index);
+      state.backlog =
+          state.backlog.plus(
+              index, new BacklogEntry(entry.item(), entry.needs(), entry.rank(), doublings));
+      draft.offered |= state.ready.subMap(entry.needs().sizeClass(), true, key, true).isEmpty();
+      state.ready = state.ready.plus(key, index);
+    }
+  }
+
+  void reviewDue() {
+    state.taken.entrySet().stream()
+        .filter(it -> it.getValue() <= draft.now)
+        .sorted(
+            Map.Entry.<Long, Long>comparingByValue().thenComparing(it -> it.getKey().toString()))
+        .limit(MAX_REVIEWS)
+        .forEachOrdered(it -> review(it.getKey()));
+  }
+
+  /** Returns the first ready entry of each class. */
+  List<BacklogEntry> heads() {
+    List<BacklogEntry> heads = new ArrayList<>();
+    for (BacklogEntry it = first("", "~"); it != null; it = first(endOfClass(it), "~")) {
+      heads.add(it);
+    }
+    return heads;
+  }
+
+  /** Returns the next ready entry of the same class. */
+  @Nullable BacklogEntry after(BacklogEntry entry) {
+    return first(entry.key(), endOfClass(entry));
+  }
+
+  private static String endOfClass(BacklogEntry entry) {
+    return entry.needs().sizeClass() + "!";
+  }
+
+  private @Nullable BacklogEntry first(String after, String before) {
+    for (long index : state.ready.subMap(after, false, before, false).values()) {
+      if (!isOver(index)) {
+        return state.backlog.get(index);
+      }
+      review(index);
+    }
+    return null;
+  }
+
+  /** Records that a worker is making room for an item, and returns true, unless another one is. */
+  boolean await(long index, String worker) {
+    BacklogEntry.Awaited other = state.awaited.get(index);
+    if (other != null && !other.worker().equals(worker) && draft.now < other.until()) {
+      return false;
+    }
+    long until = draft.now + state.spec.shortLeaseMillis();
+    state.awaited = state.awaited.plus(index, new BacklogEntry.Awaited(worker, until));
+    return true;
+  }
+
+  void putWorker(String worker, BacklogEntry.Range range) {
+    if (!range.equals(state.sizes.get(worker))) {
+      state.sizes = state.sizes.plus(worker, range);
+      state.sizes = state.sizes.minusAll(state.sizes.keySet().minusAll(state.workers.keySet()));
+    }
+  }
+
+  /** Returns the workers that take items now, on the hosts that pass a test. */
+  Map<String, BacklogEntry.Range> workers(Predicate<String> host) {
+    Map<String, BacklogEntry.Range> workers = new HashMap<>(state.sizes);
+    workers
+        .keySet()
+        .removeIf(id -> !new Hosts(draft).takesItems(id) || !host.test(draft.hostOf(id)));
+    return workers;
+  }
+}

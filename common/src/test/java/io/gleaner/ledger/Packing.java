@@ -1,0 +1,201 @@
+package io.gleaner.ledger;
+
+import io.gleaner.item.Size;
+import io.gleaner.ledger.LedgerReply.Assigned;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the items of the backlog that a worker should claim next. */
+final class Packing {
+  private static final long MAX_BYTES = 4L << 20;
+  private static final int MAX_SKIPPED = 200;
+
+  /** The next entry of a class, and how many before it were not for this worker. */
+  private record Candidate(BacklogEntry entry, int skipped) {}
+
+  private final LedgerDraft draft;
+  private final LedgerRequest.TakeItems request;
+  private final Backlog.Room room;
+  private final BacklogEntry.Range range;
+  private final Backlogs backlog;
+  private final Hosts hosts;
+  private final List<Backlog.Reservation> reserved;
+  private final PriorityQueue<Candidate> candidates =
+      new PriorityQueue<>(
+          Comparator.comparing(
+              Candidate::entry,
+              Comparator.comparingLong(BacklogEntry::rank).thenComparingLong(BacklogEntry::index)));
+
+  Packing(LedgerDraft draft, LedgerRequest.TakeItems request) {
+    this.draft = draft;
+    this.request = request;
+    room = request.room();
+    range = new BacklogEntry.Range(room.capacity(), room.least());
+    backlog = new Backlogs(draft);
+    hosts = new Hosts(draft);
+    reserved = new ArrayList<>(room.reserved());
+  }
+
+  LedgerReply take() {
+    backlog.putWorker(request.worker(), range);
+    reserved.stream()
+        .map(Backlog.Reservation::index)
+        .filter(index -> !draft.state.leases.containsKey(index))
+        .forEach(backlog::hold);
+    request.returned().forEach(backlog::review);
+    request.added().forEach(backlog::add);
+    backlog.reviewDue();
+
+    boolean open = !draft.state.phase.terminal() && !draft.settling() && !draft.grantsNothing();
+    List<Long> over = new ArrayList<>();
+    List<Long> unknown = new ArrayList<>();
+    for (long index : request.delivered()) {
+      if (backlog.isOver(index) || (open && Cancelling.isAsked(draft, index))) {
+        over.add(index);
+      } else if (!draft.state.backlog.containsKey(index)) {
+        unknown.add(index);
+      }
+    }
+    return new Assigned(open ? choose() : List.of(), over, unknown);
+  }
+
+  private List<Assigned.Item> choose() {
+    backlog.heads().stream()
+        .filter(head -> mayHoldSome(head.needs().sizeClass()))
+        .forEach(head -> candidates.add(new Candidate(head, 0)));
+    List<Assigned.Item> chosen = new ArrayList<>();
+    Size free = roomBeside(rank -> true);
+    boolean overtaking = false;
+    long bytes = 0;
+    while (!candidates.isEmpty() && bytes < MAX_BYTES) {
+      Candidate next = candidates.remove();
+      BacklogEntry entry = next.entry();
+      Size size = sizeHere(next);
+      if (size == null) {
+        advance(entry, next.skipped() + 1);
+      } else if (size.fitsIn(free)) {
+        if (chosen.size() == room.freeSlots()) {
+          break;
+        }
+        Backlog.Reservation reservation =
+            new Backlog.Reservation(entry.index(), entry.rank(), size);
+        chosen.add(new Assigned.Item(entry.item(), reservation));
+        reserved.add(reservation);
+        bytes += entry.item().body().size();
+        free = minus(free, size);
+        backlog.hold(entry.index());
+        advance(entry, next.skipped());
+      } else if (overtaking || !size.fitsIn(roomBeside(rank -> rank <= entry.rank()))) {
+        overtaking = true;
+      } else if (backlog.await(entry.index(), request.worker())) {
+        overtaking = true;
+        Size spare = minus(roomBeside(rank -> rank > entry.rank()), size);
+        Size excess = minus(free, spare);
+        free = minus(free, excess);
+      } else {
+        advance(entry, next.skipped() + 1);
+      }
+    }
+    return chosen;
+  }
+
+  private void advance(BacklogEntry entry, int skipped) {
+    BacklogEntry following = skipped < MAX_SKIPPED ? backlog.after(entry) : null;
+    if (following != null) {
+      candidates.add(new Candidate(following, skipped));
+    }
+  }
+
+  private boolean hasTimeFor(long millis) {
+    return room.millisLeft() == Backlog.Room.ANY_TIME || millis <= room.millisLeft();
+  }
+
+  private boolean mayHoldSome(String sizeClass) {
+    long[] low = Arrays.stream(sizeClass.split("/", -1)).mapToLong(Long::parseLong).toArray();
+    return new Size(low[0], low[1], low[2]).fitsIn(room.capacity())
+        && hasTimeFor(low[3])
+        && room.least().fitsIn(new Size(low[0] * 5 / 4, low[1] * 5 / 4, low[2] * 5 / 4));
+  }
+
+  /** Returns the room to reserve for an item, or null if it is not for this worker. */
+  private @Nullable Size sizeHere(Candidate candidate) {
+    BacklogEntry entry = candidate.entry();
+    String host = hosts.of(request.worker());
+    if (reserved.stream().anyMatch(it -> it.index() == entry.index())
+        || !range.holds(entry)
+        || !hasTimeFor(entry.needs().millis())
+        || (host != null && !suitsHost(candidate, host))) {
+      return null;
+    }
+    Size largest =
+        capacitiesFor(entry, other -> !hosts.isHeldBack(other)).reduce(room.capacity(), Size::max);
+    Size stated = entry.needs().size();
+    long memory = Math.min(stated.memoryBytes() << entry.doublings(), largest.memoryBytes());
+    Size size = new Size(stated.milliCpus(), memory, stated.milliGpus());
+    return size.fitsIn(room.capacity()) ? size : null;
+  }
+
+  private boolean suitsHost(Candidate candidate, String host) {
+    BacklogEntry entry = candidate.entry();
+    if (hosts.isHeldBack(host)
+        && hosts.isUsable(host)
+        && !hasOtherHost(entry, host, hosts::isHealthy)) {
+      hosts.clear(host);
+    }
+    Placements placements = new Placements(draft);
+    if (!placements.belongsElsewhere(entry.index(), host)) {
+      return true;
+    } else if (hosts.isHeldBack(host)) {
+      return false;
+    }
+    Placement place = draft.placement(entry.index());
+    Predicate<String> better =
+        other ->
+            hosts.isUsable(other)
+                && (other.equals(place.home()) || !place.failedOn().containsKey(other));
+    if ((!place.home().isEmpty() || candidate.skipped() < Placements.MAX_OFFERS)
+        && hasOtherHost(entry, host, better)) {
+      placements.beginWait(entry.index());
+      return false;
+    }
+    draft.place(entry.index(), place.waitingUntil(draft.now));
+    return true;
+  }
+
+  private boolean hasOtherHost(BacklogEntry entry, String host, Predicate<String> test) {
+    if (capacitiesFor(entry, test.and(other -> !other.equals(host))).findAny().isPresent()) {
+      return true;
+    }
+    hosts.beginWait();
+    return hosts.moreExpected();
+  }
+
+  private Stream<Size> capacitiesFor(BacklogEntry entry, Predicate<String> host) {
+    return backlog.workers(host).values().stream()
+        .filter(it -> it.holds(entry))
+        .map(BacklogEntry.Range::capacity);
+  }
+
+  private Size roomBeside(LongPredicate ranks) {
+    return minus(
+        room.capacity(),
+        reserved.stream()
+            .filter(it -> ranks.test(it.rank()))
+            .map(Backlog.Reservation::size)
+            .reduce(Size.NONE, Size::plus));
+  }
+
+  private static Size minus(Size from, Size size) {
+    return new Size(
+        Math.max(0, from.milliCpus() - size.milliCpus()),
+        Math.max(0, from.memoryBytes() - size.memoryBytes()),
+        Math.max(0, from.milliGpus() - size.milliGpus()));
+  }
+}
