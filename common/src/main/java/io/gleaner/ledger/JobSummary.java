@@ -62,6 +62,9 @@ public record JobSummary(
     return now - worker.seenAt() >= spec.shortLeaseMillis();
   }
 
+/** Returns true if a worker that does not answer may still be running an item. */
+public boolean hasLostHolder() { return workers.stream().anyMatch(it -> isSilent(it) && isLive(it)); }
+
   /**
    * Estimates how many items are running. The ledger cannot tell a running item from one that waits
    * for a slot at its worker, so this is the number of leases, capped at the total slots of the

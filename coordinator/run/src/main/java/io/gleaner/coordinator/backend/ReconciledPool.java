@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.backend;
 
+import io.gleaner.ledger.Backlog;
+import io.gleaner.item.Size;
 import io.gleaner.coordinator.backend.WorkerPool.Status;
 import io.gleaner.coordinator.controller.job.JobCondition;
 import io.gleaner.coordinator.controller.job.JobCondition.ConditionType;
@@ -29,6 +31,7 @@ import java.util.function.Function;
 /** A pool that starts and stops workers through a launcher, as {@link JobReconciler} decides. */
 public final class ReconciledPool implements WorkerPool {
   private final WorkerLauncher launcher;
+private final ReportedSize size = new ReportedSize();
   private final Function<SlotRange, WorkerOrder> orders;
   private final SlotPlan plan;
   private final Consumer<String> notices;
@@ -83,7 +86,11 @@ public final class ReconciledPool implements WorkerPool {
     this.spec = JobSpec.workQueue(wanted).withBackoffLimit(backoffLimit);
   }
 
-  @Override
+  @Override public void observe(Backlog backlog) { size.observe(backlog, observed.keySet()); }
+
+@Override public Optional<List<Size>> largestWorkers() { return size.get().map(List::of); }
+
+@Override
   public OptionalInt capacity() {
     return OptionalInt.of(ranges.stream().mapToInt(SlotRange::size).sum());
   }

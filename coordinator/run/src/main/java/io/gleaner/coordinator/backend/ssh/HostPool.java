@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.backend.ssh;
 
+import io.gleaner.ledger.Backlog;
+import io.gleaner.item.Size;
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.NoWorkersLeftException;
@@ -187,8 +189,7 @@ final class HostPool implements WorkerPool {
         claims.add(
             new SlotShares.Claim(
                 given.orElse(capacity.usual()),
-                Math.min(limit, capacity.max()),
-                hosts.get(at).slots()));
+                Math.min(limit, capacity.max()), hosts.get(at).rank()));
       } else {
         claims.add(
             new SlotShares.Claim(
@@ -293,7 +294,14 @@ final class HostPool implements WorkerPool {
     hosts.stream().filter(it -> it.host.workerHost().equals(host)).forEach(it -> it.retire(reason));
   }
 
-  @Override
+  @Override public void observe(Backlog backlog) { hosts.forEach(it -> it.observe(backlog)); }
+
+@Override public Optional<List<Size>> largestWorkers() {
+List<Optional<Size>> sizes = hosts.stream().filter(it -> !(it.state() instanceof LeftOut)).map(it -> it.size.get()).toList();
+return sizes.contains(Optional.<Size>empty()) ? Optional.empty() : Optional.of(sizes.stream().flatMap(Optional::stream).toList());
+}
+
+@Override
   public OptionalInt capacity() {
     return capacity;
   }

@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.backend.ssh;
 
+import io.gleaner.ledger.Backlog;
+import io.gleaner.coordinator.backend.ReportedSize;
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.agent.WorkerProtocol;
 import io.gleaner.coordinator.backend.SlotRange;
@@ -39,6 +41,7 @@ final class HostWorkers {
   final SshHost host;
   final HostConnector connector;
   final HostAgents agents;
+final ReportedSize size = new ReportedSize();
 
   private final int index;
   private final HostLauncher launcher;
@@ -48,6 +51,10 @@ final class HostWorkers {
   private int slots;
   private int failures;
   private boolean announced;
+
+/** Whether items wait that differ in their needs, and none of them fits on this host. */
+private boolean tooSmall;
+
   private Instant nextStart = Instant.MIN;
 
   /** Why the host's workers cannot work, or null. */
@@ -106,7 +113,15 @@ final class HostWorkers {
     return slots;
   }
 
-  /** Returns how many workers have neither ended nor been lost. */
+  void observe(Backlog backlog) {
+size.observe(backlog, workers.keySet());
+tooSmall = size.get().filter(room -> backlog.next().stream().noneMatch(it -> it.needs().size().fitsIn(room))).isPresent() && !backlog.classes().isEmpty();
+}
+
+/** Returns how strongly this host claims a slot that another could have as well. */
+int rank() { return tooSmall ? -1 : slots; }
+
+/** Returns how many workers have neither ended nor been lost. */
   int count() {
     return workers.size();
   }

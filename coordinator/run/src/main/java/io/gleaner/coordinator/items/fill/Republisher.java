@@ -107,7 +107,7 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
       return "Job %s has ended, but its Redis has only just started, and waits for workers to reconnect. Try again in %s s."
           .formatted(session.job(), job.spec().shortLeaseMillis() / 1000);
     }
-    if (job.workers().stream().anyMatch(it -> job.isSilent(it) && job.isLive(it))) {
+    if (job.hasLostHolder()) {
       return "Job %1$s has ended, but a host that does not answer may still be running its items. Run gleaner status %1$s to see which host, until when, and how to end the wait."
           .formatted(session.job());
     }

@@ -1,5 +1,8 @@
 package io.gleaner.coordinator.job.run;
 
+import io.gleaner.ledger.Backlog;
+import io.gleaner.coordinator.items.fill.BacklogFeeder;
+import java.util.concurrent.atomic.AtomicReference;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
@@ -55,10 +58,17 @@ public final class PollingLoop implements WorkerListener {
   private final LinkedBlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
   private final ExcusedDeaths excused = new ExcusedDeaths();
   private final LostHosts lostHosts = new LostHosts();
+private final UnfitItems unfit;
+
+/** The latest snapshot of the backlog, until the loop has handled it. */
+private final AtomicReference<@Nullable Backlog> backlog = new AtomicReference<>();
+
   private StopToken pacing = this::awaitEvent;
   private @Nullable WorkerPool pool;
   private @Nullable LiveScaling scaling;
   private @Nullable BadHosts badHosts;
+private @Nullable BacklogFeeder feeder;
+private volatile @Nullable Thread feeding;
   private Supplier<OptionalLong> inputTotal = OptionalLong::empty;
   private @Nullable Thread filling;
   private volatile boolean filled;
@@ -86,6 +96,7 @@ public final class PollingLoop implements WorkerListener {
     this.stop = stop;
     this.progress = progress;
     this.notices = notices;
+this.unfit = new UnfitItems(session, notices);
   }
 
   /** Replaces the wait between two polls. Tests use this to control the loop. */
@@ -100,6 +111,9 @@ public final class PollingLoop implements WorkerListener {
     return this;
   }
 
+/** Makes {@link #run} keep a backlog, for items that differ in their needs. */
+void feedWith(BacklogFeeder items) { feeder = items; }
+
   /**
    * Fills the Job, runs its workers, and collects and prints its results, until the Job ends or the
    * run is stopped. The caller must not use {@code results} meanwhile. An error from any of these
@@ -111,15 +125,16 @@ public final class PollingLoop implements WorkerListener {
     StopSignal over = new StopSignal();
     Collector collector = new Collector(session, results, this::failed);
     inputTotal = items::total;
-    items.whenDeclared(this::ready);
+    items.whenDeclared(() -> declared(over));
     filling = Background.run("filler", () -> fill(items, over), this::failed);
-    collector.start(new CollectorPace(() -> backlog(items, results)));
+    collector.start(new CollectorPace(() -> withoutResult(items, results)));
     JobSummary end;
     try {
       end = watch(workers);
     } finally {
       over.request();
       collector.stop();
+Background.join(feeding, Duration.ZERO);
       if (filled) {
         Background.join(filling, Duration.ZERO);
       }
@@ -128,7 +143,7 @@ public final class PollingLoop implements WorkerListener {
   }
 
   /** Estimates how many items have no result yet. The ledger knows that only for a sealed Job. */
-  private long backlog(Filler items, Results results) {
+  private long withoutResult(Filler items, Results results) {
     return seen.stream()
         .filter(job -> job.total() >= 0)
         .mapToLong(job -> job.total() - job.done() - job.failed())
@@ -149,7 +164,23 @@ public final class PollingLoop implements WorkerListener {
     events.add(() -> ready = true);
   }
 
-  private void fill(Filler items, StopToken over) {
+  /** Lets workers start. If there is a backlog, they wait until it has the first items in order. */
+private void declared(StopToken over) {
+BacklogFeeder items = feeder;
+if (items == null) { ready(); return; }
+Consumer<Backlog> observer = snapshot -> { backlog.set(snapshot); ready(); };
+feeding = Background.run("backlog", () -> items.feed(over, observer), this::failed);
+}
+
+private void handleBacklog(WorkerPool workers) {
+Backlog latest = backlog.getAndSet(null);
+if (latest != null) {
+workers.observe(latest);
+unfit.reconcile(latest, workers.largestWorkers(), time.instant());
+}
+}
+
+private void fill(Filler items, StopToken over) {
     if (items.fill(true).complete()) {
       filled = true;
       items.audit(over);
@@ -203,7 +234,8 @@ public final class PollingLoop implements WorkerListener {
         if (scaling != null) {
           scaling.reconcile(session, job, workers, time.instant(), notices);
         }
-        workers.tick(job, ready, time.instant());
+        handleBacklog(workers);
+workers.tick(job, ready, time.instant());
         if (badHosts != null) {
           badHosts.reconcile(job, workers);
         }
@@ -253,7 +285,7 @@ public final class PollingLoop implements WorkerListener {
   private boolean isCancelledWithLostHost(JobSummary job) {
     return filling != null
         && job.view().reason().equals(JobView.CANCELLED)
-        && job.workers().stream().anyMatch(it -> job.isSilent(it) && job.isLive(it));
+        && job.hasLostHolder();
   }
 
   private JobSummary pollJob() {

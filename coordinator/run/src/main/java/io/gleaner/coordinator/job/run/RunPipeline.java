@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.job.run;
 
+import io.gleaner.coordinator.items.fill.BacklogFeeder;
 import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerBackend;
@@ -123,7 +124,8 @@ final class RunPipeline {
             if (sender != null) {
               Thread unused = Background.run("file-sender", sender::serve, running::failed);
             }
-            return running.run(items, results, workers);
+            backend.needs().ifPresent(needs -> running.feedWith(new BacklogFeeder(session, input, items::readable, needs::of)));
+return running.run(items, results, workers);
           });
     } finally {
       over.request();

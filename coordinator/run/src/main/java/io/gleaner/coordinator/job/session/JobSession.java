@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.job.session;
 
+import io.gleaner.ledger.Backlog;
 import io.gleaner.config.JobName;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
@@ -318,4 +319,11 @@ public record JobSession(
         ErrorKind.INVARIANT_BROKEN,
         "Internal error: the ledger sent an unexpected reply: " + reply.getClass().getSimpleName());
   }
+
+/** Returns a snapshot of the backlog. This process must hold the lead. */
+public Backlog backlog() {
+LedgerReply reply = asLeader(LedgerRequest.ReadBacklog::new);
+if (reply instanceof LedgerReply.BacklogRead read) { return read.backlog(); }
+throw unexpected(reply);
+}
 }

@@ -1,5 +1,8 @@
 package io.gleaner.coordinator.service.loop;
 
+import io.gleaner.ledger.Backlog;
+import io.gleaner.item.Size;
+import io.gleaner.coordinator.backend.ReportedSize;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -63,6 +66,7 @@ final class RecordedWorkerPool implements WorkerPool {
   private final AppliedLedger ledger;
   private final InstantSource clock;
   private final RecordedDeaths deaths;
+private final ReportedSize size = new ReportedSize();
   private Instant written = Instant.MIN;
   private Status status = new Status(0, false, Optional.empty());
   private @Nullable ObjectNode answer;
@@ -103,7 +107,11 @@ final class RecordedWorkerPool implements WorkerPool {
     this.deaths = new RecordedDeaths(leader, ledger);
   }
 
-  @Override
+  @Override public void observe(Backlog backlog) { size.observe(backlog, backlog.workers().keySet()); }
+
+@Override public Optional<List<Size>> largestWorkers() { return size.get().map(List::of); }
+
+@Override
   public void tick(JobSummary job, boolean ready, Instant now) {
     look(job, ready, true, null);
   }
