@@ -62,8 +62,10 @@ public record JobSummary(
     return now - worker.seenAt() >= spec.shortLeaseMillis();
   }
 
-/** Returns true if a worker that does not answer may still be running an item. */
-public boolean hasLostHolder() { return workers.stream().anyMatch(it -> isSilent(it) && isLive(it)); }
+  /** Returns true if a worker that does not answer may still be running an item. */
+  public boolean hasLostHolder() {
+    return workers.stream().anyMatch(it -> isSilent(it) && isLive(it));
+  }
 
   /**
    * Estimates how many items are running. The ledger cannot tell a running item from one that waits

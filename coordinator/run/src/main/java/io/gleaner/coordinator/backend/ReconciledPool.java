@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.backend;
 
-import io.gleaner.ledger.Backlog;
-import io.gleaner.item.Size;
 import io.gleaner.coordinator.backend.WorkerPool.Status;
 import io.gleaner.coordinator.controller.job.JobCondition;
 import io.gleaner.coordinator.controller.job.JobCondition.ConditionType;
@@ -14,6 +12,8 @@ import io.gleaner.coordinator.controller.job.ObservedWorker;
 import io.gleaner.coordinator.controller.job.WorkQueueFailures;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Size;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import java.time.Instant;
 import java.util.BitSet;
@@ -31,7 +31,7 @@ import java.util.function.Function;
 /** A pool that starts and stops workers through a launcher, as {@link JobReconciler} decides. */
 public final class ReconciledPool implements WorkerPool {
   private final WorkerLauncher launcher;
-private final ReportedSize size = new ReportedSize();
+  private final ReportedSize size = new ReportedSize();
   private final Function<SlotRange, WorkerOrder> orders;
   private final SlotPlan plan;
   private final Consumer<String> notices;
@@ -86,11 +86,17 @@ private final ReportedSize size = new ReportedSize();
     this.spec = JobSpec.workQueue(wanted).withBackoffLimit(backoffLimit);
   }
 
-  @Override public void observe(Backlog backlog) { size.observe(backlog, observed.keySet()); }
+  @Override
+  public void observe(Backlog backlog) {
+    size.observe(backlog, observed.keySet());
+  }
 
-@Override public Optional<List<Size>> largestWorkers() { return size.get().map(List::of); }
+  @Override
+  public Optional<List<Size>> largestWorkers() {
+    return size.get().map(List::of);
+  }
 
-@Override
+  @Override
   public OptionalInt capacity() {
     return OptionalInt.of(ranges.stream().mapToInt(SlotRange::size).sum());
   }

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.backend;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.settings.ItemNeeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -37,6 +38,14 @@ public interface WorkerBackend extends AutoCloseable {
    */
   default boolean adopts(OpenJob job, Leftover workers) {
     return false;
+  }
+
+  /**
+   * Returns what the items need, if this backend's workers know more about that than the Job's
+   * description says.
+   */
+  default Optional<ItemNeeds> needs() {
+    return Optional.empty();
   }
 
   /** Returns true if the closed pool has left its workers for a run that follows by itself. */

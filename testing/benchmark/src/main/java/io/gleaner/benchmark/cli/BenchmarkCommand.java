@@ -126,11 +126,15 @@ final class BenchmarkCommand implements Callable<Integer> {
             .formatted(
                 commit,
                 measure.name().toLowerCase(Locale.ROOT),
-                repetitions(),
+                measure == Measure.UNEVEN ? Measure.UNEVEN_SEEDS : repetitions(),
                 site.quick() ? " --quick`: a tenth of the sizes" : "`");
     // SSH hosts may be containers on this machine, whose work cannot be told from other load.
     List<String> facts =
-        new ArrayList<>(Facts.now(how, versions, measure == Measure.SSH ? MachineLoad.NONE : load));
+        new ArrayList<>(
+            Facts.now(
+                how,
+                versions,
+                measure == Measure.SSH || measure == Measure.UNEVEN ? MachineLoad.NONE : load));
     Contenders.note(measure, site).ifPresent(facts::add);
     return facts;
   }

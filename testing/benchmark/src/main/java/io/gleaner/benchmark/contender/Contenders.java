@@ -19,6 +19,7 @@ public final class Contenders {
       case RUN -> List.of(new WholeRuns(site).shortRun());
       case OUTPUT -> List.of(new LargeOutputs(site).workload());
       case SSH -> new SshRuns(site).all();
+      case UNEVEN -> new UnevenRuns(site).all();
     };
   }
 
@@ -26,7 +27,7 @@ public final class Contenders {
   public static Optional<String> note(Measure measure, Site site) throws IOException {
     return switch (measure) {
       case PYTHON, LATENCY, JOBLIB -> new PythonCalls(site).versions();
-      case SSH -> site.sshNote();
+      case SSH, UNEVEN -> site.sshNote();
       case WHOLE, RUN, OUTPUT -> Optional.empty();
     };
   }

@@ -20,7 +20,6 @@ record Script(String line, Path input, List<String> expected) {
 
   private static final double NANOS_PER_SECOND = 1e9;
   private static final Duration TIME_LIMIT = Duration.ofMinutes(5);
-  private static final String OUTPUT = "script.out";
 
   /** Times the script, and throws if it fails, prints wrong results or does not end. */
   Timing time(Site site, Checkout checkout) throws IOException, InterruptedException {
@@ -34,14 +33,15 @@ record Script(String line, Path input, List<String> expected) {
   /** Times the script, and stops it at the limit. Throws if it fails or prints wrong results. */
   Timing timeUpTo(Duration limit, Site site, Checkout checkout)
       throws IOException, InterruptedException {
+    Path output = Files.createTempFile(site.folder(), "script", ".out");
     long began = System.nanoTime();
-    try (Running running = site.start(checkout, line + " >" + OUTPUT, input)) {
+    try (Running running = site.start(checkout, line + " >" + output.getFileName(), input)) {
       if (!running.endsWithin(limit)) {
         return new Timing(limit.toNanos() / NANOS_PER_SECOND, /* stopped= */ true);
       }
       double seconds = (System.nanoTime() - began) / NANOS_PER_SECOND;
       running.await();
-      List<String> printed = Files.readAllLines(site.folder().resolve(OUTPUT));
+      List<String> printed = Files.readAllLines(output);
       if (!printed.stream().sorted().toList().equals(expected.stream().sorted().toList())) {
         throw running.failed("its results are wrong");
       }

@@ -86,7 +86,11 @@ final class SshRuns {
     }
   }
 
-  private void installOnce(Checkout checkout) throws IOException, InterruptedException {
+  Optional<String> noHosts() {
+    return noHosts;
+  }
+
+  void installOnce(Checkout checkout) throws IOException, InterruptedException {
     if (installed.add(checkout)) {
       // The first run on a host installs Gleaner, and the second archives its classes.
       String twice = "for host in \"$@\" \"$@\"; do %s --ssh \"$host\" -- true ::: 1 || exit; done";

@@ -29,7 +29,17 @@ The search fits random forests through Gleaner's joblib backend, with `job=`, so
   OUTPUT("Large output", "Four items print 1 GB each, one item at a time, into a pipe."),
   SSH(
       "SSH hosts",
-      "The last rows run one item on one host, and are timed until the result is printed. A new host does not have Gleaner's files yet.");
+      "The last rows run one item on one host, and are timed until the result is printed. A new host does not have Gleaner's files yet."),
+  UNEVEN(
+      "Uneven items",
+"""
+Each item sleeps for 1 to 25 s, drawn from a Pareto distribution, and needs 1 to 4 CPUs and 1 to 16 GiB. Gleaner gets those needs and `--longest-first`. \
+The capacities are stated: 16 CPUs and 64 GiB on one machine, or hosts with 12 CPUs and 48 GiB and with 4 CPUs and 8 GiB. The small host cannot hold the largest item. \
+The simulation starts the longest item that fits anywhere, at no cost. \
+The five repetitions are the lists of the seeds 1 to 5. Their runs overlap, because the items only sleep.""");
+
+  /** The number of lists of {@link #UNEVEN}. */
+  public static final int UNEVEN_SEEDS = 5;
 
   private static final int SHORT_RUN_FACTOR = 5;
 
@@ -58,6 +68,10 @@ The search fits random forests through Gleaner's joblib backend, with `job=`, so
 
   /** Returns how often each program runs, given the value of {@code --repetitions}. */
   public int repetitions(int requested) {
-    return this == RUN ? requested * SHORT_RUN_FACTOR : requested;
+    return switch (this) {
+      case RUN -> requested * SHORT_RUN_FACTOR;
+      case UNEVEN -> UNEVEN_SEEDS;
+      default -> requested;
+    };
   }
 }

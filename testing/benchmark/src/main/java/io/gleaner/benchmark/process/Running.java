@@ -34,7 +34,7 @@ public final class Running implements AutoCloseable {
   public static Running start(
       List<String> command, Map<String, String> environment, Path input, Path folder)
       throws IOException {
-    Path log = folder.resolve("program.log");
+    Path log = Files.createTempFile(folder, "program", ".log");
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     builder.environment().keySet().removeIf(name -> name.matches("GLEANER_(BROKER|LEDGER).*"));
     builder.environment().putAll(environment);

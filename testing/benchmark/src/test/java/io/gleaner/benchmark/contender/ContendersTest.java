@@ -45,6 +45,18 @@ class ContendersTest {
     assertThat(time("exec tail -f /dev/null", Duration.ZERO).stopped()).isTrue();
   }
 
+  @Test
+  void theSimulationStartsTheLongestItemThatFits() {
+    List<UnevenList.Item> items =
+        List.of(
+            new UnevenList.Item(2, 1, 1),
+            new UnevenList.Item(3, 1, 4),
+            new UnevenList.Item(5, 1, 3));
+
+    assertThat(new UnevenList(items).simulatedSeconds(List.of(new UnevenList.Host(2, 4))))
+        .isEqualTo(8);
+  }
+
   private Timing time(String line, Duration limit) throws Exception {
     Site site = site();
     Path input = Files.writeString(folder.resolve("input"), "0\n1\n");

@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.backend.ssh;
 
-import io.gleaner.ledger.Backlog;
-import io.gleaner.item.Size;
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.NoWorkersLeftException;
@@ -14,6 +12,8 @@ import io.gleaner.coordinator.backend.ssh.HostConnector.State;
 import io.gleaner.coordinator.backend.ssh.HostConnector.Up;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Size;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.WorkerInfo;
@@ -189,7 +189,8 @@ final class HostPool implements WorkerPool {
         claims.add(
             new SlotShares.Claim(
                 given.orElse(capacity.usual()),
-                Math.min(limit, capacity.max()), hosts.get(at).rank()));
+                Math.min(limit, capacity.max()),
+                hosts.get(at).rank()));
       } else {
         claims.add(
             new SlotShares.Claim(
@@ -294,14 +295,24 @@ final class HostPool implements WorkerPool {
     hosts.stream().filter(it -> it.host.workerHost().equals(host)).forEach(it -> it.retire(reason));
   }
 
-  @Override public void observe(Backlog backlog) { hosts.forEach(it -> it.observe(backlog)); }
+  @Override
+  public void observe(Backlog backlog) {
+    hosts.forEach(it -> it.observe(backlog));
+  }
 
-@Override public Optional<List<Size>> largestWorkers() {
-List<Optional<Size>> sizes = hosts.stream().filter(it -> !(it.state() instanceof LeftOut)).map(it -> it.size.get()).toList();
-return sizes.contains(Optional.<Size>empty()) ? Optional.empty() : Optional.of(sizes.stream().flatMap(Optional::stream).toList());
-}
+  @Override
+  public Optional<List<Size>> largestWorkers() {
+    List<Optional<Size>> sizes =
+        hosts.stream()
+            .filter(it -> !(it.state() instanceof LeftOut))
+            .map(it -> it.size.get())
+            .toList();
+    return sizes.contains(Optional.<Size>empty())
+        ? Optional.empty()
+        : Optional.of(sizes.stream().flatMap(Optional::stream).toList());
+  }
 
-@Override
+  @Override
   public OptionalInt capacity() {
     return capacity;
   }

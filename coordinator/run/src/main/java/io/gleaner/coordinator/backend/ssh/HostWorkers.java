@@ -1,9 +1,8 @@
 package io.gleaner.coordinator.backend.ssh;
 
-import io.gleaner.ledger.Backlog;
-import io.gleaner.coordinator.backend.ReportedSize;
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.agent.WorkerProtocol;
+import io.gleaner.coordinator.backend.ReportedSize;
 import io.gleaner.coordinator.backend.SlotRange;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.ssh.HostConnector.LeftOut;
@@ -12,6 +11,7 @@ import io.gleaner.coordinator.backend.ssh.HostConnector.Up;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
@@ -41,7 +41,7 @@ final class HostWorkers {
   final SshHost host;
   final HostConnector connector;
   final HostAgents agents;
-final ReportedSize size = new ReportedSize();
+  final ReportedSize size = new ReportedSize();
 
   private final int index;
   private final HostLauncher launcher;
@@ -52,8 +52,8 @@ final ReportedSize size = new ReportedSize();
   private int failures;
   private boolean announced;
 
-/** Whether items wait that differ in their needs, and none of them fits on this host. */
-private boolean tooSmall;
+  /** Whether items wait that differ in their needs, and none of them fits on this host. */
+  private boolean tooSmall;
 
   private Instant nextStart = Instant.MIN;
 
@@ -114,14 +114,21 @@ private boolean tooSmall;
   }
 
   void observe(Backlog backlog) {
-size.observe(backlog, workers.keySet());
-tooSmall = size.get().filter(room -> backlog.next().stream().noneMatch(it -> it.needs().size().fitsIn(room))).isPresent() && !backlog.classes().isEmpty();
-}
+    size.observe(backlog, workers.keySet());
+    tooSmall =
+        size.get()
+                .filter(
+                    room -> backlog.next().stream().noneMatch(it -> it.needs().size().fitsIn(room)))
+                .isPresent()
+            && !backlog.classes().isEmpty();
+  }
 
-/** Returns how strongly this host claims a slot that another could have as well. */
-int rank() { return tooSmall ? -1 : slots; }
+  /** Returns how strongly this host claims a slot that another could have as well. */
+  int rank() {
+    return tooSmall ? -1 : slots;
+  }
 
-/** Returns how many workers have neither ended nor been lost. */
+  /** Returns how many workers have neither ended nor been lost. */
   int count() {
     return workers.size();
   }

@@ -1,129 +1,145 @@
 package io.gleaner.coordinator.items.fill;
 
-import java.util.Objects;
-import io.gleaner.ledger.Backlog;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.items.input.ItemCursor;
+import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.item.Needs;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
-import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
-import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.items.input.ItemSource;
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.concurrent.StopToken;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the ledger's {@link Backlog} filled from the input. Workers then choose among far more items than they have been delivered, and a backend learns what the items need before it has any worker.
+ * Keeps the ledger's {@link Backlog} filled from the input. Workers then choose among far more
+ * items than they have been delivered, and a backend learns what the items need before it has any
+ * worker.
  */
 public final class BacklogFeeder {
 
-private static final Duration INTERVAL = Duration.ofMillis(500);
-private static final int MAX_ITEMS = 100_000;
-private static final long MAX_BYTES = 64L << 20;
-private static final int MAX_REQUEST_ITEMS = 1_000;
-private static final long MAX_REQUEST_BYTES = 4L << 20;
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final int MAX_ITEMS = 100_000;
+  private static final long MAX_BYTES = 64L << 20;
+  private static final int MAX_REQUEST_ITEMS = 1_000;
+  private static final long MAX_REQUEST_BYTES = 4L << 20;
 
-/** The input is read again no sooner than a second for every so many of its items. */
-private static final long REREAD_ITEMS_PER_SECOND = 2_000;
+  /** The input is read again no sooner than a second for every so many of its items. */
+  private static final long REREAD_ITEMS_PER_SECOND = 2_000;
 
-private final JobSession session;
-private final ItemSource input;
-private final LongSupplier readable;
-private final Function<WorkItem, Needs> needs;
-private final List<Backlog.Entry> batch = new ArrayList<>();
-private long batchBytes;
-private long addedItems;
-private long addedBytes;
+  private final JobSession session;
+  private final ItemSource input;
+  private final LongSupplier readable;
+  private final Function<WorkItem, Needs> needs;
+  private final List<Backlog.Entry> batch = new ArrayList<>();
+  private long batchBytes;
+  private long addedItems;
+  private long addedBytes;
 
-/**
- * Creates a feeder for a Job whose lead this process holds.
- *
- * @param readable how many items can be read without waiting for the input
- */
-public BacklogFeeder(JobSession session, ItemSource input, LongSupplier readable, Function<WorkItem, Needs> needs) {
-this.session = session; this.input = input; this.readable = readable; this.needs = needs;
-}
+  /**
+   * Creates a feeder for a Job whose lead this process holds. It reads only items that the filler
+   * has read.
+   */
+  public BacklogFeeder(JobSession session, Filler filler, Function<WorkItem, Needs> needs) {
+    this.session = session;
+    this.input = filler.input();
+    this.readable = () -> Math.max(filler.itemsRead(), session.opened().mark());
+    this.needs = needs;
+  }
 
-/**
- * Replaces the backlog, whose needs may be those of other options, and feeds it until it is stopped.
- *
- * @param observer regularly receives a snapshot, and the first one as soon as workers may start
- */
-public void feed(StopToken stop, Consumer<Backlog> observer) {
-session.asLeader(token -> new LedgerRequest.AddToBacklog(token, /* replace= */ true, List.of()));
-while (stop.pause(Duration.ZERO)) {
-try (ItemCursor cursor = input.inStartOrder()) { pass(cursor, stop, observer); }
-}
-}
+  /**
+   * Replaces the backlog, whose needs may be those of other options, and feeds it until it is
+   * stopped.
+   *
+   * @param observer regularly receives a snapshot, and the first one as soon as workers may start
+   */
+  public void feed(StopToken stop, Consumer<Backlog> observer) {
+    session.asLeader(
+        token -> new LedgerRequest.AddToBacklog(token, /* replace= */ true, List.of()));
+    while (stop.pause(Duration.ZERO)) {
+      try (ItemCursor cursor = input.inStartOrder()) {
+        pass(cursor, stop, observer);
+      }
+    }
+  }
 
-/**
- * Follows the input, and returns when the backlog lacks items nevertheless: they were retried, or lost in a restart of Redis.
- */
-private void pass(ItemCursor cursor, StopToken stop, Consumer<Backlog> observer) {
-long began = System.nanoTime();
-BitSet settled = session.read(LedgerReading::settled);
-long rank = 0;
-long nextFound = 0;
-Backlog backlog = session.backlog();
-JobSummary job = session.summary();
-while (true) {
-boolean hasRoom = backlog.items() < limit();
-for (; hasRoom && !isBatchFull() && rank < readable.getAsLong(); rank++) {
-add(Objects.requireNonNull(cursor.next()), rank, settled);
-}
-nextFound = job.total() < 0 ? 0 : Math.max(nextFound, job.mark());
-if (hasRoom && batch.isEmpty() && nextFound < job.total()) {
-nextFound = addFound(nextFound, job.total(), settled);
-}
-boolean isCaughtUp = rank >= readable.getAsLong() && nextFound >= job.total();
-send();
-backlog = session.backlog();
-observer.accept(backlog);
-long known = Math.max(rank, nextFound);
-job = session.summary();
-stop.goOnOrThrow(hasRoom && !isCaughtUp ? Duration.ZERO : INTERVAL);
-if (isCaughtUp && backlog.items() < known - job.done() - job.failed()
-  && Duration.ofNanos(System.nanoTime() - began).toSeconds() >= known / REREAD_ITEMS_PER_SECOND) { return; }
-}
-}
+  /**
+   * Follows the input, and returns when the backlog lacks items nevertheless: they were retried, or
+   * lost in a restart of Redis.
+   */
+  private void pass(ItemCursor cursor, StopToken stop, Consumer<Backlog> observer) {
+    long began = System.nanoTime();
+    BitSet settled = session.read(LedgerReading::settled);
+    long rank = 0;
+    long nextFound = 0;
+    Backlog backlog = session.backlog();
+    JobSummary job = session.summary();
+    while (true) {
+      boolean hasRoom = backlog.items() < limit();
+      for (; hasRoom && !isBatchFull() && rank < readable.getAsLong(); rank++) {
+        add(Objects.requireNonNull(cursor.next()), rank, settled);
+      }
+      nextFound = job.total() < 0 ? 0 : Math.max(nextFound, job.mark());
+      if (hasRoom && batch.isEmpty() && nextFound < job.total()) {
+        nextFound = addFound(nextFound, job.total(), settled);
+      }
+      boolean isCaughtUp = rank >= readable.getAsLong() && nextFound >= job.total();
+      send();
+      backlog = session.backlog();
+      observer.accept(backlog);
+      long known = Math.max(rank, nextFound);
+      job = session.summary();
+      stop.goOnOrThrow(hasRoom && !isCaughtUp ? Duration.ZERO : INTERVAL);
+      if (isCaughtUp
+          && backlog.items() < known - job.done() - job.failed()
+          && Duration.ofNanos(System.nanoTime() - began).toSeconds()
+              >= known / REREAD_ITEMS_PER_SECOND) {
+        return;
+      }
+    }
+  }
 
-/** Adds some of the items that other items have found, and returns the index after them. */
-private long addFound(long from, long to, BitSet settled) {
-List<WorkItem> found = session.read(ledger -> ledger.found(from, to));
-found.forEach(item -> add(item, item.index(), settled));
-return found.isEmpty() ? to : found.get(found.size() - 1).index() + 1;
-}
+  /** Adds some of the items that other items have found, and returns the index after them. */
+  private long addFound(long from, long to, BitSet settled) {
+    List<WorkItem> found = session.read(ledger -> ledger.found(from, to));
+    found.forEach(item -> add(item, item.index(), settled));
+    return found.isEmpty() ? to : found.get(found.size() - 1).index() + 1;
+  }
 
-private void add(WorkItem item, long rank, BitSet settled) {
-if (!settled.get(Math.toIntExact(item.index()))) {
-batch.add(new Backlog.Entry(item, needs.apply(item), rank));
-batchBytes += item.body().size();
-}
-}
+  private void add(WorkItem item, long rank, BitSet settled) {
+    if (!settled.get(Math.toIntExact(item.index()))) {
+      batch.add(new Backlog.Entry(item, needs.apply(item), rank));
+      batchBytes += item.body().size();
+    }
+  }
 
-private boolean isBatchFull() { return batch.size() >= MAX_REQUEST_ITEMS || batchBytes >= MAX_REQUEST_BYTES; }
+  private boolean isBatchFull() {
+    return batch.size() >= MAX_REQUEST_ITEMS || batchBytes >= MAX_REQUEST_BYTES;
+  }
 
-private long limit() { return Math.min(MAX_ITEMS, 1 + MAX_BYTES / (1 + addedBytes / Math.max(1, addedItems))); }
+  private long limit() {
+    return Math.min(MAX_ITEMS, 1 + MAX_BYTES / (1 + addedBytes / Math.max(1, addedItems)));
+  }
 
-private void send() {
-if (batch.isEmpty()) { return; }
-// An item that has run must still be in the input after a crash.
-input.sync();
-List<Backlog.Entry> entries = List.copyOf(batch);
-session.asLeader(token -> new LedgerRequest.AddToBacklog(token, /* replace= */ false, entries));
-addedItems += entries.size();
-addedBytes += batchBytes;
-batch.clear();
-batchBytes = 0;
-}
-
-
+  private void send() {
+    if (batch.isEmpty()) {
+      return;
+    }
+    // An item that has run must still be in the input after a crash.
+    input.sync();
+    List<Backlog.Entry> entries = List.copyOf(batch);
+    session.asLeader(token -> new LedgerRequest.AddToBacklog(token, /* replace= */ false, entries));
+    addedItems += entries.size();
+    addedBytes += batchBytes;
+    batch.clear();
+    batchBytes = 0;
+  }
 }

@@ -27,6 +27,7 @@ import io.gleaner.coordinator.watch.progress.MissingResults;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.settings.HandlerSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -147,6 +148,7 @@ public final class JobRun implements AutoCloseable {
       RunOwner owner, JobDescription description, Map<String, String> env, boolean newCommand) {
     resources.add(() -> leave(owner));
     pipeline.send(description.handler().send());
+    sizeItemsBy(description.handler());
     backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand));
     boolean checkpoints = CheckpointPlaces.record(files(), description.handler(), owner::notice);
     Optional<String> notice =
@@ -438,6 +440,11 @@ public final class JobRun implements AutoCloseable {
     ItemSource opened = owner.openInput(files());
     inputAndResults.add(opened::close);
     input = opened;
+  }
+
+  /** Says what the items need. {@link #adopt} does that too. */
+  public void sizeItemsBy(HandlerSettings handler) {
+    pipeline.sizeItemsBy(handler);
   }
 
   private ItemSource input() {

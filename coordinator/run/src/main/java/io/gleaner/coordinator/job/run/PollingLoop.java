@@ -1,8 +1,5 @@
 package io.gleaner.coordinator.job.run;
 
-import io.gleaner.ledger.Backlog;
-import io.gleaner.coordinator.items.fill.BacklogFeeder;
-import java.util.concurrent.atomic.AtomicReference;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
@@ -10,6 +7,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.items.fill.BacklogFeeder;
 import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.job.run.ExcusedDeaths.Outcomes;
 import io.gleaner.coordinator.job.session.JobSession;
@@ -18,6 +16,7 @@ import io.gleaner.coordinator.results.collect.CollectorPace;
 import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
@@ -34,6 +33,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -58,17 +58,17 @@ public final class PollingLoop implements WorkerListener {
   private final LinkedBlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
   private final ExcusedDeaths excused = new ExcusedDeaths();
   private final LostHosts lostHosts = new LostHosts();
-private final UnfitItems unfit;
+  private final UnfitItems unfit;
 
-/** The latest snapshot of the backlog, until the loop has handled it. */
-private final AtomicReference<@Nullable Backlog> backlog = new AtomicReference<>();
+  /** The latest snapshot of the backlog, until the loop has handled it. */
+  private final AtomicReference<@Nullable Backlog> backlog = new AtomicReference<>();
 
   private StopToken pacing = this::awaitEvent;
   private @Nullable WorkerPool pool;
   private @Nullable LiveScaling scaling;
   private @Nullable BadHosts badHosts;
-private @Nullable BacklogFeeder feeder;
-private volatile @Nullable Thread feeding;
+  private @Nullable BacklogFeeder feeder;
+  private volatile @Nullable Thread feeding;
   private Supplier<OptionalLong> inputTotal = OptionalLong::empty;
   private @Nullable Thread filling;
   private volatile boolean filled;
@@ -96,7 +96,7 @@ private volatile @Nullable Thread feeding;
     this.stop = stop;
     this.progress = progress;
     this.notices = notices;
-this.unfit = new UnfitItems(session, notices);
+    this.unfit = new UnfitItems(session, notices);
   }
 
   /** Replaces the wait between two polls. Tests use this to control the loop. */
@@ -111,8 +111,10 @@ this.unfit = new UnfitItems(session, notices);
     return this;
   }
 
-/** Makes {@link #run} keep a backlog, for items that differ in their needs. */
-void feedWith(BacklogFeeder items) { feeder = items; }
+  /** Makes {@link #run} keep a backlog, for items that differ in their needs. */
+  void feedWith(BacklogFeeder items) {
+    feeder = items;
+  }
 
   /**
    * Fills the Job, runs its workers, and collects and prints its results, until the Job ends or the
@@ -134,7 +136,7 @@ void feedWith(BacklogFeeder items) { feeder = items; }
     } finally {
       over.request();
       collector.stop();
-Background.join(feeding, Duration.ZERO);
+      Background.join(feeding, Duration.ZERO);
       if (filled) {
         Background.join(filling, Duration.ZERO);
       }
@@ -165,22 +167,29 @@ Background.join(feeding, Duration.ZERO);
   }
 
   /** Lets workers start. If there is a backlog, they wait until it has the first items in order. */
-private void declared(StopToken over) {
-BacklogFeeder items = feeder;
-if (items == null) { ready(); return; }
-Consumer<Backlog> observer = snapshot -> { backlog.set(snapshot); ready(); };
-feeding = Background.run("backlog", () -> items.feed(over, observer), this::failed);
-}
+  private void declared(StopToken over) {
+    BacklogFeeder items = feeder;
+    if (items == null) {
+      ready();
+      return;
+    }
+    Consumer<Backlog> observer =
+        snapshot -> {
+          backlog.set(snapshot);
+          ready();
+        };
+    feeding = Background.run("backlog", () -> items.feed(over, observer), this::failed);
+  }
 
-private void handleBacklog(WorkerPool workers) {
-Backlog latest = backlog.getAndSet(null);
-if (latest != null) {
-workers.observe(latest);
-unfit.reconcile(latest, workers.largestWorkers(), time.instant());
-}
-}
+  private void handleBacklog(WorkerPool workers) {
+    Backlog latest = backlog.getAndSet(null);
+    if (latest != null) {
+      workers.observe(latest);
+      unfit.reconcile(latest, workers.largestWorkers(), time.instant());
+    }
+  }
 
-private void fill(Filler items, StopToken over) {
+  private void fill(Filler items, StopToken over) {
     if (items.fill(true).complete()) {
       filled = true;
       items.audit(over);
@@ -235,7 +244,7 @@ private void fill(Filler items, StopToken over) {
           scaling.reconcile(session, job, workers, time.instant(), notices);
         }
         handleBacklog(workers);
-workers.tick(job, ready, time.instant());
+        workers.tick(job, ready, time.instant());
         if (badHosts != null) {
           badHosts.reconcile(job, workers);
         }
@@ -283,9 +292,7 @@ workers.tick(job, ready, time.instant());
 
   /** Whoever cancels a run does not want to wait for the leases of a lost host. */
   private boolean isCancelledWithLostHost(JobSummary job) {
-    return filling != null
-        && job.view().reason().equals(JobView.CANCELLED)
-        && job.hasLostHolder();
+    return filling != null && job.view().reason().equals(JobView.CANCELLED) && job.hasLostHolder();
   }
 
   private JobSummary pollJob() {

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.job.run;
 
-import io.gleaner.coordinator.items.fill.BacklogFeeder;
 import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerBackend;
@@ -9,6 +8,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.items.fill.BacklogFeeder;
 import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.items.fill.Republisher;
 import io.gleaner.coordinator.items.input.ItemSource;
@@ -22,10 +22,13 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.ItemNeeds;
 import io.gleaner.settings.SendSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
@@ -50,6 +53,7 @@ final class RunPipeline {
   private final StopSignal stop;
   private final LiveScaling scaling = new LiveScaling();
   private SendSettings send = SendSettings.NONE;
+  private Optional<ItemNeeds> needs = Optional.empty();
   private volatile JobSession session;
   private volatile @Nullable Filler filler;
   private volatile @Nullable PollingLoop loop;
@@ -92,6 +96,11 @@ final class RunPipeline {
     send = files;
   }
 
+  /** Makes {@link #execute} keep a backlog, if workers with these settings use one. */
+  void sizeItemsBy(HandlerSettings handler) {
+    needs = Optional.of(handler).filter(HandlerSettings::usesBacklog).map(HandlerSettings::needs);
+  }
+
   /** Returns a filler for a caller that only publishes the items, or only compares them. */
   Filler filler(ItemSource input, Consumer<String> notices) {
     return new Filler(session, queue, input, job.files(), stop, notices);
@@ -124,8 +133,11 @@ final class RunPipeline {
             if (sender != null) {
               Thread unused = Background.run("file-sender", sender::serve, running::failed);
             }
-            backend.needs().ifPresent(needs -> running.feedWith(new BacklogFeeder(session, input, items::readable, needs::of)));
-return running.run(items, results, workers);
+            backend
+                .needs()
+                .or(() -> needs)
+                .ifPresent(each -> running.feedWith(new BacklogFeeder(session, items, each::of)));
+            return running.run(items, results, workers);
           });
     } finally {
       over.request();

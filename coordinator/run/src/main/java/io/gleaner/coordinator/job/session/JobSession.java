@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.job.session;
 
-import io.gleaner.ledger.Backlog;
 import io.gleaner.config.JobName;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.StreamFeed;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReading;
@@ -320,10 +320,12 @@ public record JobSession(
         "Internal error: the ledger sent an unexpected reply: " + reply.getClass().getSimpleName());
   }
 
-/** Returns a snapshot of the backlog. This process must hold the lead. */
-public Backlog backlog() {
-LedgerReply reply = asLeader(LedgerRequest.ReadBacklog::new);
-if (reply instanceof LedgerReply.BacklogRead read) { return read.backlog(); }
-throw unexpected(reply);
-}
+  /** Returns a snapshot of the backlog. This process must hold the lead. */
+  public Backlog backlog() {
+    LedgerReply reply = asLeader(LedgerRequest.ReadBacklog::new);
+    if (reply instanceof LedgerReply.BacklogRead read) {
+      return read.backlog();
+    }
+    throw unexpected(reply);
+  }
 }

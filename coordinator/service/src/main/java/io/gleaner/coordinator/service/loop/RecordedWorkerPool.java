@@ -1,11 +1,9 @@
 package io.gleaner.coordinator.service.loop;
 
-import io.gleaner.ledger.Backlog;
-import io.gleaner.item.Size;
-import io.gleaner.coordinator.backend.ReportedSize;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.backend.ReportedSize;
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.WorkerPool.Status;
 import io.gleaner.coordinator.controller.job.JobCondition;
@@ -21,6 +19,8 @@ import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.service.objects.WorkerRecord;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Size;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -66,7 +66,7 @@ final class RecordedWorkerPool implements WorkerPool {
   private final AppliedLedger ledger;
   private final InstantSource clock;
   private final RecordedDeaths deaths;
-private final ReportedSize size = new ReportedSize();
+  private final ReportedSize size = new ReportedSize();
   private Instant written = Instant.MIN;
   private Status status = new Status(0, false, Optional.empty());
   private @Nullable ObjectNode answer;
@@ -107,11 +107,17 @@ private final ReportedSize size = new ReportedSize();
     this.deaths = new RecordedDeaths(leader, ledger);
   }
 
-  @Override public void observe(Backlog backlog) { size.observe(backlog, backlog.workers().keySet()); }
+  @Override
+  public void observe(Backlog backlog) {
+    size.observe(backlog, backlog.workers().keySet());
+  }
 
-@Override public Optional<List<Size>> largestWorkers() { return size.get().map(List::of); }
+  @Override
+  public Optional<List<Size>> largestWorkers() {
+    return size.get().map(List::of);
+  }
 
-@Override
+  @Override
   public void tick(JobSummary job, boolean ready, Instant now) {
     look(job, ready, true, null);
   }

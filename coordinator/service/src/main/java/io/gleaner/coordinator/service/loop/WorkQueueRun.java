@@ -143,6 +143,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     JobHome home = new AppliedJobHome(context, job, stop, notices);
     // The pool outlives the run: it also reports on a Job that has nothing to do.
     try (JobRun run = JobRun.open(home, (open, listener) -> pool, stop)) {
+      run.sizeItemsBy(job.spec().handler());
       session = run.session();
       JobSummary end = runToEnd(run, new Owner(job, object));
       if (end.view().isOver()) {
