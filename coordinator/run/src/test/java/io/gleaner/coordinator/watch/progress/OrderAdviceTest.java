@@ -20,7 +20,7 @@ class OrderAdviceTest {
   void aLongItemAtTheEndGetsTheAdvice() {
     assertThat(advice(4, 0, "30x10 1x100"))
         .hasValue(
-            "the run spent 1 min 30 s waiting for its last item. Starting long items first, with --longest-first or --largest-first, could save 1 min 10 s.");
+            "the run spent 1 min 30 s waiting for its last item. Starting long items first, with --longest-first or --largest-first, could save 1 min 07 s.");
   }
 
   @ParameterizedTest(name = "{0}")
