@@ -13,7 +13,9 @@ import java.util.stream.Stream;
  * @param body the label and the pickled arguments, or empty if the item is only a path
  */
 public record PickledItem(Bytes body, List<Bytes> files) {
-  private static final Pattern END_OF_LABEL = Pattern.compile(" #(pickle|parts|batch):");
+  private static final Pattern END_OF_LABEL = Pattern.compile(" #(needs|pickle|parts|batch):");
+  private static final Pattern NEEDS =
+      Pattern.compile(" #needs:(\\{[^{}]*}) #(?:pickle|parts|batch):");
 
   /** Splits an item into its body and its files. */
   public static PickledItem parse(Bytes item) {
@@ -26,6 +28,16 @@ public record PickledItem(Bytes body, List<Bytes> files) {
     }
     List<Bytes> fields = Stream.of(text.split("\t", -1)).map(Bytes::latin1).toList();
     return new PickledItem(fields.get(0), fields.subList(1, fields.size()));
+  }
+
+  /**
+   * Returns the JSON object in which a pickled item states its needs, and any other item as it is.
+   */
+  public static Bytes fields(Bytes item) {
+    String text = item.latin1();
+    int start = text.lastIndexOf(" #needs:");
+    Matcher needs = NEEDS.matcher(text);
+    return start >= 0 && needs.find(start) ? Bytes.latin1(needs.group(1)) : item;
   }
 
   /** Returns the label of a pickled item that has one, and the whole text of any other item. */

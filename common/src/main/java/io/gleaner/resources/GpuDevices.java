@@ -72,6 +72,21 @@ public record GpuDevices(List<String> names, String source, boolean nvidia) {
         root);
   }
 
+  /** Works like {@link #find}, for a worker that can also do without GPUs. */
+  static GpuDevices findIfAny(List<String> listed, Map<String, String> env, Path root) {
+    // In a Slurm allocation without GPUs, nvidia-smi may list those of other people's jobs.
+    if (listed.isEmpty()
+        && env.containsKey("SLURM_JOB_ID")
+        && VARIABLES.stream().noneMatch(env::containsKey)) {
+      return NONE;
+    }
+    try {
+      return find(listed, env, root);
+    } catch (GleanerException noDriver) {
+      return NONE;
+    }
+  }
+
   /**
    * The variable that lists the devices proves nothing, because Slurm sets those of both makers.
    */

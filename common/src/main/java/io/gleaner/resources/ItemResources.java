@@ -56,7 +56,12 @@ public record ItemResources(
 
   /** Returns true if Gleaner chooses the GPUs that each item sees. */
   public boolean usesGpus() {
-    return gpus > 0 || perItem.contains(Resource.GPUS);
+    return gpus > 0 || varies(Resource.GPUS);
+  }
+
+  /** Returns true if each item has its own amount of this resource. */
+  public boolean varies(Resource resource) {
+    return perItem.contains(resource);
   }
 
   /**

@@ -13,6 +13,9 @@ public final class MemorySize {
   /** The bytes in one mebibyte. */
   public static final long MIB = 1 << 20;
 
+  /** The largest amount of memory. */
+  static final long MAX_BYTES = 1L << 50;
+
   private static final long GIB = 1 << 30;
   private static final Pattern SIZE =
       Pattern.compile("(\\d{1,18}(?:\\.\\d{1,20})?)(?:([kmgt])i?)?b?", Pattern.CASE_INSENSITIVE);
@@ -27,7 +30,7 @@ public final class MemorySize {
         "'%s' is not an amount of memory: write for example 500M or 1.5G.".formatted(text));
     String unit = size.group(2) == null ? "b" : size.group(2).toLowerCase(Locale.ROOT);
     double bytes = Math.scalb(Double.parseDouble(size.group(1)), 10 * "bkmgt".indexOf(unit));
-    refuseIf(bytes > Math.scalb(1.0, 50), "'%s' is more than 1024T.".formatted(text));
+    refuseIf(bytes > MAX_BYTES, "'%s' is more than 1024T.".formatted(text));
     return (long) Math.ceil(bytes);
   }
 

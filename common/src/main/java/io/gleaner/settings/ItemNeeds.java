@@ -10,6 +10,7 @@ import io.gleaner.item.WorkItem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ItemNeeds {
   private static final int MAX_MESSAGE_LENGTH = 300;
+  private static final int MAX_QUOTE_LENGTH = 60;
 
   private final Settings settings;
   private final Limits constants;
@@ -104,6 +106,29 @@ public final class ItemNeeds {
     return limits(new HandlerSettings(own));
   }
 
+  /**
+   * Reads the values of all items, and throws a configuration error for the first that is
+   * unreadable.
+   *
+   * @param items returns one item after another, and then null
+   * @return a warning for each column that no item has, because its name may be misspelled
+   */
+  public List<String> check(Supplier<@Nullable WorkItem> items) {
+    WorkItem next = items.get();
+    List<Source> unseen = new ArrayList<>(next == null ? List.of() : sources);
+    for (; next != null; next = items.get()) {
+      WorkItem item = next;
+      var unused = limitsOf(item);
+      unseen.removeIf(source -> source.value().hasColumns(item));
+    }
+    return unseen.stream()
+        .map(
+            source ->
+                "no item has the column %s, so all get %s=%s."
+                    .formatted(source.value(), source.target().name(), source.ifEmpty()))
+        .toList();
+  }
+
   private static Limits limits(HandlerSettings handler) {
     return new Limits(handler.resources().size(), handler.itemTimeout());
   }
@@ -119,7 +144,12 @@ public final class ItemNeeds {
 
   private static GleanerException unreadable(WorkItem item, Source source, String problem) {
     return GleanerException.configuration(
-        "Row %s, column %s of %s: %s"
-            .formatted(item.number(), source.value(), source.target().setting().flag(), problem));
+        "%s cannot use %s in row %s (%s): %s"
+            .formatted(
+                source.target().setting().flag(),
+                source.value(),
+                item.number(),
+                OneLine.ofItem(item.body(), MAX_QUOTE_LENGTH),
+                problem));
   }
 }

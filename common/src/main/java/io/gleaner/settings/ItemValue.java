@@ -1,6 +1,7 @@
 package io.gleaner.settings;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.PickledItem;
 import io.gleaner.item.WorkItem;
 import io.gleaner.placeholder.CommandWords;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
@@ -48,7 +49,7 @@ public final class ItemValue {
   }
 
   private static ReplacementValues values(WorkItem item) {
-    return new ReplacementValues(item.body(), item.index(), 1);
+    return new ReplacementValues(PickledItem.fields(item.body()), item.index(), 1);
   }
 
   /** Returns the text with its placeholders. */

@@ -242,8 +242,12 @@ public final class SettingsCheck {
   }
 
   private void checkItemSizes() {
+    String problem = "cannot be used when each item has its own CPUs, memory or GPUs.";
     if (handler.hasItemSizes() && settings.get(SPECULATE)) {
-      refuse(SPECULATE, "cannot be used when each item has its own CPUs, memory or GPUs.");
+      refuse(SPECULATE, problem);
+    }
+    if (handler.hasItemSizes() && settings.has(CHUNK) && settings.get(CHUNK) > 0) {
+      refuse(CHUNK, problem);
     }
   }
 

@@ -4,6 +4,8 @@ import static io.gleaner.resources.MemorySize.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.item.Size;
+import io.gleaner.resources.ItemResources.Resource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -178,6 +181,43 @@ class CapacityTest {
   })
   void sizesAreReadInPowersOf1024AndRoundedUp(String typed, String shown) {
     assertThat(MemorySize.text(MemorySize.parse(typed))).isEqualTo(shown);
+  }
+
+  @Test
+  void anOptionOverridesAVariableWhichOverridesTheMachine() {
+    env.put("GLEANER_WORKER_CPUS", "3");
+    env.put("GLEANER_WORKER_MEMORY", "100M");
+
+    assertThat(perItem(Resource.GPUS, Size.NONE).size()).isEqualTo(new Size(3000, 100 * MIB, 0));
+    assertThat(perItem(Resource.CPUS, new Size(500, MIB, 0)).size())
+        .isEqualTo(new Size(500, MIB, 0));
+    assertThat(capacity(8, 0, 0).size().milliCpus()).isEqualTo(8000);
+    assertThatThrownBy(() -> capacity(0, 101, 0))
+        .hasMessageContaining("GLEANER_WORKER_MEMORY is only 100M");
+  }
+
+  @Test
+  void slotsLimitOnlyItemsThatDoNotStateTheirCpus() {
+    Size twoCpus = new Size(2000, 0, 0);
+    env.put("CUDA_VISIBLE_DEVICES", "0,1,2");
+
+    assertThat(perItem(Resource.CPUS, twoCpus).defaultSlots(1000)).isEqualTo(1000);
+    assertThat(perItem(Resource.MEMORY, twoCpus).defaultSlots(1000)).isEqualTo(2);
+    assertThat(perItem(Resource.GPUS, twoCpus).defaultSlots(1000)).isEqualTo(3);
+  }
+
+  @Test
+  void aSlurmAllocationWithoutGpusLeavesThoseOfItsNodeAlone() throws IOException {
+    nvidiaSmi("echo 0");
+    assertThat(perItem(Resource.GPUS, Size.NONE).size().milliGpus()).isEqualTo(1000);
+
+    env.put("SLURM_JOB_ID", "7");
+    assertThat(perItem(Resource.GPUS, Size.NONE).size().milliGpus()).isZero();
+  }
+
+  private Capacity perItem(Resource resource, Size worker) {
+    ItemResources needs = new ItemResources(0, 0, 0, List.of(), Set.of(resource), worker);
+    return Capacity.of(needs, env, new ControlGroups(root), 16);
   }
 
   private Capacity capacity(double cpus, long mebibytes, double gpus) {

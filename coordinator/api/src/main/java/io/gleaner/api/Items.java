@@ -50,9 +50,20 @@ sealed interface Items {
     return ItemFormat.LINES;
   }
 
+  /** Returns the items if they can be read without consuming the input. */
+  default Optional<ItemSource> preview() {
+    return Optional.empty();
+  }
+
   /** Returns the first item, if there is one and it can be read without consuming the input. */
   default Optional<Bytes> first() {
-    return Optional.empty();
+    return preview()
+        .flatMap(
+            source -> {
+              try (ItemCursor cursor = source.items()) {
+                return Optional.ofNullable(cursor.next()).map(WorkItem::body);
+              }
+            });
   }
 
   /** Opens the items for filling. The caller closes the source. */
@@ -97,8 +108,8 @@ sealed interface Items {
   /** Items that are held in memory. */
   record Listed(List<Bytes> values) implements Items, ItemSource {
     @Override
-    public Optional<Bytes> first() {
-      return values.stream().findFirst();
+    public Optional<ItemSource> preview() {
+      return Optional.of(this);
     }
 
     @Override
@@ -129,22 +140,21 @@ sealed interface Items {
   /** The lines or rows of a file. */
   record FromFile(Path file, ItemFormat format) implements Items {
     @Override
-    public Optional<Bytes> first() {
-      if (!FileItemSource.canReadAgain(file)) {
-        return Optional.empty();
-      }
-      try (ItemCursor cursor =
-          FileItemSource.open(file, new ItemCut(format, SizeLimits.MAX_ITEM_BYTES)).items()) {
-        return Optional.ofNullable(cursor.next()).map(WorkItem::body);
-      }
+    public Optional<ItemSource> preview() {
+      return FileItemSource.canReadAgain(file)
+          ? Optional.of(FileItemSource.open(file, cut(true, new InputNotices())))
+          : Optional.empty();
+    }
+
+    private ItemCut cut(boolean cleaned, InputNotices notices) {
+      return new ItemCut(format, SizeLimits.MAX_ITEM_BYTES).with(Cleaning.of(cleaned, notices));
     }
 
     @Override
     public ItemSource open(JobFiles files, InputRule rule, Consumer<String> notices) {
       InputNotices cleaned = new InputNotices("items(Collection)");
       cleaned.deliverTo(notices);
-      ItemCut cut =
-          new ItemCut(format, SizeLimits.MAX_ITEM_BYTES).with(Cleaning.of(rule.cleaned(), cleaned));
+      ItemCut cut = cut(rule.cleaned(), cleaned);
       if (FileItemSource.canReadAgain(file)) {
         return FileItemSource.open(file, cut);
       }

@@ -95,6 +95,9 @@ final class StartedJob implements Job, ResultIterator.Source {
                     .handler()
                     .checkFirst(description.command(), first)
                     .forEach(caller::say));
+    items
+        .preview()
+        .ifPresent(source -> source.check(description.handler().needs()).forEach(caller::say));
     FileSender.check(description.handler().send());
     JobName name = given != null ? given : JobName.generate();
     StateFolder folder = locator.folder(name);

@@ -41,6 +41,10 @@ class JobBuilderTest {
         mistake("maxResultBytes must be at least 1 byte", it -> it.maxResultBytes(0)),
         mistake("itemCpus must be between 0.001 and 10000.", it -> it.itemCpus(Double.NaN)),
         mistake("itemMemory must be at least 1M", it -> it.itemMemory(100)),
+        mistake("itemMemory needs a placeholder", it -> it.itemMemory("2G")),
+        mistake(
+            "itemDefault has a wrong value for cpus",
+            it -> it.itemCpus("{}").itemDefault("cpus", "x")),
         mistake("itemGpus must be a whole number", it -> it.itemGpus(1.5)),
         mistake("gpuDevices needs the number of GPUs", it -> it.gpuDevices("0")),
         mistake("gpuDevices lists a device twice", it -> it.itemGpus(1).gpuDevices("0", "0")),

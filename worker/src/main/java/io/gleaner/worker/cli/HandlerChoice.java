@@ -53,14 +53,19 @@ public interface HandlerChoice {
     String classpath = settings.classpath();
     if (classpath != null) {
       List<Path> path = Stream.of(classpath.split(File.pathSeparator, -1)).map(Path::of).toList();
-      return (worker, guard, err, streams, outputs) ->
-          JavaHandler.load(
-              path,
-              settings.handler(),
-              exec(settings, worker, outputs),
-              HandlerChoice::halt,
-              inputs,
-              guard::pausedNanos);
+      return (worker, guard, err, streams, outputs) -> {
+        JavaHandler handler =
+            JavaHandler.load(
+                path,
+                settings.handler(),
+                exec(settings, worker, outputs),
+                HandlerChoice::halt,
+                inputs,
+                guard::pausedNanos);
+        return settings.hasItemSizes()
+            ? handler.sharing(provisions(settings).allocator())
+            : handler;
+      };
     }
     if (settings.isStream()) {
       List<Bytes> words = CommandLine.ofStream(command, settings.style(), System.getenv());

@@ -7,6 +7,7 @@ import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.Size;
 import io.gleaner.itemlog.FeedSink;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.itemlog.LogSink;
@@ -24,7 +25,10 @@ import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.queue.amqp.AmqpItemConsumer;
 import io.gleaner.queue.redis.RedisItemConsumer;
 import io.gleaner.reconnect.ServerWait;
+import io.gleaner.resources.Capacity;
+import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.ItemNeeds;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
@@ -38,10 +42,12 @@ import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.AllocationLimits;
 import io.gleaner.worker.state.LeaseTerms;
 import io.gleaner.worker.state.WorkerSettings;
+import io.gleaner.worker.state.WorkerSize;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -144,6 +150,8 @@ public record WorkerRun(
                 launched ? OVERLOAD_WAIT : Duration.ZERO);
         LogShipper logs = LogShipper.start(id, logSink(ledger))) {
       opened.logTo(logs);
+      ItemNeeds needs = handling.needs();
+      opened.limitBy(needs);
       connected.complete(ledger.streams());
       Worker worker =
           new Worker(
@@ -156,6 +164,10 @@ public record WorkerRun(
               guard::deadlineIn);
       worker.limitSlots(limit);
       worker.replenish(memory);
+      if (handling.usesBacklog()) {
+        Size capacity = Capacity.of(handling.resources(), System.getenv()).size();
+        worker.size(new WorkerSize(capacity, handling.get(JobSettings.LEAST_SIZE), needs::of));
+      }
       if (handling.get(JobSettings.CHECKPOINTS)) {
         worker.tell(new CheckpointSetup(this, opened, err::println));
       }
@@ -190,7 +202,11 @@ public record WorkerRun(
             .withConcurrency(wanted)
             .fittedToThisMachine(System.getenv(), err::println)
             .concurrency();
-    return handling.classpath() == null ? SystemLimits.fit(slots, err::println) : slots;
+    // Items with their own CPUs get as many slots as are possible, not a number that the user
+    // expects.
+    Consumer<String> warning =
+        handling.resources().varies(Resource.CPUS) ? fewer -> {} : err::println;
+    return handling.classpath() == null ? SystemLimits.fit(slots, warning) : slots;
   }
 
   /** Returns the message to show the user for the error that ended a worker. */

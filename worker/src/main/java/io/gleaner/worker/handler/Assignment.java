@@ -2,6 +2,7 @@ package io.gleaner.worker.handler;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import io.gleaner.settings.ItemNeeds.Limits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     Handler#start} for each in turn, or else cancels them with {@link Handler#takeBack}.
  * @param outOfMemory how many earlier attempts at the item ran out of memory
  * @param checkpoint the item's checkpoint folder, or null if it has none
+ * @param limits the item's own resources and time limit, or null if all items have the same
  */
 public record Assignment(
     String job,
@@ -26,7 +28,8 @@ public record Assignment(
     Bytes item,
     Supplier<List<Assignment>> ahead,
     int outOfMemory,
-    @Nullable Path checkpoint) {
+    @Nullable Path checkpoint,
+    @Nullable Limits limits) {
   /** Rejects a negative index, and an attempt or slot number below 1. */
   public Assignment {
     if (index < 0 || attempt < 1 || slot < 1) {
@@ -45,7 +48,7 @@ public record Assignment(
       Bytes item,
       Supplier<List<Assignment>> ahead,
       int outOfMemory) {
-    this(job, index, attempt, token, slot, item, ahead, outOfMemory, null);
+    this(job, index, attempt, token, slot, item, ahead, outOfMemory, null, null);
   }
 
   /** Creates the assignment of an item that has never run out of memory. */
@@ -70,14 +73,15 @@ public record Assignment(
    */
   public Assignment alone(Bytes otherItem) {
     return new Assignment(
-        job, index, attempt, token, slot, otherItem, List::of, outOfMemory, checkpoint);
+        job, index, attempt, token, slot, otherItem, List::of, outOfMemory, checkpoint, limits);
   }
 
   /** Returns this attempt with only those items for pipelining that precede the first match. */
   public Assignment aheadUntil(Predicate<Bytes> match) {
     Supplier<List<Assignment>> fewer =
         () -> ahead.get().stream().takeWhile(next -> !match.test(next.item)).toList();
-    return new Assignment(job, index, attempt, token, slot, item, fewer, outOfMemory, checkpoint);
+    return new Assignment(
+        job, index, attempt, token, slot, item, fewer, outOfMemory, checkpoint, limits);
   }
 
   /**
@@ -85,6 +89,16 @@ public record Assignment(
    * their folders do not exist yet.
    */
   Assignment withCheckpoint(Path folder) {
-    return new Assignment(job, index, attempt, token, slot, item, List::of, outOfMemory, folder);
+    return new Assignment(
+        job, index, attempt, token, slot, item, List::of, outOfMemory, folder, limits);
+  }
+
+  /**
+   * Returns this attempt with its own limits. It has no further items for pipelining, because
+   * theirs may differ.
+   */
+  Assignment withLimits(Limits own) {
+    return new Assignment(
+        job, index, attempt, token, slot, item, List::of, outOfMemory, checkpoint, own);
   }
 }

@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler;
 
 import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.settings.ItemNeeds;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,12 @@ public interface Handler extends AutoCloseable {
 
   /** Gives all later attempts a checkpoint folder. Call it before the first attempt starts. */
   default void keep(Checkpoints checkpoints) {}
+
+  /**
+   * Gives all later attempts the limits that their items state. Call it before the first attempt
+   * starts.
+   */
+  default void limitBy(ItemNeeds needs) {}
 
   /** Returns the logs to which the attempts report. */
   default AttemptLogs logs() {

@@ -1,8 +1,10 @@
 package io.gleaner.worker.handler;
 
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.settings.ItemNeeds;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -53,6 +55,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   private int busyThreads;
   private volatile AttemptLogs logs = AttemptLogs.NONE;
   private volatile @Nullable Checkpoints checkpoints;
+  private volatile @Nullable ItemNeeds needs;
 
   /**
    * Creates the handler without starting any thread.
@@ -84,6 +87,11 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   @Override
   public final void keep(Checkpoints kept) {
     checkpoints = kept;
+  }
+
+  @Override
+  public final void limitBy(ItemNeeds stated) {
+    needs = stated.isPerItem() ? stated : null;
   }
 
   @Override
@@ -180,7 +188,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   private void execute(R run, Assignment assignment, Consumer<AttemptOutcome> whenEnded) {
     Stopwatch watch = Stopwatch.start();
     logs.began(assignment, watch);
-    AttemptOutcome outcome = outcome(run, assignment, watch);
+    AttemptOutcome outcome = outcomeWithinLimits(run, assignment, watch);
     logs.ended(assignment, outcome, run);
     running.remove(run);
     HandlerThread current = (HandlerThread) Thread.currentThread();
@@ -190,6 +198,20 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     } finally {
       current.inCallback = false;
     }
+  }
+
+  private AttemptOutcome outcomeWithinLimits(R run, Assignment assignment, Stopwatch watch) {
+    ItemNeeds stated = needs;
+    Assignment limited;
+    try {
+      limited =
+          stated == null
+              ? assignment
+              : assignment.withLimits(stated.limitsOf(assignment.workItem()));
+    } catch (GleanerException e) {
+      return watch.failed(Kind.FAILED_FOR_GOOD, 1, String.valueOf(e.getMessage()), "");
+    }
+    return outcome(run, limited, watch);
   }
 
   private AttemptOutcome outcome(R run, Assignment assignment, Stopwatch watch) {

@@ -1,5 +1,6 @@
 package io.gleaner.worker.resources;
 
+import io.gleaner.item.Size;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ResourceUsage;
@@ -17,21 +18,25 @@ public final class Allocation implements AutoCloseable {
   private static final int KILLED = 128 + Child.KILL;
 
   private final MemoryMonitor monitor;
-  private final long memoryBytes;
+  private final Size size;
   private final Map<String, String> variables;
   private @Nullable Runnable release;
   private @Nullable WatchedCommand watched;
 
-  Allocation(
-      MemoryMonitor monitor, long memoryBytes, Map<String, String> variables, Runnable release) {
+  Allocation(MemoryMonitor monitor, Size size, Map<String, String> variables, Runnable release) {
     this.monitor = monitor;
-    this.memoryBytes = memoryBytes;
+    this.size = size;
     this.variables = variables;
     this.release = release;
   }
 
   /** An attempt's failure for lack of memory. */
   public record MemoryFailure(Kind kind, int exitCode, String error) {}
+
+  /** Returns what the command may use. An amount of 0 is not stated. */
+  public Size size() {
+    return size;
+  }
 
   /** Returns the variables that restrict the command to its GPUs. */
   public Map<String, String> variables() {
@@ -40,13 +45,13 @@ public final class Allocation implements AutoCloseable {
 
   /** Returns true if the command's memory is limited. */
   public boolean limitsMemory() {
-    return memoryBytes > 0;
+    return size.memoryBytes() > 0;
   }
 
   /** Starts to measure the memory of a command that has just started, and to enforce its limit. */
   public void watch(Child process) {
     stopWatching();
-    watched = monitor.watch(process, memoryBytes);
+    watched = monitor.watch(process, size.memoryBytes());
   }
 
   /** Returns what the command has used. Its CPU time is known only once it has been reaped. */
@@ -63,7 +68,7 @@ public final class Allocation implements AutoCloseable {
   public @Nullable MemoryFailure memoryFailure(int exitCode, boolean signalled) {
     WatchedCommand command = watched;
     if (command != null && command.exceededLimit()) {
-      return outOfMemory("it used more than " + MemorySize.text(memoryBytes));
+      return outOfMemory("it used more than " + MemorySize.text(size.memoryBytes()));
     }
     if (command == null
         || exitCode != KILLED
@@ -72,7 +77,7 @@ public final class Allocation implements AutoCloseable {
       return null;
     }
     long peak = Math.max(0, command.usage().peakMemoryBytes());
-    boolean withinLimit = !limitsMemory() || peak <= memoryBytes;
+    boolean withinLimit = !limitsMemory() || peak <= size.memoryBytes();
     return withinLimit && monitor.largestBeside(command) > peak
         ? new MemoryFailure(
             Kind.REFUNDED, KILLED, "the kernel killed it when a larger item used up the memory")

@@ -1,10 +1,12 @@
 package io.gleaner.worker.resources;
 
+import io.gleaner.item.Size;
 import io.gleaner.process.ThisHost;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.settings.ItemSetup;
+import io.gleaner.worker.handler.Assignment;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +15,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands out CPUs, memory and GPUs to the items of one Job, in the order in which they ask. The
- * Job's other worker processes on this machine draw on the same resources. This class is
- * thread-safe.
+ * Hands out CPUs, memory and GPUs to the items of one Job, in the order in which they ask, except
+ * that an item without GPUs does not wait for those of others. The Job's other worker processes on
+ * this machine draw on the same resources. This class is thread-safe.
  */
 public final class Allocator implements AutoCloseable {
   /** How often a waiting item checks what other processes have released, and whether to stop. */
@@ -27,6 +29,7 @@ public final class Allocator implements AutoCloseable {
   private final Map<String, String> env;
   private final List<String> demandedGpuVariables;
   private final String machine;
+  private final Size commonSize;
   private final MemoryMonitor monitor;
   private final Queue<Request> waiting = new ArrayDeque<>();
   private @Nullable Turnstile turnstile;
@@ -42,6 +45,7 @@ public final class Allocator implements AutoCloseable {
     int processors = Runtime.getRuntime().availableProcessors();
     this.capacity = needs.isStated() ? Capacity.of(needs, env, groups, processors) : null;
     this.env = env;
+    this.commonSize = needs.size();
     this.demandedGpuVariables = setup.demandedGpuVariables();
     // Slurm gives each allocation on a node its own resources, and may call every first GPU 0.
     this.machine =
@@ -53,16 +57,16 @@ public final class Allocator implements AutoCloseable {
    * Waits until an item's resources are free, and takes them. Returns null if {@code stopped}
    * becomes true first.
    *
-   * @param outOfMemory how often the item has run out of memory. Each time doubles its memory. If
-   *     no amount is stated, such an item runs with no other beside it in this worker.
+   * <p>Each time that the item has run out of memory doubles its memory. If no amount is stated,
+   * such an item runs with no other beside it in this worker.
    */
   public synchronized @Nullable Allocation allocate(
-      String job, int outOfMemory, BooleanSupplier stopped) {
-    Request request = new Request(job, outOfMemory);
+      Assignment assignment, BooleanSupplier stopped) {
+    Request request = new Request(assignment.job(), sizeOf(assignment), assignment.outOfMemory());
     waiting.add(request);
     boolean granted = false;
     try {
-      while (!(waiting.peek() == request && request.tryTake())) {
+      while (!(waiting.peek() == request ? request.tryTake() : request.tryOvertake())) {
         if (stopped.getAsBoolean()) {
           return null;
         }
@@ -71,8 +75,7 @@ public final class Allocator implements AutoCloseable {
       granted = true;
       allocations++;
       takenAlone = request.alone;
-      return new Allocation(
-          monitor, request.memoryBytes, request.variables(), () -> release(request));
+      return new Allocation(monitor, request.size, request.variables(), () -> release(request));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return null;
@@ -86,6 +89,11 @@ public final class Allocator implements AutoCloseable {
       waiting.remove(request);
       notifyAll();
     }
+  }
+
+  /** Returns what an item gets unless it has run out of memory. */
+  private Size sizeOf(Assignment assignment) {
+    return assignment.limits() == null ? commonSize : assignment.limits().size();
   }
 
   private synchronized void release(Request request) {
@@ -117,26 +125,27 @@ public final class Allocator implements AutoCloseable {
     final boolean grown;
     final boolean alone;
 
-    /** The memory that the item may use, or 0 for no limit. */
-    final long memoryBytes;
+    /** What the item may use. An amount of 0 for memory means no limit. */
+    final Size size;
 
     private final @Nullable Shares shares;
 
-    Request(String job, int outOfMemory) {
-      long stated = capacity == null ? 0 : capacity.needs().memoryBytes();
+    Request(String job, Size needed, int outOfMemory) {
+      long stated = needed.memoryBytes();
       grown = outOfMemory > 0;
       alone = grown && stated == 0;
       if (capacity == null) {
-        memoryBytes = 0;
+        size = Size.NONE;
         shares = null;
         return;
       }
-      memoryBytes =
+      long memoryBytes =
           (long)
               Math.min(
                   Math.scalb((double) stated, outOfMemory), (double) capacity.memoryForItems());
+      size = new Size(needed.milliCpus(), memoryBytes, needed.milliGpus());
       String scope = job + " " + machine;
-      shares = new Shares(RangeLocks.shared(), capacity, scope, memoryBytes);
+      shares = new Shares(RangeLocks.shared(), capacity, scope, size);
       if (turnstile == null) {
         turnstile = new Turnstile(RangeLocks.shared(), scope);
       }
@@ -149,8 +158,25 @@ public final class Allocator implements AutoCloseable {
       return shares == null || turnstile == null || (turnstile.tryEnter() && shares.fill());
     }
 
+    /**
+     * Takes all shares or none, if this item needs no GPU and the first in line lacks nothing else.
+     */
+    boolean tryOvertake() {
+      Request first = waiting.element();
+      boolean waitsForGpus =
+          first.size.milliGpus() > 0
+              && !first.alone
+              && first.shares != null
+              && first.shares.hasCpusAndMemory();
+      if (waitsForGpus && size.milliGpus() == 0 && tryTake()) {
+        return true;
+      }
+      releaseShares();
+      return false;
+    }
+
     Map<String, String> variables() {
-      return capacity == null || shares == null || shares.devices().isEmpty()
+      return capacity == null || shares == null || !capacity.needs().usesGpus()
           ? Map.of()
           : capacity.gpus().variables(shares.devices(), env, demandedGpuVariables);
     }

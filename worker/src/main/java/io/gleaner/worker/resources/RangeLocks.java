@@ -7,8 +7,12 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +33,16 @@ final class RangeLocks {
   /** The open file, or null if the locks only exclude the threads of this process. */
   private final @Nullable FileChannel file;
 
-  private final Map<Long, @Nullable FileLock> held = new HashMap<>();
+  private final NavigableMap<Long, Held> held = new TreeMap<>();
+
+  private record Held(long end, @Nullable FileLock lock) {}
+
+  /** The bytes from one offset up to, but not including, another. */
+  record Range(long from, long to) {
+    long length() {
+      return to - from;
+    }
+  }
 
   private RangeLocks(@Nullable FileChannel file) {
     this.file = file;
@@ -67,7 +80,8 @@ final class RangeLocks {
 
   /** Locks a range, unless somebody has locked any part of it. */
   synchronized boolean tryLock(long offset, long size) {
-    if (held.containsKey(offset)) {
+    Map.Entry<Long, Held> before = held.lowerEntry(offset + size);
+    if (before != null && before.getValue().end() > offset) {
       return false;
     }
     try {
@@ -75,7 +89,7 @@ final class RangeLocks {
       if (file != null && lock == null) {
         return false;
       }
-      held.put(offset, lock);
+      held.put(offset, new Held(offset + size, lock));
       return true;
     } catch (OverlappingFileLockException e) {
       return false;
@@ -84,9 +98,36 @@ final class RangeLocks {
     }
   }
 
+  /** Returns whether nobody has locked this byte. */
+  synchronized boolean isFree(long offset) {
+    boolean free = tryLock(offset, 1);
+    if (free) {
+      unlock(offset);
+    }
+    return free;
+  }
+
+  /**
+   * Returns the ranges in the first bytes of a region that this process has not locked, the longest
+   * first.
+   */
+  synchronized List<Range> gaps(long region, long size) {
+    List<Range> gaps = new ArrayList<>();
+    long from = region;
+    for (Map.Entry<Long, Held> range : held.subMap(region, region + size).entrySet()) {
+      gaps.add(new Range(from, range.getKey()));
+      from = range.getValue().end();
+    }
+    gaps.add(new Range(from, region + size));
+    gaps.removeIf(gap -> gap.length() <= 0);
+    gaps.sort(Comparator.comparingLong(Range::length).reversed());
+    return gaps;
+  }
+
   /** Unlocks the range that begins at this offset. */
   synchronized void unlock(long offset) {
-    FileLock lock = held.remove(offset);
+    Held range = held.remove(offset);
+    FileLock lock = range == null ? null : range.lock();
     try {
       if (lock != null) {
         lock.release();

@@ -45,10 +45,6 @@ final class Turnstile {
 
   /** Returns true if any process is collecting shares. */
   boolean isOccupied() {
-    boolean free = locks.tryLock(inside, 1);
-    if (free) {
-      locks.unlock(inside);
-    }
-    return !free;
+    return !locks.isFree(inside);
   }
 }

@@ -4,15 +4,23 @@ import static io.gleaner.resources.MemorySize.MIB;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Size;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.resources.ItemResources;
+import io.gleaner.resources.ItemResources.Resource;
+import io.gleaner.settings.ItemNeeds.Limits;
 import io.gleaner.settings.ItemSetup;
+import io.gleaner.worker.handler.Assignment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -27,6 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class AllocatorTest {
   private static final ItemResources MEMORY = new ItemResources(0, 100 * MIB, 0, List.of());
+
+  private static final Size MACHINE = new Size(8000, 400 * MIB, 2000);
+  private static final ItemResources PER_ITEM =
+      new ItemResources(0, 0, 0, List.of("0", "1"), Set.of(Resource.values()), MACHINE);
 
   @TempDir private Path root;
 
@@ -89,7 +101,7 @@ class AllocatorTest {
     Allocator one = worker(MEMORY);
     Allocator other = worker(MEMORY);
     Allocation small = take(other, 0);
-    CompletableFuture<Allocation> large = waitFor(one, 2);
+    CompletableFuture<Allocation> large = waitFor(one, item(2, null));
 
     assertThat(other.isContended()).isTrue();
     assertThat(tryToTake(other, 0)).isNull();
@@ -104,7 +116,7 @@ class AllocatorTest {
   void withoutAStatedAmountAnItemThatRanOutOfMemoryRunsAlone() throws Exception {
     Allocator worker = worker(ItemResources.NONE);
     Allocation neighbour = take(worker, 0);
-    CompletableFuture<Allocation> large = waitFor(worker, 1);
+    CompletableFuture<Allocation> large = waitFor(worker, item(1, null));
 
     assertThat(tryToTake(worker, 0)).isNull();
     neighbour.close();
@@ -114,13 +126,68 @@ class AllocatorTest {
     assertThat(tryToTake(worker, 0)).isNotNull();
   }
 
+  @Test
+  void anItemGetsItsOwnSizeExactlyIfTheSumsFit() {
+    Allocator worker = worker(PER_ITEM);
+    Random random = new Random(54);
+    List<Allocation> running = new ArrayList<>();
+    for (int i = 0; i < 2000; i++) {
+      Size size =
+          new Size(
+              random.nextLong(1, 2000),
+              random.nextLong(1, 100) * MIB,
+              Math.max(0, random.nextLong(-9, 3)) * 1000);
+      Size sum = running.stream().map(Allocation::size).reduce(size, Size::plus);
+
+      Allocation taken = worker.allocate(item(0, size), () -> true);
+
+      assertThat(taken != null).as("%s fits", sum).isEqualTo(sum.fitsIn(MACHINE));
+      if (taken != null) {
+        running.add(taken);
+      } else {
+        running.remove(random.nextInt(running.size())).close();
+      }
+    }
+  }
+
+  @Test
+  void fractionsOfGpusGoToTheFullestDevice() {
+    Allocator worker = worker(PER_ITEM);
+    Allocation whole = takeGpus(worker, 1000);
+    assertThat(devices(takeGpus(worker, 500))).isEqualTo("1");
+    whole.close();
+
+    assertThat(Stream.of(250, 1000, 250, 0).map(it -> devices(takeGpus(worker, it))))
+        .containsExactly("1", "0", "1", "");
+  }
+
+  @Test
+  void anItemWithoutGpusPassesOneThatWaitsForAWholeDevice() throws Exception {
+    Allocator worker = worker(PER_ITEM);
+    Allocation half = takeGpus(worker, 500);
+    CompletableFuture<Allocation> both = waitFor(worker, item(0, new Size(1000, MIB, 2000)));
+
+    assertThat(devices(takeGpus(worker, 0))).isEmpty();
+    half.close();
+    assertThat(devices(both.get()).split(",", -1)).containsExactlyInAnyOrder("0", "1");
+  }
+
+  private Allocation takeGpus(Allocator worker, long milliGpus) {
+    return requireNonNull(worker.allocate(item(0, new Size(1000, MIB, milliGpus)), () -> true));
+  }
+
+  private Assignment item(int outOfMemory, @Nullable Size size) {
+    Limits limits = size == null ? null : new Limits(size, null);
+    return new Assignment(job, 0, 1, 1, 1, Bytes.EMPTY, List::of, outOfMemory, null, limits);
+  }
+
   private Allocator worker(ItemResources needs) {
     return new Allocator(
         new ItemSetup(needs, List.of(), List.of(), false), Map.of(), new ControlGroups(root));
   }
 
   /** Asks for resources on another thread, and returns once that thread has had to wait. */
-  private CompletableFuture<Allocation> waitFor(Allocator worker, int outOfMemory)
+  private CompletableFuture<Allocation> waitFor(Allocator worker, Assignment item)
       throws InterruptedException {
     CountDownLatch waiting = new CountDownLatch(1);
     CompletableFuture<Allocation> allocation =
@@ -128,8 +195,7 @@ class AllocatorTest {
             () ->
                 requireNonNull(
                     worker.allocate(
-                        job,
-                        outOfMemory,
+                        item,
                         () -> {
                           waiting.countDown();
                           return false;
@@ -139,7 +205,7 @@ class AllocatorTest {
   }
 
   private @Nullable Allocation tryToTake(Allocator worker, int outOfMemory) {
-    return worker.allocate(job, outOfMemory, () -> true);
+    return worker.allocate(item(outOfMemory, null), () -> true);
   }
 
   private Allocation take(Allocator worker, int outOfMemory) {

@@ -117,6 +117,21 @@ class ResourcesIT {
     assertThat(out.toString(UTF_8)).isEqualTo("1 MIG-a MIG-a no\n");
   }
 
+  @Test
+  void eachRowGetsItsOwnThreadsAndDevices() throws IOException {
+    Path table = Files.writeString(home.resolve("rows.csv"), "threads,gpus\n4,1\n1,0\n2,\n");
+    String options =
+        "-k --item-cpus {threads} --item-gpus {gpus} --gpu-devices 7 --worker-cpus 4 --csv "
+            + table;
+    String command = "echo $OMP_NUM_THREADS/${CUDA_VISIBLE_DEVICES-all}";
+
+    assertThat(run(options, command, List.of())).isEqualTo(2);
+    assertThat(err.toString(UTF_8)).contains("{gpus} in row 3", "the cell is empty");
+
+    assertThat(run(options + " --item-default gpus=0", command, List.of())).as("%s", err).isZero();
+    assertThat(out.toString(UTF_8)).isEqualTo("4/7 4 1\n1/ 1 0\n2/ 2 \n");
+  }
+
   /**
    * Runs 40 items without -p, and returns the most that were on each device at once. No item ends
    * before {@code expectedAtOnce} have started.

@@ -85,6 +85,8 @@ final class ExampleFolder implements AutoCloseable {
     write("rates.txt", "0.1\n0.5\n");
     write("seeds.txt", "1\n2\n");
     write("sims.csv", "rate,seed\n0.1,1\n0.5,2\n");
+    write("samples.csv", Example.file(ROOT.resolve("docs/guides/resources.md"), "csv", "threads"));
+    program("align", "echo \"aligned $1\"");
     write("sims.txt", "0.1 1\n0.5 2\n");
     write("tasks.jsonl", "{\"task\":1}\n{\"task\":2}\n");
     Path docs = ROOT.resolve("docs");

@@ -81,10 +81,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
 
   @Override
   protected AttemptOutcome run(ProcessAttempt attempt, Assignment assignment, Stopwatch watch) {
-    Allocation allocation =
-        provisions
-            .allocator()
-            .allocate(assignment.job(), assignment.outOfMemory(), attempt::stopRequested);
+    Allocation allocation = provisions.allocator().allocate(assignment, attempt::stopRequested);
     if (allocation == null) {
       return watch.failed("stopped before it was started");
     }
@@ -217,7 +214,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       ExitStatus status;
       try {
         attempt.attach(program.process);
-        ItemTimeout alarm = new ItemTimeout(attempt, settings, program.clock);
+        ItemTimeout alarm = new ItemTimeout(attempt, settings.forItem(assignment), program.clock);
         awaitEnd(alarm);
         if (!output.isBroken() && !timedOut && !attempt.stopRequested()) {
           awaitSurvivors(attempt, alarm);
@@ -246,7 +243,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     /** Returns why the attempt has failed, or an empty string if it has succeeded. */
     private String error(ExitStatus status) {
       if (timedOut) {
-        return settings.timedOut();
+        return settings.forItem(assignment).timedOut();
       }
       if (status.exitCode() != 0) {
         return status.text();

@@ -112,6 +112,14 @@ public record ExecSettings(
     return Bytes.utf8(name + "=" + value);
   }
 
+  /** Returns these settings with the item's own time limit, if it has one. */
+  public ExecSettings forItem(Assignment assignment) {
+    return assignment.limits() == null
+        ? this
+        : new ExecSettings(
+            worker, assignment.limits().timeout(), grace, outputs, secrets, linger, warning);
+  }
+
   /** Returns the failure reason for an item that exceeds its {@link #timeout}. */
   public String timedOut() {
     BigDecimal seconds =

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -81,6 +82,16 @@ final class IdlePrograms implements AutoCloseable {
         retireUnused();
       }
     }
+  }
+
+  /**
+   * Ends the program of the highest slot, which is the last to be used again. Returns false if
+   * there is none. No program may have pipelined items.
+   */
+  boolean retireLast() {
+    Optional<Integer> slot = programs.keySet().stream().max(Integer::compare);
+    slot.map(this::take).ifPresent(child -> retire(List.of(child)));
+    return slot.isPresent();
   }
 
   private synchronized void retireUnused() {

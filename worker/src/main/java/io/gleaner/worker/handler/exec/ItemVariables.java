@@ -5,6 +5,8 @@ import io.gleaner.item.Bytes;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import io.gleaner.placeholder.TextTemplate;
 import io.gleaner.resources.GpuDevices;
+import io.gleaner.resources.ItemResources;
+import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.posix.Environment;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** The environment variables that come from --env and from an item's resources. */
 public final class ItemVariables {
   /** Sets no variables. */
-  static final ItemVariables NONE = new ItemVariables(Map.of(), Set.of());
+  static final ItemVariables NONE = new ItemVariables(Map.of(), List.of(), 0, Set.of());
 
   private static final String OPEN_MP = "OMP_NUM_THREADS";
 
@@ -39,11 +41,22 @@ public final class ItemVariables {
 
   private final Map<String, Function<ReplacementValues, Bytes>> values;
 
+  /** The thread variables that the user has left to Gleaner. */
+  private final List<String> threadVariables;
+
+  /** The threads of an item whose CPUs are not stated. */
+  private final int defaultThreads;
+
   /** The inherited variables that these replace. */
   private final Set<String> replaced;
 
   private ItemVariables(
-      Map<String, Function<ReplacementValues, Bytes>> values, Set<String> replaced) {
+      Map<String, Function<ReplacementValues, Bytes>> values,
+      List<String> threadVariables,
+      int defaultThreads,
+      Set<String> replaced) {
+    this.threadVariables = threadVariables;
+    this.defaultThreads = defaultThreads;
     this.values = values;
     this.replaced = replaced;
   }
@@ -55,22 +68,22 @@ public final class ItemVariables {
       String[] parts = variable.split("=", 2);
       values.put(parts[0], template(parts[1], settings));
     }
+    ItemResources resources = settings.resources();
+    boolean limitsThreads =
+        resources.cpus() > 0 || resources.varies(Resource.CPUS) || settings.isPython();
+    List<String> unset =
+        THREAD_VARIABLES.stream()
+            .filter(name -> !values.containsKey(name) && !env.containsKey(name))
+            .toList();
     // The libraries fall back on OMP_NUM_THREADS, so their own variables would override the user's.
-    double cpus = settings.resources().cpus();
-    if (cpus == 0 && settings.isPython()) {
-      cpus = (double) Runtime.getRuntime().availableProcessors() / settings.concurrency();
-    }
-    if (cpus > 0 && !values.containsKey(OPEN_MP) && !env.containsKey(OPEN_MP)) {
-      Bytes threads = Bytes.utf8(Long.toString(Math.max(1, (long) cpus)));
-      THREAD_VARIABLES.stream()
-          .filter(name -> !env.containsKey(name))
-          .forEach(name -> values.putIfAbsent(name, item -> threads));
-    }
+    List<String> threadVariables = limitsThreads && unset.contains(OPEN_MP) ? unset : List.of();
+    int defaultThreads = Runtime.getRuntime().availableProcessors() / settings.concurrency();
     Set<String> replaced = new HashSet<>(values.keySet());
-    if (settings.resources().gpus() > 0) {
+    replaced.addAll(threadVariables);
+    if (resources.usesGpus()) {
       replaced.addAll(GpuDevices.VARIABLES);
     }
-    return new ItemVariables(values, replaced);
+    return new ItemVariables(values, threadVariables, defaultThreads, replaced);
   }
 
   private static Function<ReplacementValues, Bytes> template(
@@ -95,6 +108,11 @@ public final class ItemVariables {
    */
   List<Bytes> of(Assignment assignment, @Nullable Bytes output, Allocation allocation) {
     List<Bytes> entries = new ArrayList<>();
+    long milliCpus = allocation.size().milliCpus();
+    long threads = Math.max(1, milliCpus > 0 ? milliCpus / ItemResources.PARTS : defaultThreads);
+    for (String name : threadVariables) {
+      entries.add(Bytes.utf8(name + "=" + threads));
+    }
     if (values.isEmpty() && allocation.variables().isEmpty()) {
       return entries;
     }

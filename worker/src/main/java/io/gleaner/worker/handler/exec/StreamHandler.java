@@ -16,6 +16,7 @@ import io.gleaner.worker.handler.posix.SpawnException;
 import io.gleaner.worker.handler.posix.Spawner;
 import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.resources.Allocation.MemoryFailure;
+import io.gleaner.worker.resources.Allocator;
 import io.gleaner.worker.transfer.InputFiles;
 import java.util.List;
 import java.util.Objects;
@@ -157,7 +158,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       return watch.failed("stopped before it was started");
     }
     ItemStderr errors = new ItemStderr(stderr, assignment, logs());
-    ItemTimeout alarm = new ItemTimeout(run, settings, child.program.clock);
+    ItemTimeout alarm = new ItemTimeout(run, settings.forItem(assignment), child.program.clock);
     StreamReply reply = new StreamReply(settings.outputs(), assignment, run);
     ExitStatus status = null;
     try {
@@ -225,7 +226,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     }
     String error =
         child.timedOut
-            ? settings.timedOut()
+            ? settings.forItem(assignment).timedOut()
             : (command.isRunner()
                     ? "its Python process died: "
                     : "its program ended without an answer: ")
@@ -252,20 +253,39 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       ExitStatus unused = existing.end();
       return null;
     }
-    if (assignment.outOfMemory() > 0) {
+    if (assignment.outOfMemory() > 0 || needsOtherResources(assignment, existing)) {
       idle.retire(List.of(existing));
       return null;
     }
     return existing;
   }
 
+  private static boolean needsOtherResources(Assignment assignment, StreamChild child) {
+    return assignment.limits() != null
+        && !assignment.limits().size().equals(child.allocation.size());
+  }
+
+  /**
+   * Waits for an item's resources. If items differ, idle programs may have the room that the worker
+   * has counted as free, so they give way at once.
+   */
+  private @Nullable Allocation allocate(ProcessAttempt run, Assignment assignment) {
+    Allocator allocator = provisions.allocator();
+    if (assignment.limits() != null) {
+      do {
+        Allocation free = allocator.allocate(assignment, () -> true);
+        if (free != null) {
+          return free;
+        }
+      } while (!run.stopRequested() && idle.retireLast());
+    }
+    return allocator.allocate(assignment, run::stopRequested);
+  }
+
   /** Waits for resources and starts a program. Returns null if the attempt is stopped first. */
   private @Nullable StreamChild start(ProcessAttempt run, Assignment assignment)
       throws SpawnException {
-    Allocation allocation =
-        provisions
-            .allocator()
-            .allocate(assignment.job(), assignment.outOfMemory(), run::stopRequested);
+    Allocation allocation = allocate(run, assignment);
     if (allocation == null) {
       return null;
     }

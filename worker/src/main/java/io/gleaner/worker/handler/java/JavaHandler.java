@@ -10,6 +10,8 @@ import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
 import io.gleaner.worker.handler.WorkHandler;
 import io.gleaner.worker.handler.exec.ExecSettings;
+import io.gleaner.worker.resources.Allocation;
+import io.gleaner.worker.resources.Allocator;
 import io.gleaner.worker.transfer.InputFiles;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,6 +39,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   private final @Nullable InputFiles inputs;
   private final ScheduledThreadPoolExecutor timer;
   private final LongSupplier pausedNanos;
+  private volatile @Nullable Allocator allocator;
 
   private JavaHandler(
       ExecSettings settings,
@@ -90,6 +93,15 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     }
   }
 
+  /**
+   * Makes each item wait until the other workers of this machine leave room for it. The handler
+   * closes the allocator.
+   */
+  public JavaHandler sharing(Allocator machine) {
+    allocator = machine;
+    return this;
+  }
+
   @Override
   protected JavaAttempt attempt(Assignment assignment) {
     return new JavaAttempt(assignment, this);
@@ -105,23 +117,38 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       timer.shutdownNow();
       classPath.close();
     }
+    Allocator machine = allocator;
+    if (machine != null) {
+      machine.close();
+    }
   }
 
   @Override
   protected AttemptOutcome run(JavaAttempt run, Assignment assignment, Stopwatch watch) {
-    run.checkpoint = assignment.checkpoint();
-    return inputs == null
-        ? runInTime(run, assignment.item(), watch)
-        : inputs.run(assignment, watch, run::cancelled, here -> runInTime(run, here.item(), watch));
+    Allocator machine = allocator;
+    if (machine == null) {
+      return runWithInput(run, assignment, watch);
+    }
+    try (Allocation room = machine.allocate(assignment, run::cancelled)) {
+      return room == null
+          ? watch.failed("stopped before it was started")
+          : runWithInput(run, assignment, Stopwatch.start());
+    }
   }
 
-  private AttemptOutcome runInTime(JavaAttempt run, Bytes item, Stopwatch watch) {
+  private AttemptOutcome runWithInput(JavaAttempt run, Assignment assignment, Stopwatch watch) {
+    run.checkpoint = assignment.checkpoint();
+    return inputs == null
+        ? runInTime(run, assignment, watch)
+        : inputs.run(assignment, watch, run::cancelled, here -> runInTime(run, here, watch));
+  }
+
+  private AttemptOutcome runInTime(JavaAttempt run, Assignment assignment, Stopwatch watch) {
+    ExecSettings own = settings.forItem(assignment);
     try (Alarm timeout =
-            Alarm.set(
-                timer, pausedNanos, settings.timeout(), () -> run.timeOut(settings.timedOut()));
-        Alarm warning =
-            Alarm.set(timer, pausedNanos, settings.untilWarning(), run::warnOfTimeout)) {
-      return call(run, item, watch);
+            Alarm.set(timer, pausedNanos, own.timeout(), () -> run.timeOut(own.timedOut()));
+        Alarm warning = Alarm.set(timer, pausedNanos, own.untilWarning(), run::warnOfTimeout)) {
+      return call(run, assignment, watch);
     } catch (Throwable e) {
       // The exception's own getMessage() or toString() is user code too, and may throw.
       return failed(watch, Kind.FAILED, "the handler threw " + e.getClass().getName(), null);
@@ -129,13 +156,13 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   /** Calls the user's handler and converts its result or exception into an outcome. */
-  private AttemptOutcome call(JavaAttempt run, Bytes item, Stopwatch watch) {
+  private AttemptOutcome call(JavaAttempt run, Assignment assignment, Stopwatch watch) {
     Bytes result = null;
     Throwable thrown = null;
     boolean began = run.begin();
     try {
       if (began) {
-        result = handler.handle(run, item);
+        result = handler.handle(run, assignment.item());
       }
     } catch (Throwable e) {
       // User code may throw anything, including an Error, and that must not end the worker.
@@ -147,7 +174,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       return failed(watch, Kind.FAILED, "stopped before it was started", null);
     }
     if (run.timedOut) {
-      return failed(watch, Kind.FAILED, settings.timedOut(), thrown);
+      return failed(watch, Kind.FAILED, settings.forItem(assignment).timedOut(), thrown);
     }
     if (thrown instanceof PermanentFailure) {
       String message = Objects.requireNonNullElse(thrown.getMessage(), "failed for good");

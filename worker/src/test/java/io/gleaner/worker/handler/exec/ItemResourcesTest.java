@@ -31,6 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Real commands and stream handlers with resources. The control group is made up, so that a command
@@ -193,6 +195,38 @@ class ItemResourcesTest {
         .isEqualTo("out of memory: it used more than 40M");
   }
 
+  @Test
+  void anItemsOwnMemoryIsDoubled() {
+    Handler handler = worker("--item-memory={}", "hold 60 forever");
+
+    assertThat(start(handler, "15M", 1, 1).join().error()).endsWith("more than 30M");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--item-timeout={}", "--item-timeout={} --handler=stream"})
+  void anItemHasItsOwnTimeLimitOrFailsForGood(String options) {
+    Handler handler = worker(options, "forever");
+
+    assertThat(start(handler, "50ms", 1, 0).join().error()).isEqualTo("timed out after 0.05s");
+    assertThat(start(handler, "soon", 1, 0).join().kind()).isEqualTo(Kind.FAILED_FOR_GOOD);
+  }
+
+  @Test
+  void aStreamHandlerIsReplacedForAnotherSizeAndGivesWayWhenIdle() {
+    Handler handler =
+        worker(
+            "--handler=stream --item-cpus={} --worker-cpus=4",
+            Streams.SHELL.formatted("answer \"\\\"$OMP_NUM_THREADS $$\\\"\""));
+    String first = output(handler, "2");
+    assertThat(output(handler, "2")).isEqualTo(first).startsWith("2 ");
+
+    String second = output(handler, "3");
+    assertThat(second).startsWith("3 ");
+
+    assertThat(start(handler, "4", 1, 0).join().output().text()).startsWith("4 ");
+    assertThat(Commands.runs(Long.parseLong(second.substring(2).strip()))).isFalse();
+  }
+
   /** Returns the handler of a worker with these options, which runs a shell script. */
   private Handler worker(String options, String script) {
     HandlerSettings settings =
@@ -214,6 +248,7 @@ class ItemResourcesTest {
                 new NoGuard(),
                 sink,
                 false);
+    handler.limitBy(settings.needs());
     handlers.add(handler);
     return handler;
   }

@@ -9,6 +9,8 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.worker.handler.exec.ExecSettings;
@@ -260,6 +262,17 @@ class JavaHandlerTest {
     assertConfiguration(() -> load(classes, null, null, 1000))
         .hasMessageContaining("cannot be loaded")
         .hasMessageContaining("Missing");
+  }
+
+  @Test
+  void anItemHasItsOwnTimeLimit() throws Exception {
+    Path classes = HandlerJar.folder(folder, "Thread.currentThread().join(); return item;");
+    try (JavaHandler handler = load(classes, null, null, 1000)) {
+      handler.limitBy(
+          HandlerSettings.DEFAULT.withPlaceholder(JobSettings.ITEM_TIMEOUT, "{}").needs());
+
+      assertThat(run(handler, "500ms").error()).isEqualTo("timed out after 0.5s");
+    }
   }
 
   private JavaHandler load(

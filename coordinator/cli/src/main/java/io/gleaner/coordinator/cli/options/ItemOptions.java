@@ -22,6 +22,7 @@ import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import io.gleaner.settings.ItemNeeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -276,6 +277,15 @@ public final class ItemOptions {
     firstCheck = first;
     if (canReadAgain()) {
       firstItem().ifPresent(this::checkFirst);
+    }
+  }
+
+  /**
+   * Checks the resources and time limits that the items state, unless they can be read only once.
+   */
+  void checkNeeds(ItemNeeds needs, CliContext context) {
+    if (canReadAgain()) {
+      source().check(needs).forEach(context::say);
     }
   }
 

@@ -233,6 +233,7 @@ public final class WorkOptions extends HandlerOptions {
             CommandAdvice.unsplitItemsWarning(columnNames(), first.text()).ifPresent(context::say);
           }
         });
+    items.checkNeeds(settings().needs(), context);
   }
 
   /** Learns the keys of an input that an earlier run has kept, which need not be given again. */

@@ -29,6 +29,9 @@ public final class ResourceBudget {
       return wanted;
     }
     Capacity capacity = Capacity.of(handler.resources(), env);
+    if (handler.hasItemSizes() && (!chosen || wanted.onDemand())) {
+      return forItemSizes(capacity, chosen, countsItems, handler);
+    }
     // A plan that grows on demand asks for as many slots as are possible, not for a number.
     int slots =
         chosen
@@ -37,5 +40,22 @@ public final class ResourceBudget {
     return countsItems
         ? SlotPlan.ofSlots(slots, handler, wanted.onDemand())
         : new SlotPlan(-Math.floorDiv(-slots, handler.concurrency()), slots, false);
+  }
+
+  /**
+   * Plans a single worker if possible, because each worker takes items for the whole machine, and
+   * those of a second one would wait for room.
+   *
+   * @param unlimited whether the user has asked for as many items at once as possible
+   */
+  private static SlotPlan forItemSizes(
+      Capacity capacity, boolean unlimited, boolean countsItems, HandlerSettings handler) {
+    if (!countsItems) {
+      int workers = handler.concurrency() > 1 ? 1 : capacity.defaultSlots(capacity.processors());
+      return SlotPlan.ofWorkers(workers, handler);
+    }
+    int max = SlotPlan.ofSlots(1, handler, /* onDemand= */ false).maxPerWorker();
+    int slots = unlimited ? capacity.fit(max, fewer -> {}) : capacity.defaultSlots(max);
+    return SlotPlan.ofSlots(slots, handler, /* onDemand= */ false);
   }
 }

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.backend.local.ProcessLauncher;
 import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.PythonHandler;
 import java.nio.file.Path;
@@ -82,6 +83,19 @@ final class HostLauncher implements AutoCloseable {
       slots--;
     }
     return slots;
+  }
+
+  /**
+   * Returns the slots of a host for which the user has given no number. Items with their own sizes
+   * get a single worker if possible, because each worker takes items for the whole host.
+   */
+  int defaultSlots(HostCapacity capacity) {
+    if (!handler.hasItemSizes() || slotsPerWorker == 1) {
+      return capacity.usual();
+    }
+    return handler.resources().varies(Resource.CPUS)
+        ? slotsPerWorker
+        : Math.min(capacity.usual(), slotsPerWorker);
   }
 
   int slotsPerWorker() {

@@ -130,7 +130,7 @@ final class HostPool implements WorkerPool {
         shares[at] = 0;
       } else if (parallelism.isEmpty()) {
         HostCapacity size = up.connection().capacity();
-        int usual = hosts.get(at).host.slots().orElse(size.usual());
+        int usual = hosts.get(at).host.slots().orElse(launcher.defaultSlots(size));
         shares[at] = Math.min(settings.perHost().applyAsInt(usual), size.max());
       }
     }

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.items.input;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.settings.ItemNeeds;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -30,6 +31,19 @@ public interface ItemSource extends AutoCloseable {
    * for input.
    */
   default void flush() {}
+
+  /**
+   * Reads what each item says that it needs, and returns any warnings. Throws a configuration error
+   * for a value that cannot be read.
+   */
+  default List<String> check(ItemNeeds needs) {
+    if (!needs.isPerItem()) {
+      return List.of();
+    }
+    try (ItemCursor cursor = items()) {
+      return needs.check(cursor::next);
+    }
+  }
 
   /** Returns the number of items, once the end of the input has been read. */
   OptionalLong total();

@@ -57,8 +57,11 @@ public record JobSession(
     LedgerReply reply = openDurably(calls, uid, spec);
     boolean amended = false;
     while (reply instanceof LedgerReply.Taken taken) {
-      // A Job from before chunks existed has none, whatever size its command gets by default.
-      spec = taken.spec().chunk() == 0 ? asked.withChunk(0) : asked;
+      // A Job keeps its chunks, or its lack of them. The default is to have none if the Job is from
+      // before chunks existed, or if its items have their own sizes, which may change on resuming.
+      int chunk = taken.spec().chunk();
+      spec =
+          chunk == 0 || (asked.chunk() == 0 && !asked.speculate()) ? asked.withChunk(chunk) : asked;
       SpecDifference.check(job, taken.spec(), spec, newCommand);
       amended = !taken.spec().equals(spec);
       reply = openDurably(calls, uid, taken.spec());

@@ -7,6 +7,8 @@ import io.gleaner.coordinator.watch.statistics.UsageHistory.Item;
 import io.gleaner.coordinator.watch.statistics.UsageHistory.Usage;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import io.gleaner.resources.ItemResources;
+import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.resources.MemorySize;
 import java.util.Optional;
 
@@ -17,11 +19,10 @@ public final class MemoryAdvice {
   /**
    * Returns the advice for the Job's results, including those of earlier runs. There is none if no
    * item's memory was measured.
-   *
-   * @param given the value of --item-memory in bytes, or 0 if it was not given
    */
-  public static Optional<String> of(ResultLog log, long given) {
-    if (given == 0) {
+  public static Optional<String> of(ResultLog log, ItemResources resources) {
+    long given = resources.memoryBytes();
+    if (given == 0 && !resources.varies(Resource.MEMORY)) {
       return Optional.empty();
     }
     UsageHistory history = new UsageHistory();
@@ -31,11 +32,17 @@ public final class MemoryAdvice {
     return of(history.usage(), given);
   }
 
+  /**
+   * Returns the advice for items that were given this many bytes, or each its own amount if that is
+   * 0.
+   */
   static Optional<String> of(Usage usage, long given) {
     if (usage.failed() > 0) {
       return Optional.of(
-          "%s ran out of memory in the last attempt. Raise --item-memory, or --max-attempts: each attempt gets twice as much, up to what a worker has."
-              .formatted(Texts.count(usage.failed(), "item")));
+          "%s ran out of memory in the last attempt. Raise %s, or --max-attempts: each attempt gets twice as much, up to what a worker has."
+              .formatted(
+                  Texts.count(usage.failed(), "item"),
+                  given == 0 ? "the memory that is stated for each" : "--item-memory"));
     }
     if (usage.largest().isEmpty() || usage.largest().get(0).peakMemoryBytes() < 0) {
       return Optional.empty();
@@ -50,12 +57,16 @@ public final class MemoryAdvice {
             ? ""
             : Texts.count(usage.recovered(), "item")
                 + " ran out of memory and succeeded with more; ";
-    return Optional.of(
-        "%s%s used the most memory, %s, so --item-memory %s would have been enough."
+    String finding =
+        "%s%s used the most memory, %s"
             .formatted(
                 retried,
                 new WorkItem(largest.index(), Bytes.utf8(largest.name())),
-                MemorySize.text(peak),
-                MemorySize.text(sufficed ? Math.min(enough, given) : enough)));
+                MemorySize.text(peak));
+    return Optional.of(
+        given == 0
+            ? finding + "."
+            : "%s, so --item-memory %s would have been enough."
+                .formatted(finding, MemorySize.text(sufficed ? Math.min(enough, given) : enough)));
   }
 }

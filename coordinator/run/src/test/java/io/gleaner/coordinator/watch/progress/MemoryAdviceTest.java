@@ -53,6 +53,13 @@ class MemoryAdviceTest {
     assertThat(advice(100)).isEmpty();
   }
 
+  @Test
+  void itemsWithTheirOwnAmountsAreNotAdvisedToShareOne() {
+    ended(0, 99 * MIB, "");
+
+    assertThat(advice(0)).hasValue("item 1 \"x\" used the most memory, 99M.");
+  }
+
   private Optional<String> advice(long mebibytes) {
     return MemoryAdvice.of(history.usage(), mebibytes * MIB);
   }

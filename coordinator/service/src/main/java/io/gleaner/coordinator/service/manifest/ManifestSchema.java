@@ -9,6 +9,7 @@ import io.gleaner.config.PackagedFile;
 import io.gleaner.config.Quantities;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.resources.MemorySize;
+import io.gleaner.settings.ItemValue;
 import io.gleaner.settings.WarnSignal;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,6 +27,9 @@ final class ManifestSchema {
   /** Matches a Kubernetes {@code resource.Quantity}, such as 1.5, 100m, 2Gi or 1e3. */
   private static final Pattern QUANTITY =
       Pattern.compile("[+-]?(?=.*[0-9])[0-9]*\\.?[0-9]*([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?");
+
+  /** Ends the name of a type whose values may also be texts with a placeholder. */
+  static final String OR_PLACEHOLDER = "OrPlaceholder";
 
   private static final String AN_OBJECT = "an object with fields";
 
@@ -95,6 +99,14 @@ final class ManifestSchema {
   }
 
   void check(String type, ManifestField value) {
+    if (type.endsWith(OR_PLACEHOLDER)) {
+      if (value.json().isObject()) {
+        value.wrongValue("a placeholder needs quotation marks, as in \"{size}\".");
+      } else if (!ItemValue.hasPlaceholder(value.json().asText())) {
+        check(type.replace(OR_PLACEHOLDER, ""), value);
+      }
+      return;
+    }
     ValueType wanted = type(type);
     if (!wanted.fits().test(value.json())) {
       boolean quotes = type.equals("string") && value.json().isValueNode();

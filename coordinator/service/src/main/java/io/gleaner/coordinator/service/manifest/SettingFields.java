@@ -38,7 +38,10 @@ final class SettingFields {
     BY_PATH.forEach(
         (path, setting) -> {
           if (path.startsWith(prefix) && path.indexOf('.', prefix.length()) < 0) {
-            types.put(path.substring(prefix.length()), setting.type().fieldType());
+            types.put(
+                path.substring(prefix.length()),
+                setting.type().fieldType()
+                    + (setting.takesPlaceholder() ? ManifestSchema.OR_PLACEHOLDER : ""));
           }
         });
     return types;

@@ -32,6 +32,7 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.Settings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -149,12 +150,16 @@ public record WorkQueueSpec(
         onEndUrl);
   }
 
-  /** Checks the command against the first item, if there is one, and returns any warnings. */
+  /** Checks what each item needs, and the command against the first item. Returns any warnings. */
   public List<String> check(ItemSource source) {
+    List<String> warnings = new ArrayList<>(source.check(handler().needs()));
     try (ItemCursor cursor = source.items()) {
       WorkItem first = cursor.next();
-      return first == null ? List.of() : handler().checkFirst(description.command(), first.body());
+      if (first != null) {
+        warnings.addAll(handler().checkFirst(description.command(), first.body()));
+      }
     }
+    return warnings;
   }
 
   /**

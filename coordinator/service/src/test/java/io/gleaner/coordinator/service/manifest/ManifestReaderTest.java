@@ -134,6 +134,26 @@ class ManifestReaderTest {
         .contains("spec.handler.itemGpus: must be a whole number");
   }
 
+  @Test
+  void placeholdersForResourcesReachTheWorkers() {
+    String speculating =
+        Files.resource("thumbs.yaml")
+            .replace("concurrency: 2", "itemCpus: '{threads}'\n    itemDefaults: {cpus: '1'}");
+    String text = speculating.replace("speculate: true", "speculate: false");
+
+    assertThat(spec(text).handler().workerOptions())
+        .contains("--item-cpus={threads}", "--item-default=cpus=1");
+    assertThat(spec(text).ledger().chunk()).isZero();
+    assertThat(Files.read(speculating).problems())
+        .singleElement()
+        .asString()
+        .contains("spec.speculate: cannot be used");
+    assertThat(Files.read(text.replace("'{threads}'", "{threads}")).problems())
+        .singleElement()
+        .asString()
+        .contains("needs quotation marks");
+  }
+
   private static WorkQueueSpec thumbs(String handler) {
     return spec("concurrency: 2", handler);
   }
