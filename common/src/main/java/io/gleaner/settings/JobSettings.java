@@ -35,7 +35,7 @@ public final class JobSettings {
   private static final List<Setting<?>> ALL = new ArrayList<>();
 
   /** The most items that one worker runs at once. */
-  static final int MAX_CONCURRENCY = 1000;
+  public static final int MAX_CONCURRENCY = 1000;
 
   /** The value of {@link #DRAIN} for a run that a person or a Java program is waiting for. */
   public static final Duration ATTENDED_DRAIN = Duration.ofSeconds(5);

@@ -92,13 +92,12 @@ public record SizeGroup(Size least, List<Sample> samples) {
 
   /** Returns the capacity for this many items at once: the largest, and average ones beside it. */
   public Size capacityFor(int items) {
-    int others = items - 1;
-    return largest()
-        .plus(
-            new Size(
-                others * mean(Size::milliCpus),
-                others * mean(Size::memoryBytes),
-                others * mean(Size::milliGpus)));
+    return largest().plus(average().times(items - 1));
+  }
+
+  /** Returns the average size of the items. */
+  public Size average() {
+    return new Size(mean(Size::milliCpus), mean(Size::memoryBytes), mean(Size::milliGpus));
   }
 
   /** Returns the smaller half of the items, with which to search for a limit that is not known. */

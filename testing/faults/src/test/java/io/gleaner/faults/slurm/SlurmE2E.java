@@ -39,6 +39,9 @@ class SlurmE2E {
 
   private static final String ONE_RUNNING_ONE_PENDING = "-p 8 --slurm '-p long -w node1'";
 
+  private static final String WRITE_GPU_TABLE =
+      "printf '%s\\n' kind,gpus cpu,0 gpu,1 cpu,0 gpu,1 cpu,0 >rows.csv";
+
   private static Path program;
   private TestCluster cluster;
 
@@ -82,6 +85,58 @@ class SlurmE2E {
     assertThat(cluster.sh("cat slurm-*.out"))
         .contains("using the 2 nodes of Slurm job", "3 items done")
         .doesNotContain("allocation.sh");
+  }
+
+  @Test
+  void onlyTheRowsThatNeedGpusHoldThem() {
+    cluster.begin(
+        WRITE_GPU_TABLE,
+        "-p 4 --csv rows.csv --item-gpus '{gpus}' -- sh -c 'echo $0 sees ${CUDA_VISIBLE_DEVICES:-none} of ${SLURM_JOB_GPUS:-none}' {kind}");
+
+    cluster.awaitExit(0);
+    assertThat(cluster.lines("out"))
+        .hasSize(5)
+        .allMatch(line -> line.matches("cpu sees none of none|gpu sees [01] of 0,1"));
+  }
+
+  @Test
+  @Tag("soak")
+  void aRunInsideAnAllocationGivesItsGpusToTheRowsThatNeedThem() {
+    cluster.sh(WRITE_GPU_TABLE);
+
+    cluster.sh(
+        "salloc -c 4 --gres=gpu:2 gleaner run --on slurm -p 1 --csv rows.csv --item-gpus '{gpus}' -- sh -c 'echo $0 ${CUDA_VISIBLE_DEVICES:-none}' {kind} >out");
+
+    assertThat(cluster.lines("out")).hasSize(5).containsOnly("cpu none", "gpu 0");
+  }
+
+  @Test
+  @Tag("soak")
+  void rowsThatNoNodeOrLimitAdmitsFailAndTheOthersComplete() {
+    limit("MaxTRESPerJob=mem=1000");
+    try {
+      cluster.begin(
+          "printf '%s\\n' 100M 1500M 60G 200M >items", "-a items --item-memory {} -- echo");
+
+      cluster.awaitExit(3);
+    } finally {
+      limit("MaxTRESPerJob=mem=-1");
+    }
+    assertThat(cluster.lines("out")).containsExactlyInAnyOrder("100M", "200M");
+    assertThat(cluster.read("err")).contains("AssocMaxMemPerJob", "fits on no worker");
+  }
+
+  @Test
+  @Tag("soak")
+  void anItemThatCannotFinishInThisAllocationWaitsForAFreshOne() {
+    cluster.begin(
+        "printf '%s\\n' 1s 29s 30s >items",
+        "-p 1 -a items --slurm --time=1 --slurm-idle 2s --longest-first {} -- sh -c 'echo $0 $SLURM_JOB_ID >>started; sleep $0'");
+
+    cluster.awaitExit(0);
+    List<String[]> starts = cluster.lines("started").stream().map(it -> it.split(" ", -1)).toList();
+    assertThat(starts).extracting(it -> it[0]).containsExactly("30s", "1s", "29s");
+    assertThat(starts.get(0)[1]).isEqualTo(starts.get(1)[1]).isNotEqualTo(starts.get(2)[1]);
   }
 
   @Test
@@ -219,7 +274,7 @@ class SlurmE2E {
   @Test
   @Tag("soak")
   void aJobOutlastsThePartitionAndACrashedNodeWithTwoSubmittedJobs() {
-    limitSubmittedJobs(2);
+    limit("MaxSubmitJobs=2");
     String node = "";
     try {
       cluster.begin(
@@ -231,7 +286,7 @@ class SlurmE2E {
 
       cluster.awaitExit(0);
     } finally {
-      limitSubmittedJobs(-1);
+      limit("MaxSubmitJobs=-1");
       if (!node.isEmpty()) {
         TestCluster.hosts("heal", node);
       }
@@ -372,17 +427,9 @@ class SlurmE2E {
     return cluster.sh("squeue --noheader --states=all --format=%T --jobs=" + job);
   }
 
-  private static void limitSubmittedJobs(int jobs) {
+  private static void limit(String setting) {
     TestCluster.hosts(
-        "root",
-        "login",
-        "sacctmgr",
-        "-i",
-        "modify",
-        "user",
-        "tester",
-        "set",
-        "MaxSubmitJobs=" + jobs);
+        "root", "login", "sacctmgr", "-i", "modify", "user", "tester", "set", setting);
   }
 
   private static Duration timed(Runnable work) {

@@ -81,13 +81,18 @@ final class TestCluster {
    * and finally code.
    */
   void begin(int items, String arguments) {
+    begin("seq %s >items".formatted(items), "-a items " + arguments);
+  }
+
+  /** Starts a run in the same way, after a script that writes its input. */
+  void begin(String preparation, String arguments) {
     String unused =
         sh(
             """
-            rm -f code; seq %s >items
-            (set +e; gleaner run --on slurm -a items %s >out 2>err & echo $! >pid; wait $!; echo $? >code) </dev/null >/dev/null 2>&1 &
+            rm -f code; %s
+            (set +e; gleaner run --on slurm %s >out 2>err & echo $! >pid; wait $!; echo $? >code) </dev/null >/dev/null 2>&1 &
             """
-                .formatted(items, arguments));
+                .formatted(preparation, arguments));
   }
 
   /** Kills the run with SIGKILL, and waits until it is gone. */

@@ -1,8 +1,10 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import io.gleaner.coordinator.backend.SlotRange;
+import io.gleaner.item.Size;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.WorkerInfo;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,7 @@ final class Allocation {
   /** The id under which the {@link Scheduler} knows the allocation. */
   final String id;
 
+  final WorkerPlan plan;
   final SlotRange range;
   final LogFollower log;
   final Instant submittedAt;
@@ -54,6 +57,9 @@ final class Allocation {
   /** Whether the ledger has ever listed the worker. */
   boolean registered;
 
+  /** Whether the worker should finish its items and exit, to free its slot numbers. */
+  boolean retired;
+
   /** Whether an earlier run has submitted the allocation. */
   boolean adopted;
 
@@ -66,13 +72,15 @@ final class Allocation {
   /** When the last lease of a worker that has fallen silent ends, or 0 for any other worker. */
   private long heldUntil;
 
+  private @Nullable Instant registeredAt;
   private boolean leaving;
   private int running;
 
-  Allocation(String worker, String id, SlotRange range, LogFollower log, Instant now) {
+  Allocation(String worker, String id, WorkerPlan plan, LogFollower log, Instant now) {
     this.worker = worker;
     this.id = id;
-    this.range = range;
+    this.plan = plan;
+    this.range = plan.range();
     this.log = log;
     this.submittedAt = now;
     this.reasonSince = now;
@@ -82,7 +90,10 @@ final class Allocation {
   /** Takes note of what the ledger says about the worker. */
   void observe(JobSummary job, Optional<JobSummary.RegisteredWorker> record, Instant now) {
     Optional<WorkerInfo> live = record.filter(job::isLive).map(JobSummary.RegisteredWorker::info);
-    registered |= record.isPresent();
+    if (!registered && record.isPresent()) {
+      registered = true;
+      registeredAt = now;
+    }
     declaredDead |= record.isEmpty() && job.now() < heldUntil;
     heldUntil = record.filter(job::isSilent).map(JobSummary.RegisteredWorker::heldUntil).orElse(0L);
     leaving = live.filter(info -> info.state().equals(WorkerInfo.STOPPING)).isPresent();
@@ -117,6 +128,26 @@ final class Allocation {
   /** Returns true if the worker is silent, and no request to stop has reached its script. */
   boolean isOutOfReach() {
     return (heldUntil > 0 || silentSince != null) && !report.signalled();
+  }
+
+  /** Returns how many of the usable slots have no item. */
+  int idleSlots() {
+    return Math.max(0, usableSlots() - running);
+  }
+
+  /** Returns true if the ledger first listed the worker at least this long ago. */
+  boolean hasWorkedFor(Duration time, Instant now) {
+    return registeredAt != null && !now.isBefore(registeredAt.plus(time));
+  }
+
+  /** Returns the least size of the items, for a worker with a {@link Shape}. */
+  Size least() {
+    return plan.requireShape().least();
+  }
+
+  /** Returns true if a worker with a {@link Shape} is large enough for an item. */
+  boolean canHold(Size item) {
+    return item.fitsIn(plan.requireShape().capacity());
   }
 
   boolean runsItems() {

@@ -1,11 +1,17 @@
 package io.gleaner.coordinator.backend.slurm;
 
+import io.gleaner.item.Size;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides how many items one allocation runs, and what to ask Slurm for. */
-record AllocationSize(Resources item, SbatchOptions options, Partitions partitions) {
+/**
+ * Decides how many items one allocation runs, and what to ask Slurm for.
+ *
+ * @param gpusPerItem whether each item has its own number of GPUs, which may be none
+ */
+record AllocationSize(
+    Resources item, SbatchOptions options, Partitions partitions, boolean gpusPerItem) {
   /** Small allocations start sooner, because they fit beside other people's jobs. */
   private static final int USUAL_SLOTS = 8;
 
@@ -13,6 +19,17 @@ record AllocationSize(Resources item, SbatchOptions options, Partitions partitio
   private static final int USUAL_ALLOCATIONS = 32;
 
   private static final double UNLIMITED = Double.POSITIVE_INFINITY;
+
+  AllocationSize(Resources item, SbatchOptions options, Partitions partitions) {
+    this(item, options, partitions, /* gpusPerItem= */ false);
+  }
+
+  /** Returns the rules for items of this size. A worker's whole capacity may count as one item. */
+  AllocationSize forItem(Size size) {
+    boolean dropsGpus = gpusPerItem && size.milliGpus() == 0;
+    return new AllocationSize(
+        Resources.of(size), dropsGpus ? options.withoutGpus() : options, partitions);
+  }
 
   /**
    * Returns the most slots of one allocation. That is at least 1 even if no node is large enough,
@@ -31,12 +48,52 @@ record AllocationSize(Resources item, SbatchOptions options, Partitions partitio
         partitions.exclusive() || options.has("exclusive", "cpus-per-task")
             ? perNode
             : Math.max(USUAL_SLOTS, -Math.floorDiv(-parallelism, USUAL_ALLOCATIONS));
-    Resources given =
-        new Resources(
-            number(options.value("cpus-per-task")),
-            options.value("mem").map(Resources::mebibytes).orElse(UNLIMITED),
-            givenGpus());
-    return Math.max(1, Math.min(Math.min(wanted, perNode), given.slotsFor(item)));
+    return Math.max(1, Math.min(Math.min(wanted, perNode), given().slotsFor(item)));
+  }
+
+  /** Returns the amounts that the user's options fix. The others are unlimited. */
+  private Resources given() {
+    return new Resources(number(options.value("cpus-per-task")), givenMemory("mem"), givenGpus());
+  }
+
+  private double givenMemory(String option) {
+    return options.value(option).map(Resources::mebibytes).orElse(UNLIMITED);
+  }
+
+  /** Returns the largest capacity that the user's options allow on each kind of node. */
+  List<Size> largestCapacities() {
+    Resources given = given();
+    List<Size> capacities = new ArrayList<>();
+    for (Resources node : partitions.nodes().isEmpty() ? List.of(given) : partitions.nodes()) {
+      double cpus = Math.min(node.cpus(), given.cpus());
+      double memory = Math.min(given.memory(), cpus * givenMemory("mem-per-cpu"));
+      capacities.add(
+          new Resources(cpus, Math.min(node.memory(), memory), Math.min(node.gpus(), given.gpus()))
+              .capacity());
+    }
+    return capacities.stream().distinct().toList();
+  }
+
+  /**
+   * Returns the capacity of an allocation for this many items, which need {@code total} together.
+   */
+  Size capacityFor(Size total, int items) {
+    Resources needed = Resources.of(total).times(1);
+    Resources given = forItem(total).given();
+    double cpus =
+        Math.max(
+            total.milliCpus() > 0 ? needed.cpus() : items,
+            Math.ceil(needed.memory() / givenMemory("mem-per-cpu")));
+    return new Resources(
+            orElse(given.cpus(), cpus),
+            orElse(given.memory(), needed.memory()),
+            orElse(given.gpus(), needed.gpus()))
+        .capacity()
+        .max(total);
+  }
+
+  private static double orElse(double given, double derived) {
+    return given == UNLIMITED ? derived : given;
   }
 
   /** Returns true if each allocation gets, and is charged for, all CPUs and GPUs of its node. */
@@ -48,11 +105,21 @@ record AllocationSize(Resources item, SbatchOptions options, Partitions partitio
 
   /** Returns true if an allocation with half of these slots would count for less under a limit. */
   boolean halvingEases(SizeLimit limit, int slots) {
-    if (slots < 2) {
-      return false;
-    }
-    List<String> reduced = new ArrayList<>(request(slots));
-    reduced.removeAll(request(slots / 2));
+    return slots > 1 && eases(limit, request(slots), request(slots / 2));
+  }
+
+  /** Returns true if an allocation for fewer of these items could count for less under a limit. */
+  boolean halvingEases(SizeLimit limit, Shape shape) {
+    return shape.items() > 1
+        && eases(
+            limit,
+            forItem(shape.capacity()).request(1),
+            forItem(capacityFor(shape.largest(), 1)).request(1));
+  }
+
+  private boolean eases(SizeLimit limit, List<String> request, List<String> smallerRequest) {
+    List<String> reduced = new ArrayList<>(request);
+    reduced.removeAll(smallerRequest);
     boolean fewerGpus = reduced.stream().anyMatch(option -> option.startsWith("--gres="));
     boolean fewerCpus =
         reduced.stream().anyMatch(option -> option.startsWith("--cpus-per-task="))

@@ -74,8 +74,13 @@ final class BatchScheduler implements Scheduler {
   }
 
   @Override
-  public Submission submit(String worker, int slots) {
-    SlurmCommands.Output output = slurm.run(command(worker, slots));
+  public Submission submit(String worker, WorkerPlan plan) {
+    Shape shape = plan.shape();
+    SlurmCommands.Output output =
+        slurm.run(
+            shape == null
+                ? command(worker, size, plan.items())
+                : command(worker, size.forItem(shape.capacity()), 1));
     Matcher id = JOB_ID.matcher(output.text());
     if (output.succeeded() && id.find()) {
       return new Submission.Accepted(id.group(1));
@@ -90,9 +95,9 @@ final class BatchScheduler implements Scheduler {
   }
 
   /** Returns the command line, in which later options override earlier ones. */
-  private List<String> command(String worker, int slots) {
+  private List<String> command(String worker, AllocationSize rules, int slots) {
     List<String> command = new ArrayList<>(List.of("sbatch", "--job-name=gleaner-" + job));
-    command.addAll(size.options().words());
+    command.addAll(rules.options().words());
     String log = folder.log(worker).toString().replace("%", "%%");
     command.addAll(
         List.of(
@@ -103,7 +108,7 @@ final class BatchScheduler implements Scheduler {
             "--open-mode=append",
             "--output=" + log,
             "--error=" + log));
-    command.addAll(size.request(slots));
+    command.addAll(rules.request(slots));
     excludedNodes().ifPresent(nodes -> command.add("--exclude=" + nodes));
     command.addAll(folder.scriptCall(worker));
     return command;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which allocations a run needs. Allocations never share a slot number, so the run never
- * has more items at once than its parallelism allows.
+ * Hands out the slots of a run. Allocations never share a slot number, so the run never has more
+ * items at once than its parallelism allows.
  *
  * @param parallelism the value of {@code -p}
  * @param workerSlots the slots of each worker if {@code -p} counts workers, or {@link #ANY_SIZE}
@@ -24,7 +24,12 @@ record Demand(int parallelism, int workerSlots, int attemptsPerItem) {
 
   /** Returns how many items may run at once. */
   int slots() {
-    return parallelism * Math.max(1, workerSlots);
+    return parallelism * leastSlots();
+  }
+
+  /** Returns the fewest slots that a worker can have. */
+  int leastSlots() {
+    return Math.max(1, workerSlots);
   }
 
   /** Returns how many of a range's slots the parallelism still allows. */
@@ -40,36 +45,23 @@ record Demand(int parallelism, int workerSlots, int attemptsPerItem) {
   }
 
   /**
-   * Returns the slots of the allocation to add, if one is needed and possible.
+   * Returns the first slots that no allocation holds, if there are any.
    *
-   * @param room the most slots that it can have
-   * @param thrifty whether it should have no more slots than there are items left
+   * @param useful the most slots to return, unless {@code -p} counts workers
    */
-  Optional<SlotRange> next(
-      JobSummary job, List<Allocation> allocations, int room, boolean thrifty) {
-    long shortage = shortage(job, allocations);
+  Optional<SlotRange> freeRange(List<Allocation> allocations, long useful) {
     BitSet taken = new BitSet();
     taken.set(slots() + 1);
     allocations.forEach(it -> taken.set(it.range.first(), it.range.first() + it.range.size()));
     int first = taken.nextClearBit(1);
-    if (shortage <= 0 || first > slots() || room < Math.max(1, workerSlots)) {
+    if (first > slots()) {
       return Optional.empty();
     }
-    // Until the input has ended, more items may be on their way.
-    long useful = thrifty && job.total() >= 0 ? Math.min(room, shortage) : room;
     int size =
         workerSlots == ANY_SIZE
             ? (int) Math.min(useful, taken.nextSetBit(first) - first)
             : workerSlots;
     return Optional.of(new SlotRange(allocations.size(), first, size));
-  }
-
-  /** Returns a pending allocation that the Job no longer needs, preferring the newest. */
-  Optional<Allocation> surplus(JobSummary job, List<Allocation> allocations) {
-    long spare = job.total() >= 0 ? -shortage(job, allocations) : 0;
-    return allocations.stream()
-        .filter(it -> it.isPending() && it.stopAt == null && it.usableSlots() <= spare)
-        .reduce((older, newer) -> newer);
   }
 
   /** Returns a phrase such as "8 items at once" or "2 workers". */

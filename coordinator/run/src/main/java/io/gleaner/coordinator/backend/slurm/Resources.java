@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.backend.slurm;
 
+import io.gleaner.item.Size;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.MemorySize;
@@ -13,6 +14,9 @@ import java.util.regex.Pattern;
  * @param memory in MiB, which is Slurm's unit; 0 if an item's need is not known
  */
 record Resources(double cpus, double memory, double gpus) {
+  /** Stands for an infinite amount in a {@link Size}. */
+  static final long UNLIMITED_AMOUNT = 1L << 53;
+
   /** The memory that an allocation gets for the worker itself, in MiB. */
   private static final long WORKER_MEMORY = Capacity.WORKER_MEMORY / MemorySize.MIB;
 
@@ -32,6 +36,26 @@ record Resources(double cpus, double memory, double gpus) {
         item.cpus() > 0 ? item.cpus() : 1,
         (double) item.memoryBytes() / MemorySize.MIB,
         (double) item.devicesPerItem() / item.itemsPerDevice());
+  }
+
+  /** Converts the size of one or more items, which get one CPU if they state none. */
+  static Resources of(Size size) {
+    return new Resources(
+        size.milliCpus() > 0 ? (double) size.milliCpus() / ItemResources.PARTS : 1,
+        (double) size.memoryBytes() / MemorySize.MIB,
+        (double) size.milliGpus() / ItemResources.PARTS);
+  }
+
+  /** Returns what items may reserve of these resources, beside their worker. */
+  Size capacity() {
+    return new Size(
+        amount(cpus * ItemResources.PARTS),
+        amount((memory - WORKER_MEMORY) * MemorySize.MIB),
+        amount(gpus * ItemResources.PARTS));
+  }
+
+  private static long amount(double number) {
+    return Math.max(0, Math.min(Math.round(number), UNLIMITED_AMOUNT));
   }
 
   /** Returns how many items fit into these resources, beside their worker. */

@@ -166,6 +166,11 @@ record RunFolder(StateFolder state, StateFolder files, boolean followsUnfinished
     files.write(worker + REQUEST, request.text());
   }
 
+  /** Keeps a worker from using GPUs that it can see on its node, but has not been allocated. */
+  void hideGpusFrom(String worker) {
+    files.write(worker + ".no-gpus", "");
+  }
+
   /** Returns the workers that are not known to have ended. */
   List<String> workers() {
     return names(files)
@@ -203,7 +208,7 @@ record RunFolder(StateFolder state, StateFolder files, boolean followsUnfinished
 
   /** Removes a worker's files. An allocation that starts afterwards ends at once. */
   void removeWorker(String worker) {
-    Stream.of(".command", REQUEST, ".job", ".status", ".message", ".log")
+    Stream.of(".command", REQUEST, ".job", ".no-gpus", ".status", ".message", ".log")
         .forEach(suffix -> files.delete(worker + suffix));
   }
 

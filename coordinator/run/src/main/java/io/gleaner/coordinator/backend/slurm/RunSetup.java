@@ -3,11 +3,11 @@ package io.gleaner.coordinator.backend.slurm;
 import io.gleaner.config.Authority;
 import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.backend.OpenJob;
-import io.gleaner.coordinator.backend.SlotRange;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerOrder;
 import io.gleaner.coordinator.backend.slurm.gateway.TlsGateway;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.settings.HandlerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -99,7 +99,7 @@ final class RunSetup {
         continue;
       }
       Allocation allocation =
-          new Allocation(id, slurmJob.get(), request.get().range(), follow(id, listener), now);
+          new Allocation(id, slurmJob.get(), request.get().plan(), follow(id, listener), now);
       allocation.adopted = true;
       allocation.report = folder.report(id);
       if (allocation.isPending() && request.get().optionsHash() != optionsHash) {
@@ -110,11 +110,19 @@ final class RunSetup {
     return adopted;
   }
 
-  /** Writes the files of a new worker with these slots, and returns its id. */
-  String prepareWorker(SlotRange range) {
+  /** Writes the files of a new worker, and returns its id. */
+  String prepareWorker(WorkerPlan plan) {
     workers++;
     String id = "slurm-%s-%s".formatted(token, workers);
-    List<String> options = new ArrayList<>(range.workerOptions(worker.job().handler()));
+    HandlerSettings handler = worker.job().handler();
+    Shape shape = plan.shape();
+    if (shape != null) {
+      handler = shape.applyTo(handler);
+      if (handler.resources().usesGpus() && shape.capacity().milliGpus() == 0) {
+        folder.hideGpusFrom(id);
+      }
+    }
+    List<String> options = new ArrayList<>(plan.range().workerOptions(handler));
     options.addAll(worker.options());
     options.add("--orphan-timeout=" + ORPHAN_TIMEOUT.toSeconds() + "s");
     if (gateway != null) {
@@ -124,7 +132,7 @@ final class RunSetup {
         new WorkerOrder(job.name(), job.uid(), job.endpoints(), options, itemCommand);
     folder.writeWorker(
         id,
-        new WorkerRequest(range, optionsHash),
+        new WorkerRequest(plan, optionsHash),
         Path.of("").toAbsolutePath(),
         order.command(worker.program(), id, /* tied= */ false));
     return id;

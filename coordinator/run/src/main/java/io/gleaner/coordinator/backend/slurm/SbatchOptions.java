@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The user's options for {@code sbatch}. They are passed on unchanged, and some are also read. */
@@ -90,19 +92,24 @@ public final class SbatchOptions {
   private static final Pattern PIECE =
       Pattern.compile("(?s)'([^']*+)'|\"((?:[^\"\\\\]|\\\\.)*+)\"|\\\\(.)|([^\\s'\"\\\\]++)");
 
-  private final List<String> words;
+  private final List<Option> options;
   private final Map<String, String> values;
 
-  private SbatchOptions(List<String> words, Map<String, String> values) {
-    this.words = words;
+  /** An option by its long name, with the words in which the user gave it. */
+  private record Option(String name, List<String> words) {}
+
+  private SbatchOptions(List<Option> options, Map<String, String> values) {
+    this.options = options;
     this.values = values;
   }
 
   /** Reads options that are already split into words, or throws a configuration error. */
   public static SbatchOptions of(List<String> words) {
     Map<String, String> values = new HashMap<>();
+    List<Option> options = new ArrayList<>();
     int next = 0;
     while (next < words.size()) {
+      int start = next;
       String word = words.get(next++);
       refuseIf(
           !word.matches("(?s)--?[A-Za-z].*"),
@@ -127,8 +134,9 @@ public final class SbatchOptions {
       refuseIf(
           objection != null, "sbatch's option --%s cannot be used. %s".formatted(name, objection));
       values.put(name, value);
+      options.add(new Option(name, List.copyOf(words.subList(start, next))));
     }
-    return new SbatchOptions(List.copyOf(words), values);
+    return new SbatchOptions(options, values);
   }
 
   private static String longName(String shortOption) {
@@ -174,16 +182,34 @@ public final class SbatchOptions {
             all.putIfAbsent(name, env.get(variable));
           }
         });
-    return new SbatchOptions(words, all);
+    return new SbatchOptions(options, all);
+  }
+
+  /** Returns these options without those that ask for GPUs or depend on them. */
+  SbatchOptions withoutGpus() {
+    Predicate<String> isAboutGpus = name -> name.contains("gpu") || name.equals("gres");
+    List<Option> kept = new ArrayList<>(options);
+    kept.removeIf(option -> isAboutGpus.test(option.name()));
+    Map<String, String> keptValues = new HashMap<>(values);
+    keptValues.keySet().removeIf(isAboutGpus);
+    String others =
+        Stream.of(value("gres").orElse("").split(",", -1))
+            .filter(it -> Resources.gpusIn(it) == 0)
+            .collect(Collectors.joining(","));
+    if (!others.isEmpty()) {
+      kept.add(new Option("gres", List.of("--gres=" + others)));
+      keptValues.put("gres", others);
+    }
+    return new SbatchOptions(kept, keptValues);
   }
 
   /** Returns true if the user gave no option. */
   public boolean isEmpty() {
-    return words.isEmpty();
+    return options.isEmpty();
   }
 
   List<String> words() {
-    return words;
+    return options.stream().flatMap(option -> option.words().stream()).toList();
   }
 
   /** Returns the value of the first of these options that was given, by their long names. */

@@ -23,7 +23,7 @@ interface Scheduler {
   void keepOffAvoidedNodes(List<String> ids);
 
   /** Submits a worker whose files have been written. */
-  Submission submit(String worker, int slots);
+  Submission submit(String worker, WorkerPlan plan);
 
   /**
    * Returns the user's jobs, including some that have just ended. Throws a transient error if Slurm

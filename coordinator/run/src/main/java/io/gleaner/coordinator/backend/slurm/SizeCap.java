@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.slurm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -16,21 +17,21 @@ final class SizeCap {
   /** How long a size that has worked may be held back. Slurm is slow to update its reasons. */
   static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  private final Scheduler scheduler;
+  private final BiPredicate<SizeLimit, WorkerPlan> halvingEases;
   private final Consumer<String> notices;
   private int permanent = Integer.MAX_VALUE;
   private int provisional = Integer.MAX_VALUE;
   private int runningSlots;
   private int largestStarted;
 
-  SizeCap(Scheduler scheduler, Consumer<String> notices) {
-    this.scheduler = scheduler;
+  SizeCap(BiPredicate<SizeLimit, WorkerPlan> halvingEases, Consumer<String> notices) {
+    this.halvingEases = halvingEases;
     this.notices = notices;
   }
 
   /** Returns the most slots that the next allocation may have. */
   int slots() {
-    return Math.min(scheduler.room(), Math.min(permanent, provisional));
+    return Math.min(permanent, provisional);
   }
 
   /** Takes note of the allocations that Slurm lets run at once. */
@@ -38,19 +39,20 @@ final class SizeCap {
     runningSlots = 0;
     for (Allocation each : allocations) {
       if (!each.isPending()) {
-        runningSlots += each.range.size();
-        largestStarted = Math.max(largestStarted, each.range.size());
+        runningSlots += each.plan.items();
+        largestStarted = Math.max(largestStarted, each.plan.items());
       }
     }
     provisional = Math.max(provisional, runningSlots);
   }
 
   /** Lowers the cap and returns true if Slurm has rejected a submission because of its size. */
-  boolean lowerAfterRejection(int slots, String message) {
+  boolean lowerAfterRejection(WorkerPlan plan, String message) {
+    int slots = plan.items();
     SizeLimit limit = SizeLimit.namedIn(message).orElse(null);
     // Nodes do not shrink. If this size has run before, they are out of service.
     boolean outage = limit == SizeLimit.NODE && slots <= largestStarted;
-    if (limit == null || outage || !scheduler.halvingEases(limit, slots)) {
+    if (limit == null || outage || !halvingEases.test(limit, plan)) {
       return false;
     }
     lower(slots, limit.clauseIn(message), /* forGood= */ true);
@@ -59,11 +61,11 @@ final class SizeCap {
 
   /** Lowers the cap and returns true if a pending allocation should give way to smaller ones. */
   boolean lowerForPending(Allocation allocation, SlurmJob job, Instant now) {
-    int slots = allocation.range.size();
+    int slots = allocation.plan.items();
     boolean eased =
         job.isPending()
             && SizeLimit.namedIn(job.reason())
-                .filter(limit -> scheduler.halvingEases(limit, slots))
+                .filter(limit -> halvingEases.test(limit, allocation.plan))
                 .isPresent();
     if (eased && allocation.canNeverStart) {
       lower(slots, job.reason(), /* forGood= */ true);

@@ -13,7 +13,10 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
+import io.gleaner.resources.ItemResources;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.ItemNeeds;
+import io.gleaner.settings.JobSettings;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,6 +115,25 @@ public final class SlurmBackend implements WorkerBackend {
     return request.countsWorkers() ? request.job().handler().concurrency() : Demand.ANY_SIZE;
   }
 
+  /** Returns the Job as its workers run it, which is known once the backend is prepared. */
+  private JobDescription workersJob() {
+    JobDescription job = request.job();
+    String weight = job.policy().values().getOrNull(JobSettings.LONGEST_FIRST);
+    // A surrounding job has no fresh allocation to wait for, and a backlog rules out speculation.
+    return weight == null
+            || surrounding != null
+            || job.handler().get(JobSettings.CHECKPOINTS)
+            || job.policy().speculate()
+        ? job
+        : job.with(job.handler().with(JobSettings.ITEM_DURATION, weight));
+  }
+
+  public Optional<ItemNeeds> needs() {
+    return Optional.of(workersJob().handler())
+        .filter(HandlerSettings::usesBacklog)
+        .map(HandlerSettings::needs);
+  }
+
   @Override
   public boolean adopts(OpenJob job, Leftover workers) {
     return workers instanceof LeftRun.Worker left && left.run().folder().isFor(work(job));
@@ -124,7 +146,7 @@ public final class SlurmBackend implements WorkerBackend {
       work =
           surrounding != null
               ? RunFolder.newToken()
-              : WorkDigest.of(request.job(), slurm.env(), workTerms(job));
+              : WorkDigest.of(workersJob(), slurm.env(), workTerms(job));
     }
     return work;
   }
@@ -153,14 +175,15 @@ public final class SlurmBackend implements WorkerBackend {
   @Override
   public WorkerPool start(OpenJob job, WorkerListener listener) {
     notices = sentence -> listener.line("", sentence);
-    HandlerSettings handler = request.job().handler();
+    HandlerSettings handler = workersJob().handler();
     RunSetup setup =
         RunSetup.open(
             job,
-            new RunSetup.Worker(request.job(), request.program(), workerOptions(), work(job)),
+            new RunSetup.Worker(workersJob(), request.program(), workerOptions(), work(job)),
             settings,
             slurm.env());
     Scheduler scheduler;
+    Planner planner;
     int parallelism;
     if (surrounding != null) {
       parallelism = request.parallelism().orElse(fittingInside());
@@ -168,11 +191,19 @@ public final class SlurmBackend implements WorkerBackend {
       if (requeue != null) {
         requeue.deadline().ifPresent(setup.folder()::writeDeadline);
       }
-      scheduler =
+      StepScheduler steps =
           new StepScheduler(
               slurm, surrounding, item, mostThatAWorkerHolds(Integer.MAX_VALUE), setup.folder());
+      scheduler = steps;
+      planner =
+          handler.usesBacklog()
+              ? new NodePlanner(partitions.nodes(), steps::freeNodes, item)
+              : new UniformPlanner(steps, notices);
     } else {
-      AllocationSize size = new AllocationSize(item, options, partitions);
+      ItemResources common = handler.resources();
+      AllocationSize size =
+          new AllocationSize(
+              item, options, partitions, common.perItem().contains(ItemResources.Resource.GPUS));
       int slots =
           request.countsWorkers()
               ? handler.concurrency()
@@ -187,9 +218,14 @@ public final class SlurmBackend implements WorkerBackend {
       scheduler =
           new BatchScheduler(
               slurm, job.name(), size, slots, !request.countsWorkers(), setup.folder());
+      planner =
+          handler.usesBacklog()
+              ? new GroupPlanner(size, common.size(), settings.maxPending(), notices)
+              : new UniformPlanner(scheduler, notices);
     }
     return new SlurmPool(
         scheduler,
+        planner,
         setup,
         new Demand(parallelism, workerSlots(), request.job().policy().speculate() ? 2 : 1),
         new SlurmPool.Limits(

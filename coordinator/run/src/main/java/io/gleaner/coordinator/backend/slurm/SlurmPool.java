@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import io.gleaner.coordinator.backend.NoWorkersLeftException;
-import io.gleaner.coordinator.backend.SlotRange;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
@@ -9,6 +8,8 @@ import io.gleaner.coordinator.backend.slurm.Scheduler.Submission;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Size;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,7 +68,7 @@ final class SlurmPool implements WorkerPool {
   private final WorkerListener listener;
   private final Executor background;
   private final SubmissionPace pace;
-  private final SizeCap cap;
+  private final Planner planner;
   private final QueueWatch queue;
   private final EndReports ends;
 
@@ -80,6 +81,7 @@ final class SlurmPool implements WorkerPool {
   private final Set<String> strays = new HashSet<>();
   private final Set<String> leftOut = new HashSet<>();
   private Demand demand;
+  private Backlog backlog = Backlog.EMPTY;
   private @Nullable Future<Consumer<Instant>> call;
   private @Nullable GleanerException fatal;
   private Instant latest = Instant.EPOCH;
@@ -98,6 +100,7 @@ final class SlurmPool implements WorkerPool {
 
   SlurmPool(
       Scheduler scheduler,
+      Planner planner,
       RunSetup setup,
       Demand demand,
       Limits limits,
@@ -110,10 +113,20 @@ final class SlurmPool implements WorkerPool {
     this.limits = limits;
     this.listener = listener;
     this.pace = new SubmissionPace(limits.backoffLimit(), notice -> listener.line("", notice));
-    this.cap = new SizeCap(scheduler, notice -> listener.line("", notice));
+    this.planner = planner;
     this.queue = new QueueWatch(notice -> listener.line("", notice));
     this.ends = new EndReports(scheduler, setup, pace, listener);
     this.mustList = setup.folder().followsUnfinishedRun();
+  }
+
+  @Override
+  public void observe(Backlog snapshot) {
+    backlog = snapshot;
+  }
+
+  @Override
+  public Optional<List<Size>> largestWorkers() {
+    return planner.largestWorkers();
   }
 
   @Override
@@ -126,11 +139,12 @@ final class SlurmPool implements WorkerPool {
       each.observe(job, Optional.ofNullable(records.get(each.worker)), now);
       ends.observe(each);
     }
-    cap.observe(allocations);
+    Planner.Situation run = new Planner.Situation(job, backlog, demand, allocations, now);
+    planner.observe(run);
     boolean wanted =
         fatal == null && !job.ended() && !job.view().suspended() && !job.view().draining();
     if (wanted) {
-      demand.surplus(job, allocations).ifPresent(surplus -> surplus.stopBy(now));
+      planner.surplus(run).ifPresent(surplus -> retire(surplus, now));
     } else {
       for (Allocation each : allocations) {
         if (fatal != null || each.isPending()) {
@@ -146,7 +160,7 @@ final class SlurmPool implements WorkerPool {
       throw outOfTime(job);
     }
     if (wanted && ready && fatal == null) {
-      submitIfNeeded(job, now);
+      submitIfNeeded(run);
     }
     if (fatal != null && !job.ended() && status().atWork() == 0) {
       throw fatal;
@@ -337,7 +351,7 @@ final class SlurmPool implements WorkerPool {
           tell("adopted %s from the earlier run.".formatted(each.describe()));
         }
         queue.update(each, job, now);
-        if (cap.lowerForPending(each, job, now)) {
+        if (planner.adaptToPending(each, job, now)) {
           each.stopBy(now);
         }
       }
@@ -359,44 +373,45 @@ final class SlurmPool implements WorkerPool {
             : GleanerException.configuration(reason));
   }
 
-  private void submitIfNeeded(JobSummary job, Instant now) {
+  private void submitIfNeeded(Planner.Situation run) {
     if (call != null
         || ends.unsettled() > 0
-        || !pace.allows(now)
+        || !pace.allows(run.now())
         || allocations.stream().filter(Allocation::isPending).count() >= limits.maxPending()) {
       return;
     }
-    Optional<SlotRange> next = demand.next(job, allocations, cap.slots(), scheduler.isElastic());
-    if (next.isEmpty()) {
-      if (allocations.isEmpty() && demand.shortage(job, allocations) > 0) {
-        fail(outOfTime(job));
+    WorkerPlan plan = planner.next(run).orElse(null);
+    if (plan == null) {
+      if (!scheduler.isElastic()
+          && allocations.isEmpty()
+          && demand.shortage(run.job(), allocations) > 0) {
+        fail(outOfTime(run.job()));
       }
       return;
     }
-    SlotRange range = next.get();
-    boolean mayBeTooLarge = job.total() < 0 && range.size() > demand.shortage(job, allocations);
-    if (mayBeTooLarge && scheduler.isElastic() && pace.awaitsInput(now)) {
+    if (planner.isPremature(plan, run) && pace.awaitsInput(run.now())) {
       return;
     }
-    String worker = setup.prepareWorker(range);
+    String worker = setup.prepareWorker(plan);
     inBackground(
         () -> {
-          Submission answer = scheduler.submit(worker, range.size());
-          return time -> submitted(worker, range, answer, time);
+          Submission answer = scheduler.submit(worker, plan);
+          return time -> submitted(worker, plan, answer, time);
         });
   }
 
-  private void submitted(String worker, SlotRange range, Submission answer, Instant now) {
+  private void submitted(String worker, WorkerPlan plan, Submission answer, Instant now) {
     if (answer instanceof Submission.Accepted accepted) {
       pace.accepted();
-      add(new Allocation(worker, accepted.id(), range, setup.follow(worker, listener), now), now);
+      planner.accepted();
+      add(new Allocation(worker, accepted.id(), plan, setup.follow(worker, listener), now), now);
       setup.folder().writeJob(worker, accepted.id());
       return;
     }
     // Slurm may have accepted a job although sbatch failed. Without its files, it ends at once.
     setup.folder().removeWorker(worker);
     if (answer instanceof Submission.Rejected rejected
-        && cap.lowerAfterRejection(range.size(), rejected.message())) {
+        && planner.adaptToRejection(plan, rejected.message())) {
       return;
     }
     mustList |=
@@ -466,9 +481,16 @@ final class SlurmPool implements WorkerPool {
     }
   }
 
+  private void retire(Allocation allocation, Instant now) {
+    allocation.retired = true;
+    resize(allocation, now);
+  }
+
   private void resize(Allocation allocation, Instant now) {
     int allowed =
-        leftOut.contains(allocation.report.node()) ? 0 : demand.allowedOf(allocation.range);
+        allocation.retired || leftOut.contains(allocation.report.node())
+            ? 0
+            : demand.allowedOf(allocation.range);
     if (allowed == 0 && allocation.isPending()) {
       allocation.stopBy(now);
     }

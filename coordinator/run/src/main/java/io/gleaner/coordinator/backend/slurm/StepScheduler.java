@@ -44,19 +44,40 @@ final class StepScheduler implements Scheduler {
   }
 
   private Optional<String> emptiestNode() {
-    return job.nodes().keySet().stream()
-        .filter(node -> !avoided.contains(node))
-        .max(Comparator.comparingInt(this::freeSlots));
+    return usableNodes().max(Comparator.comparingInt(this::freeSlots));
+  }
+
+  private Stream<String> usableNodes() {
+    return job.nodes().keySet().stream().filter(node -> !avoided.contains(node));
+  }
+
+  /** Returns the resources of each usable node that has no worker. */
+  synchronized List<Resources> freeNodes() {
+    return usableNodes().filter(node -> usedSlots(node) == 0).map(this::resources).toList();
+  }
+
+  /** Returns a node with room for the worker. One with a shape needs a whole node of that size. */
+  private Optional<String> nodeFor(WorkerPlan plan) {
+    Shape shape = plan.shape();
+    return shape == null
+        ? emptiestNode().filter(node -> freeSlots(node) >= plan.items())
+        : usableNodes()
+            .filter(
+                node -> usedSlots(node) == 0 && resources(node).capacity().equals(shape.capacity()))
+            .findFirst();
+  }
+
+  private int usedSlots(String node) {
+    return steps.values().stream()
+        .filter(step -> step.node().equals(node) && step.srun().isAlive())
+        // srun outlives its worker by a moment.
+        .filter(step -> folder.isWanted(step.worker()))
+        .mapToInt(Step::slots)
+        .sum();
   }
 
   private int freeSlots(String node) {
-    int used =
-        steps.values().stream()
-            .filter(step -> step.node().equals(node) && step.srun().isAlive())
-            // srun outlives its worker by a moment.
-            .filter(step -> folder.isWanted(step.worker()))
-            .mapToInt(Step::slots)
-            .sum();
+    int used = usedSlots(node);
     // Each step sees all of the node's GPUs, so two workers would hand out the same ones.
     return used > 0 && item.gpus() > 0 ? 0 : resources(node).slotsFor(item) - used;
   }
@@ -85,9 +106,9 @@ final class StepScheduler implements Scheduler {
   }
 
   @Override
-  public synchronized Submission submit(String worker, int slots) {
-    String node = emptiestNode().orElse(null);
-    if (node == null || freeSlots(node) < slots) {
+  public synchronized Submission submit(String worker, WorkerPlan plan) {
+    String node = nodeFor(plan).orElse(null);
+    if (node == null) {
       return new Submission.TooLarge();
     }
     List<String> command =
@@ -115,7 +136,7 @@ final class StepScheduler implements Scheduler {
     srun.environment().put("SLURM_OVERLAP", "1");
     try {
       String id = job.id() + " (worker " + ++started + ")";
-      steps.put(id, new Step(worker, node, slots, srun.start()));
+      steps.put(id, new Step(worker, node, plan.items(), srun.start()));
       return new Submission.Accepted(id);
     } catch (IOException e) {
       return new Submission.Failed("srun cannot be started: " + e.getMessage());

@@ -10,9 +10,10 @@ import java.util.regex.Pattern;
  *
  * @param optionsHash identifies the user's options for {@code sbatch}
  */
-record WorkerRequest(SlotRange range, long optionsHash) {
+record WorkerRequest(WorkerPlan plan, long optionsHash) {
   private static final Pattern TEXT =
-      Pattern.compile("([1-9][0-9]{0,7}) ([1-9][0-9]{0,7}) (-?[0-9]{1,10})");
+      Pattern.compile(
+          "([1-9][0-9]{0,7}) ([1-9][0-9]{0,7}) (-?[0-9]{1,10})(?: (" + Shape.FORMAT + "))?");
 
   static Optional<WorkerRequest> parse(String text) {
     Matcher fields = TEXT.matcher(text);
@@ -21,10 +22,18 @@ record WorkerRequest(SlotRange range, long optionsHash) {
     }
     SlotRange range =
         new SlotRange(0, Integer.parseInt(fields.group(1)), Integer.parseInt(fields.group(2)));
-    return Optional.of(new WorkerRequest(range, Long.parseLong(fields.group(3))));
+    Shape shape = fields.group(4) == null ? null : Shape.parse(fields.group(4));
+    return Optional.of(
+        new WorkerRequest(new WorkerPlan(range, shape), Long.parseLong(fields.group(3))));
   }
 
   String text() {
-    return range.first() + " " + range.size() + " " + optionsHash;
+    Shape shape = plan.shape();
+    return "%s %s %s%s"
+        .formatted(
+            plan.range().first(),
+            plan.range().size(),
+            optionsHash,
+            shape == null ? "" : " " + shape.text());
   }
 }

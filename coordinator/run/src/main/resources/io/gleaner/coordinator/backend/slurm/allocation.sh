@@ -6,9 +6,10 @@
 #   addresses        if the ledger is the run's own: a line "HOST PORT" for each address of the coordinator
 #   deadline         if the run ends before the time limit of its own job: when, in seconds since the epoch
 #   work             identifies what the workers do, for a resumed run that may adopt them
-#   WORKER.request   the worker's slots, for such a run
+#   WORKER.request   the worker's slots and size, for such a run
 #   WORKER.job       the id of the worker's batch job
 #   WORKER.command   the working folder and then the worker's command line, each word ending with a NUL byte
+#   WORKER.no-gpus   exists if the worker must leave the items that need GPUs to others
 #   WORKER.status    receives one line for each event: started NODE, unreachable, reached, signalled, exit CODE
 #   WORKER.log       receives the worker's output
 #   WORKER.message   receives the worker's reason for exiting
@@ -63,6 +64,10 @@ for ((i = 1; i < ${#words[@]}; i++)); do
 done
 
 words+=("--host=$node")
+if [[ -f $files.no-gpus ]]; then
+  export CUDA_VISIBLE_DEVICES=
+  unset HIP_VISIBLE_DEVICES ROCR_VISIBLE_DEVICES
+fi
 
 # Tries all addresses of the run at once, and sets "first" to the first that answers.
 probe() {

@@ -2,9 +2,13 @@ package io.gleaner.coordinator.backend.slurm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.item.Size;
 import io.gleaner.resources.ItemResources;
+import io.gleaner.resources.MemorySize;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,6 +23,43 @@ class AllocationSizeTest {
 
   private static final Partitions SHARED = new Partitions(NODES, false);
   private static final Resources ONE_CPU = Resources.of(ItemResources.NONE);
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          derived amounts       | ''                      | 1 | 1024 | --cpus-per-task=2 --mem=1280M --gres=gpu:1
+          given amounts         | -c 6 --mem=4G           | 0 | 3840 | -c 6 --mem=4G
+          CPUs to get memory    | --mem-per-cpu=300       | 0 | 1024 | --mem-per-cpu=300 --cpus-per-task=5
+          GPUs for GPU rows     | --gres=gpu:a100:2       | 1 | 1024 | --gres=gpu:a100:2 --cpus-per-task=2 --mem=1280M
+          no GPUs for the rest  | --gres gpu:a100:2,ssd:1 | 0 | 1024 | --gres=ssd:1 --cpus-per-task=2 --mem=1280M
+          nor amounts per GPU   | -G 1 --mem-per-gpu=8G   | 0 | 1024 | --cpus-per-task=2 --mem=1280M
+          """)
+  void twoItemsWithTheirOwnSizesGetWhatTheyNeedTogether(
+      String rule, String options, long gpus, long mebibytes, String words) {
+    AllocationSize sizes = perItem(options);
+
+    Size capacity = sizes.capacityFor(new Size(0, 1024 * MemorySize.MIB, gpus * 1000), 2);
+
+    AllocationSize worker = sizes.forItem(capacity);
+    assertThat(capacity.memoryBytes()).isEqualTo(mebibytes * MemorySize.MIB);
+    assertThat(Stream.concat(worker.options().words().stream(), worker.request(1).stream()))
+        .containsExactlyElementsOf(SbatchOptions.split(words));
+  }
+
+  @Test
+  void theNodesAndTheUsersOptionsBoundTheLargestItem() {
+    long memory = 768 * MemorySize.MIB;
+    assertThat(perItem("-c 8 --mem=1G --gres=gpu:1").largestCapacities())
+        .containsExactly(
+            new Size(2000, memory, 0), new Size(8000, memory, 0), new Size(8000, memory, 1000));
+  }
+
+  private static AllocationSize perItem(String options) {
+    return new AllocationSize(
+        ONE_CPU, SbatchOptions.of(SbatchOptions.split(options)), SHARED, /* gpusPerItem= */ true);
+  }
 
   @ParameterizedTest(name = "{0}")
   @CsvSource(

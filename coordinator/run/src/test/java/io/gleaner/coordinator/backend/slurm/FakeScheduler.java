@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Size;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,6 +36,7 @@ final class FakeScheduler implements Scheduler {
   boolean answering = true;
   int submissions;
   int requestedSlots;
+  Size requestedCapacity = Size.NONE;
   int listings;
   private final RunFolder folder;
 
@@ -45,13 +47,19 @@ final class FakeScheduler implements Scheduler {
   final class Job {
     final String id = Integer.toString(jobs.size() + 1);
     final String worker;
+    final WorkerPlan plan;
     final int slots;
     String state = "PENDING";
     String reason = "None";
 
-    Job(String worker, int slots) {
+    Job(String worker, WorkerPlan plan) {
       this.worker = worker;
-      this.slots = slots;
+      this.plan = plan;
+      this.slots = plan.range().size();
+    }
+
+    Size capacity() {
+      return plan.requireShape().capacity();
     }
 
     void start() {
@@ -114,14 +122,15 @@ final class FakeScheduler implements Scheduler {
   }
 
   @Override
-  public Submission submit(String worker, int slots) {
+  public Submission submit(String worker, WorkerPlan plan) {
     submissions++;
-    requestedSlots = slots;
+    requestedSlots = plan.range().size();
+    requestedCapacity = plan.shape() == null ? Size.NONE : plan.requireShape().capacity();
     Submission refused = refusal.get();
     if (refused != null) {
       return refused;
     }
-    Job job = new Job(worker, slots);
+    Job job = new Job(worker, plan);
     jobs.add(job);
     return new Submission.Accepted(job.id);
   }

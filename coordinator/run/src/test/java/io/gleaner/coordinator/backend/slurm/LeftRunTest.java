@@ -44,7 +44,11 @@ class LeftRunTest {
             new JobFiles(state, "u1").prepare(),
             false);
     RunFolder folder = RunFolder.open(job, "work", cluster.resolve("shared"), Map.of());
-    folder.writeWorker("w", new WorkerRequest(new SlotRange(0, 1, 4), 0), cluster, List.of("java"));
+    folder.writeWorker(
+        "w",
+        new WorkerRequest(new WorkerPlan(new SlotRange(0, 1, 4), null), 0),
+        cluster,
+        List.of("java"));
     folder.writeJob("w", "5");
     folder.files().write("w.status", "started node1\n");
     // Nobody waits for a worker that was asked to stop before.

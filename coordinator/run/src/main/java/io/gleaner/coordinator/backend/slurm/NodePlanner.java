@@ -1,0 +1,120 @@
+package io.gleaner.coordinator.backend.slurm;
+
+import io.gleaner.item.Size;
+import io.gleaner.ledger.Backlog;
+import io.gleaner.settings.JobSettings;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Plans the steps of a surrounding job for items that differ in their needs. Each node gets one
+ * worker, which has all its resources and a share of the slots. If the slots are too few for that,
+ * a worker gives way when an item fits only on a node without one.
+ */
+final class NodePlanner implements Planner {
+  private final List<Resources> nodes;
+  private final Supplier<List<Resources>> freeNodes;
+  private final Resources item;
+
+  /** The workers that were given their share before the run was scaled up. */
+  private final List<Allocation> outgrown = new ArrayList<>();
+
+  private int slots;
+
+  /** The most memory that a worker has reported, which stands in where Slurm sets no limit. */
+  private long reportedMemory;
+
+  /**
+   * Creates a planner for these nodes.
+   *
+   * @param freeNodes returns the usable nodes that have no worker
+   * @param item what every item needs
+   */
+  NodePlanner(List<Resources> nodes, Supplier<List<Resources>> freeNodes, Resources item) {
+    this.nodes = nodes;
+    this.freeNodes = freeNodes;
+    this.item = item;
+  }
+
+  @Override
+  public void observe(Situation run) {
+    if (run.demand().slots() > slots && run.demand().workerSlots() == Demand.ANY_SIZE) {
+      int share = run.demand().slots() / nodes.size();
+      run.staying()
+          .filter(it -> it.range.size() < Math.min(share, it.plan.items()))
+          .forEach(outgrown::add);
+    }
+    slots = run.demand().slots();
+    run.backlog()
+        .workers()
+        .values()
+        .forEach(it -> reportedMemory = Math.max(reportedMemory, it.memoryBytes()));
+  }
+
+  @Override
+  public Optional<Allocation> surplus(Situation run) {
+    if (!outgrown.isEmpty()) {
+      return Optional.of(outgrown.remove(0));
+    }
+    if (run.freeSlots() > 0 || run.isAnyLeaving() || neededNode(usableNodes(), run).isEmpty()) {
+      return Optional.empty();
+    }
+    return run.staying()
+        .filter(
+            it ->
+                it.hasWorkedFor(Turns.FIRST_TURN, run.now())
+                    || run.backlog().next().stream()
+                        .noneMatch(next -> it.canHold(next.needs().size())))
+        .min(Comparator.comparing(Allocation::runsItems));
+  }
+
+  @Override
+  public Optional<WorkerPlan> next(Situation run) {
+    List<Resources> free = usableNodes();
+    if (free.isEmpty()) {
+      return Optional.empty();
+    }
+    Resources node = neededNode(free, run).orElse(free.get(0));
+    int most = mostSlots(node);
+    long share = (long) run.freeSlots() * most / free.stream().mapToInt(this::mostSlots).sum();
+    Shape shape = new Shape(most, Size.NONE, node.capacity(), node.capacity());
+    return run.demand()
+        .freeRange(run.allocations(), Math.max(1, Math.min(most, share)))
+        .map(range -> new WorkerPlan(range, shape));
+  }
+
+  private int mostSlots(Resources node) {
+    return Math.min(node.slotsFor(item), JobSettings.MAX_CONCURRENCY);
+  }
+
+  private List<Resources> usableNodes() {
+    return freeNodes.get().stream().filter(it -> mostSlots(it) > 0).toList();
+  }
+
+  /** Returns a free node for the first of the items that fit into no worker. */
+  private static Optional<Resources> neededNode(List<Resources> free, Situation run) {
+    return run.backlog().next().stream()
+        .sorted(Comparator.comparingLong(Backlog.Waiting::index))
+        .map(it -> it.needs().size())
+        .distinct()
+        .filter(size -> run.staying().noneMatch(it -> it.canHold(size)))
+        .flatMap(size -> free.stream().filter(node -> size.fitsIn(node.capacity())))
+        .findFirst();
+  }
+
+  @Override
+  public Optional<List<Size>> largestWorkers() {
+    return Optional.of(
+        nodes.stream()
+            .map(Resources::capacity)
+            .map(
+                it ->
+                    it.memoryBytes() == Resources.UNLIMITED_AMOUNT && reportedMemory > 0
+                        ? new Size(it.milliCpus(), reportedMemory, it.milliGpus())
+                        : it)
+            .toList());
+  }
+}

@@ -1,0 +1,68 @@
+package io.gleaner.coordinator.backend.slurm;
+
+import io.gleaner.item.Size;
+import io.gleaner.ledger.Backlog;
+import io.gleaner.ledger.JobSummary;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Decides which workers a {@link SlurmPool} adds and gives up. Only the pool's thread uses it. */
+interface Planner {
+  /**
+   * The state of a run at one tick.
+   *
+   * @param backlog the latest snapshot, which is empty if all items have the same needs
+   * @param allocations those that have not ended, the oldest first
+   */
+  record Situation(
+      JobSummary job, Backlog backlog, Demand demand, List<Allocation> allocations, Instant now) {
+    /** Returns how many slot numbers no allocation holds. */
+    int freeSlots() {
+      return demand.slots() - allocations.stream().mapToInt(it -> demand.allowedOf(it.range)).sum();
+    }
+
+    /** Returns the allocations that take items or will do so. */
+    Stream<Allocation> staying() {
+      return allocations.stream().filter(it -> it.usableSlots() > 0);
+    }
+
+    /** Returns true if an allocation is going to free its slot numbers. */
+    boolean isAnyLeaving() {
+      return staying().count() < allocations.size();
+    }
+  }
+
+  /** Takes note of the run's state. It is called first in every tick. */
+  void observe(Situation run);
+
+  /** Returns an allocation that should end as soon as it runs no item. */
+  Optional<Allocation> surplus(Situation run);
+
+  /** Returns the worker to add, if one is needed and possible. */
+  Optional<WorkerPlan> next(Situation run);
+
+  /** Returns true if the plan may improve once more of the input has been read. */
+  default boolean isPremature(WorkerPlan plan, Situation run) {
+    return false;
+  }
+
+  /** Notes that Slurm has accepted the latest plan. */
+  default void accepted() {}
+
+  /** Returns true if Slurm has rejected a worker for its size, which later plans then avoid. */
+  default boolean adaptToRejection(WorkerPlan plan, String message) {
+    return false;
+  }
+
+  /** Returns true if a pending allocation should give way, because later plans avoid its size. */
+  default boolean adaptToPending(Allocation allocation, SlurmJob job, Instant now) {
+    return false;
+  }
+
+  /** Returns the capacities of the largest possible workers, if items differ in their needs. */
+  default Optional<List<Size>> largestWorkers() {
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,61 @@
+package io.gleaner.coordinator.backend.slurm;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Plans the workers of a Job whose items all have the same needs. */
+final class UniformPlanner implements Planner {
+  private final Scheduler scheduler;
+  private final SizeCap cap;
+
+  UniformPlanner(Scheduler scheduler, Consumer<String> notices) {
+    this.scheduler = scheduler;
+    this.cap = new SizeCap((limit, plan) -> scheduler.halvingEases(limit, plan.items()), notices);
+  }
+
+  @Override
+  public void observe(Situation run) {
+    cap.observe(run.allocations());
+  }
+
+  /** Returns a pending allocation that the Job no longer needs, preferring the newest. */
+  @Override
+  public Optional<Allocation> surplus(Situation run) {
+    long spare = run.job().total() >= 0 ? -shortage(run) : 0;
+    return run.allocations().stream()
+        .filter(it -> it.isPending() && it.stopAt == null && it.usableSlots() <= spare)
+        .reduce((older, newer) -> newer);
+  }
+
+  @Override
+  public Optional<WorkerPlan> next(Situation run) {
+    long shortage = shortage(run);
+    int room = Math.min(scheduler.room(), cap.slots());
+    if (shortage <= 0 || room < run.demand().leastSlots()) {
+      return Optional.empty();
+    }
+    // Until the input has ended, more items may be on their way.
+    long useful = scheduler.isElastic() && run.job().total() >= 0 ? Math.min(room, shortage) : room;
+    return run.demand().freeRange(run.allocations(), useful).map(it -> new WorkerPlan(it, null));
+  }
+
+  @Override
+  public boolean isPremature(WorkerPlan plan, Situation run) {
+    return scheduler.isElastic() && run.job().total() < 0 && plan.items() > shortage(run);
+  }
+
+  private static long shortage(Situation run) {
+    return run.demand().shortage(run.job(), run.allocations());
+  }
+
+  @Override
+  public boolean adaptToRejection(WorkerPlan plan, String message) {
+    return cap.lowerAfterRejection(plan, message);
+  }
+
+  @Override
+  public boolean adaptToPending(Allocation allocation, SlurmJob job, Instant now) {
+    return cap.lowerForPending(allocation, job, now);
+  }
+}
