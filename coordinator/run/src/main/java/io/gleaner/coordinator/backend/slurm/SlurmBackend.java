@@ -128,6 +128,7 @@ public final class SlurmBackend implements WorkerBackend {
         : job.with(job.handler().with(JobSettings.ITEM_DURATION, weight));
   }
 
+  @Override
   public Optional<ItemNeeds> needs() {
     return Optional.of(workersJob().handler())
         .filter(HandlerSettings::usesBacklog)
