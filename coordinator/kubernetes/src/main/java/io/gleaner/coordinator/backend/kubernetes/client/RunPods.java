@@ -18,6 +18,7 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.RunSettings;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.resources.ItemResources;
+import io.gleaner.resources.MemorySize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -121,6 +122,12 @@ record RunPods(ClusterJob job, RunSettings settings) {
     ResourceRequirements resources = new ResourceRequirementsBuilder(worker.getResources()).build();
     worker.setResources(resources);
     ItemRequests.request(resources, items() * needs().milliCpus(), items() * needs().memoryBytes());
+    if (needs().perItem().contains(ItemResources.Resource.MEMORY)
+        && !resources.getRequests().containsKey("memory")
+        && !resources.getLimits().containsKey("memory")) {
+      // The probe runs no item, but a namespace may demand that every pod states its memory.
+      ItemRequests.request(resources, 0, MemorySize.MIB);
+    }
     if (needs().usesGpus()) {
       ItemRequests.requestGpus(resources, gpus());
     }
