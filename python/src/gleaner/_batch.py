@@ -40,6 +40,7 @@ class Batch:
         """Each is ``Known``, or a tuple of its function, the line of its arguments and its key."""
         self.label = ""
         self.context = b""
+        self.needs = b""
         self.is_single = False
         """Whether the future has the only result instead of a list."""
         self.pace: Pace | None = None
@@ -72,7 +73,7 @@ class Batch:
                     lines.append((previous := function).line)
                 lines.append(arguments)
                 keys.append(key)
-        return writer.batch(self.label, [b" ".join(keys).strip(), self.context, *lines])
+        return writer.batch(self.label, [b" ".join(keys).strip(), self.context, *lines], self.needs)
 
     def complete(
         self,

@@ -69,12 +69,15 @@ class Encoder:
                 self._task.packer.pack(self._task.new_codec(), context)
             )
         previous: object = batch
+        needs = self._task.item_needs
         for function, args, kwargs in calls:
             if not batch.calls:
                 batch.label = _items.shorten(
                     str(getattr(function, "__name__", type(function).__name__))
                 )
             try:
+                if needs.functions:
+                    batch.needs = needs.of(args, kwargs)
                 line = None if kwargs else _items.plain(args)
                 if line is None:
                     # In one pickle, the function and the arguments keep what they share.

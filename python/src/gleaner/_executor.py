@@ -81,7 +81,7 @@ class Executor(concurrent.futures.Executor):
         Each item of the Job has ``chunksize`` calls, and ``"auto"`` adapts that to their duration.
         With ``buffersize``, only so many batches are submitted before their results are taken.
         """
-        _pace.check(chunksize, self._queue.task.options)
+        _pace.check(chunksize, self._queue.task.options, self._queue.task.item_needs)
         if buffersize is not None and buffersize < 1:
             raise ValueError(f"buffersize must be None or at least 1, not {buffersize}.")
         deadline = None if timeout is None else time.monotonic() + timeout

@@ -20,12 +20,15 @@ _OVERHEAD_BYTES = 128
 class Feeder:
     """One thread iterates and pickles. Another sends from the stored list, as there is room."""
 
-    def __init__(self, items: ItemList, batches: BatchList | None, run: Run) -> None:
+    def __init__(
+        self, items: ItemList, batches: BatchList | None, run: Run, sends_all: bool
+    ) -> None:
         self.total: int | None = None
         """The number of calls, once all have been read."""
         self.batches = batches
         self._items = items
         self._run = run
+        self._sends_all = sends_all
         self._waiting: list[bytes] = []
         self._lock = threading.Lock()
         self._stopped = False
@@ -136,4 +139,4 @@ class Feeder:
         room = _MAX_QUEUED_BYTES / (sent_bytes / max(1, self._sent) + _OVERHEAD_BYTES)
         # Large items must not leave the slots of a large run idle.
         limit = counts.finished + max(room, 2 * counts.running)
-        return self._sent <= max(limit, self._stored_before)
+        return self._sends_all or self._sent <= max(limit, self._stored_before)

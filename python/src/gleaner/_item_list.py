@@ -45,20 +45,23 @@ class ItemList:
     def encode(self, calls: Iterator[Arguments]) -> Iterator[bytes]:
         """Yields an entry for each call."""
         key, plain, has_labels = self._key, _items.plain, self._job.kind == "map"
+        needs = self._task.item_needs
         for number, arguments in enumerate(calls, 1):
             try:
                 line = plain(arguments) or self.writer.line(self._task.pack(arguments))
+                stated = needs.of(arguments, {}) if needs.functions else b""
             except Exception as error:
                 raise GleanerError(
                     f"Item {number} ({_items.describe(arguments)}) cannot be sent to the"
                     f" workers: {error}"
                 ) from error
             if has_labels:
-                line = _items.labelled(line, arguments)
+                line = _items.labelled(line, arguments, stated)
             yield line if key is None else self._fingerprint(key(*arguments)) + line
 
     def skip_stored(self, entries: Iterator[bytes]) -> str | None:
         """Consumes the entries that the list has already. Says how they differ, if they do."""
+        needs = self._task.item_needs
         with open(self._keys, "rb") as keys:
             for line in read_whole_lines(self.file):
                 entry = next(entries, None)
@@ -70,6 +73,8 @@ class ItemList:
                         " the same order, so sort a set or a folder's files. If the difference"
                         " does not matter, identify the items with key=."
                     )
+                if needs.functions:
+                    needs.compare(line, entry)
                 self.count += 1
                 self.size += len(line) + 1
         os.truncate(self._keys, self.count * _KEY_BYTES)  # Items without a key get zeros.

@@ -38,11 +38,14 @@ def plain(arguments: Arguments) -> bytes | None:
     return None
 
 
-def labelled(line: bytes, arguments: Arguments) -> bytes:
-    """Puts a description for people before a line."""
+def labelled(line: bytes, arguments: Arguments, needs: bytes = b"") -> bytes:
+    """Puts a description for people, and any needs of the item, before a line."""
     if line.isdigit():
-        return line
-    return _label(describe(arguments) if line.startswith(_PICKLE) else _types(arguments)) + line
+        if not needs:
+            return line
+        line = _PICKLE + b2a_base64(pickle.dumps(arguments, PROTOCOL), newline=False)
+    text = describe(arguments) if line.startswith(_PICKLE) else _types(arguments)
+    return _label(text) + needs + line
 
 
 def without_label(line: bytes) -> bytes:
@@ -83,7 +86,7 @@ class Writer:
         data = pickle.dumps((len(payload.pickles), parts), PROTOCOL)
         return b"\t".join([_PARTS + b2a_base64(data, newline=False), *dict.fromkeys(paths)])
 
-    def batch(self, label: str, lines: list[bytes]) -> bytes:
+    def batch(self, label: str, lines: list[bytes], needs: bytes = b"") -> bytes:
         """Joins lines that have no labels. The same lines always give the same bytes."""
         content, paths = b",".join(lines), []
         if b"\t" in content:
@@ -94,7 +97,7 @@ class Writer:
             name = _file_name(content)
             paths.append(self._store(name, content))
             content = b"@" + name.encode()
-        return b"\t".join([_label(label) + _BATCH + content, *dict.fromkeys(paths)])
+        return b"\t".join([_label(label) + needs + _BATCH + content, *dict.fromkeys(paths)])
 
     def files(self) -> set[Path]:
         return set(self._folder.glob("*.part"))

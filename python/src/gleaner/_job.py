@@ -147,7 +147,12 @@ class Job:
         resuming = ["--new-command"] if self._is_resumed else []
         if self._is_resumed and self._stored.get("extended"):
             resuming.append("--client-extend")
-        return [f"--job={self.name}", *resuming, *command_line(task.options, folder)]
+        return [
+            f"--job={self.name}",
+            *resuming,
+            *task.item_needs.command_line(),
+            *command_line(task.options, folder),
+        ]
 
     def started(self, task: Task) -> None:
         """Records the new task and deletes the old ones, which no run can be using any more."""

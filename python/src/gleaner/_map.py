@@ -12,6 +12,7 @@ from ._display import Counts
 from ._errors import GleanerError
 from ._feeder import Feeder
 from ._item_list import ItemList
+from ._item_needs import ItemNeeds
 from ._job import Job, stop_earlier
 from ._messages import Watcher
 from ._options import Options
@@ -40,6 +41,7 @@ def map(
     if_changed: IfChanged = ...,
     extend: bool = ...,
     chunksize: ChunkSize | None = ...,
+    longest_first: Callable[..., float | str] | None = ...,
     ordered: bool = ...,
     return_exceptions: Literal[False] = ...,
     detach: Literal[False] = ...,
@@ -57,6 +59,7 @@ def map(
     if_changed: IfChanged = ...,
     extend: bool = ...,
     chunksize: ChunkSize | None = ...,
+    longest_first: Callable[..., float | str] | None = ...,
     ordered: bool = ...,
     return_exceptions: bool,
     detach: Literal[False] = ...,
@@ -74,6 +77,7 @@ def map(
     if_changed: IfChanged = ...,
     extend: bool = ...,
     chunksize: ChunkSize | None = ...,
+    longest_first: Callable[..., float | str] | None = ...,
     detach: Literal[True],
     **options: Unpack[Options],
 ) -> str: ...
@@ -88,6 +92,7 @@ def map(
     if_changed: IfChanged = "error",
     extend: bool = False,
     chunksize: ChunkSize | None = None,
+    longest_first: Callable[..., float | str] | None = None,
     ordered: bool = True,
     return_exceptions: bool = False,
     detach: bool = False,
@@ -110,6 +115,8 @@ def map(
         extend: If true, the Job's items may be followed by new ones, which are added to it.
         chunksize: How many calls travel and run together, or ``"auto"`` to adapt that to their
             duration. Attempts, timeouts and logs are then those of a batch.
+        longest_first: Gets the same arguments as the function, and returns a number, a size or a
+            duration. The items with the highest start first, once all have been read.
         ordered: If false, results come as they are completed; see ``Results.indexed``.
         return_exceptions: If true, an item's exception is yielded instead of being raised.
         detach: If true, the Job runs in the background, and its name is returned for ``results``.
@@ -121,11 +128,14 @@ def map(
         raise ValueError(f"if_changed must be 'error', 'keep' or 'recompute', not {if_changed!r}.")
     _options.check(options)
     size = 1 if chunksize is None else chunksize
-    _pace.check(size, options)
+    needs = ItemNeeds(options, longest_first)
+    _pace.check(size, options, needs)
+    if extend and needs.sorts:
+        raise ValueError("longest_first sorts the whole list once, so leave out extend.")
     stop_earlier(job)
     stored = Job(job)
     calls = _iterables.combine(iterables)
-    task = Task(function, options)
+    task = Task(function, options, needs)
     kind: Kind = "map" if size == 1 else "batches"
     try:
         rules = Rules(key, if_changed, extend)
@@ -141,7 +151,7 @@ def map(
         stored.discard_if_unused()
         stored.unlock()
         raise
-    feeder = Feeder(items, batches, run)
+    feeder = Feeder(items, batches, run, sends_all=needs.sorts)
     session = Session(stored, run, task.scope, feeder, ordered, return_exceptions)
     session.may_suggest_batches = chunksize is None
     try:

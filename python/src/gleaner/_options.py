@@ -13,7 +13,10 @@ from typing import Any, TypedDict
 
 
 class Options(TypedDict, total=False):
-    """Where and how calls run. An option that is None has its default."""
+    """Where and how calls run. An option that is None has its default.
+
+    The four ``item_`` options may be functions, which get the arguments of each call.
+    """
 
     parallelism: int | None
     """Calls at once, or pods on Kubernetes. Default: one per processor, or as many as fit."""
@@ -31,13 +34,13 @@ class Options(TypedDict, total=False):
     """Files and folders to copy to workers that cannot see them."""
     env: Mapping[str, str] | None
     """Environment variables for the workers. Other users can see them in the list of processes."""
-    item_cpus: float | None
+    item_cpus: float | Callable[..., float] | None
     """The CPUs that each call uses."""
-    item_gpus: float | None
+    item_gpus: float | Callable[..., float] | None
     """The GPUs that each call gets. With 0.5, two calls share one."""
-    item_memory: int | str | None
+    item_memory: int | str | Callable[..., float | str] | None
     """The memory that each call may use, in bytes or as in ``"4G"``."""
-    item_timeout: float | str | None
+    item_timeout: float | str | Callable[..., float | str | None] | None
     """The time limit of each call, in seconds or as in ``"5m"``."""
     checkpoints: bool | str | os.PathLike[str] | None
     """Gives each item a folder, ``gleaner.checkpoint()``. A path says where to keep them."""
@@ -116,7 +119,9 @@ def check(options: Options) -> None:
 
 def command_line(options: Options, task: Path) -> list[str]:
     """Returns the end of a ``gleaner run`` command that runs the task in this folder."""
-    given: Mapping[str, Any] = {name: it for name, it in options.items() if it is not None}
+    given: Mapping[str, Any] = {
+        name: it for name, it in options.items() if it is not None and not callable(it)
+    }
     further = _words(given.get("args"))
     words = [f"--handler=pickled:{task}", "--raw-items"]
     if not any(word.partition("=")[0] == "--max-item" for word in further):
@@ -125,7 +130,7 @@ def command_line(options: Options, task: Path) -> list[str]:
     words += [f"--env={name}={value}" for name, value in given.get("env", {}).items()]
     words += [f"--send={path}" for path in _words(given.get("send"))]
     if "item_timeout" in given:
-        words.append(f"--item-timeout={_duration(given['item_timeout'])}")
+        words.append(f"--item-timeout={duration(given['item_timeout'])}")
     if checkpoints := given.get("checkpoints"):
         words.append("--checkpoints")
         if checkpoints is not True:
@@ -156,7 +161,7 @@ def _place(name: str, value: Any) -> list[str]:
     return ["--on=slurm", "--slurm=" + (value if isinstance(value, str) else shlex.join(value))]
 
 
-def _duration(value: float | str) -> str:
+def duration(value: float | str) -> str:
     return value if isinstance(value, str) else f"{math.ceil(value * 1000)}ms"
 
 

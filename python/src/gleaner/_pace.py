@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Literal, Union
 
+from ._item_needs import ItemNeeds
 from ._options import Options
 
 ChunkSize = Union[int, Literal["auto"]]
@@ -15,11 +16,13 @@ _BATCH_SECONDS = 0.2
 _MAX_GROWTH = 4
 
 
-def check(chunksize: ChunkSize, options: Options) -> None:
+def check(chunksize: ChunkSize, options: Options, needs: ItemNeeds) -> None:
     if chunksize != "auto" and not (hasattr(chunksize, "__index__") and chunksize >= 1):
         raise ValueError(f'chunksize must be "auto" or at least 1, not {chunksize!r}.')
     if chunksize != 1 and options.get("checkpoints"):
         raise ValueError("The calls of a batch would share one checkpoint, so leave out chunksize.")
+    if chunksize != 1:
+        needs.refuse_batches("with chunksize")
 
 
 class Pace:

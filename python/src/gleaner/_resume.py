@@ -45,6 +45,8 @@ def open_list(
         with contextlib.suppress(Exception):  # The item is pickled again, which reports the error.
             task.pack(calls.first[0])
         return items, items.encode(calls.arguments)
+    if job.kind == "batches":
+        task.item_needs.refuse_batches(f"for job {job.name}, which was started with chunksize")
     if job.kind == "map" and kind == "batches":
         warn(f"Job {job.name} was started without chunksize, and continues without it.")
     return items, _resume(job, task, items, calls.arguments, rules)
@@ -74,6 +76,7 @@ def _resume(
         difference = f"it has only {items.count}, and now there are more. extend=True adds them."
     if difference:
         raise JobChangedError(f"Job {job.name} has other items: {difference} {job.alternatives()}")
+    task.item_needs.keep_stored(job.name, is_finished=job.count_done() == items.count)
     return entries
 
 

@@ -21,6 +21,7 @@ from ._drift import Drift
 from ._errors import GleanerError, warn
 from ._files import copy_file
 from ._fingerprint import Fingerprinter
+from ._item_needs import ItemNeeds
 from ._options import Options
 from ._payload import Packer, Payload
 from ._pickling import Codec, Needs
@@ -33,10 +34,16 @@ from ._snapshot import Reach, Snapshot
 class Task:
     """What each process loads once: the function of ``map``, the initializer and the modules."""
 
-    def __init__(self, function: Callable[..., Any] | None, options: Options) -> None:
+    def __init__(
+        self,
+        function: Callable[..., Any] | None,
+        options: Options,
+        item_needs: ItemNeeds | None = None,
+    ) -> None:
         self._started_runs = _imports.check_for_endless_runs()
         self.function = function
         self.options = options
+        self.item_needs = item_needs or ItemNeeds(options)
         self.scope = Scope()
         self.snapshot = Snapshot()
         self.packer = Packer()

@@ -25,6 +25,7 @@ from joblib.parallel import (
 from . import _kept_workers, _options
 from ._batch import Batch
 from ._errors import GleanerError
+from ._item_needs import ItemNeeds
 from ._kept_workers import Request, Workers
 from ._options import Options
 
@@ -163,6 +164,7 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
         }
         request = self._request()
         _options.check(request.options)
+        ItemNeeds(request.options).refuse_batches("with joblib")
         if not isinstance(request.idle_seconds, (int, float)) or request.idle_seconds <= 0:
             raise ValueError("idle_worker_timeout must be a positive number of seconds.")
 
