@@ -75,6 +75,15 @@ public record LedgerSpec(
     return speculate ? leaseMillis : Math.min(leaseMillis, DEFAULT_LEASE_MILLIS);
   }
 
+  /**
+   * Returns true if the Job starts its longest items first, which its {@link #parameters} record in
+   * the JSON object {@code order}. They are not parsed, because starting a parser slows a short
+   * run.
+   */
+  public boolean sortsItems() {
+    return parameters.contains("\"order\":{");
+  }
+
   /** Returns a copy with other {@link #parameters}. */
   public LedgerSpec withParameters(String other) {
     return new LedgerSpec(

@@ -37,6 +37,13 @@ record Prefetch(
    */
   private static final int MAX_CHUNKS = 16;
 
+  /**
+   * How many items of a sorted Job each slot finishes before anything is prefetched. They are the
+   * longest, even if one ends early, and prefetched items would start by index instead of by
+   * weight.
+   */
+  static final long SORTED_ITEMS_PER_SLOT = 16;
+
   private static final int CHUNKS_PER_SLOT = 8;
 
   private static final long SINGLE_ITEMS_PER_SLOT = 32;

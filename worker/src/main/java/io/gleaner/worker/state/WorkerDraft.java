@@ -128,10 +128,14 @@ final class WorkerDraft {
 
   /**
    * Recalculates how much to prefetch. A Job with a rate limit or a {@code Wait} rule has no
-   * prefetch, because each start must be granted at the time it happens.
+   * prefetch, because each start must be granted at the time it happens. Nor have the first items
+   * of a sorted Job.
    */
   void fitPrefetch(boolean chunks) {
-    if (!usesBacklog() && (state.spec == null || !state.spec.paced())) {
+    boolean early = state.done + state.dead < Prefetch.SORTED_ITEMS_PER_SLOT * slots();
+    boolean oneByOne =
+        state.spec != null && (state.spec.paced() || (early && state.spec.sortsItems()));
+    if (!usesBacklog() && !oneByOne) {
       state.prefetch =
           state.prefetch.fitted(
               chunks ? spec().chunk() : 1, items.size(), settings.withSlots(slots()));

@@ -9,7 +9,6 @@ import io.gleaner.coordinator.cli.kubectl.ObjectSelection;
 import io.gleaner.coordinator.cli.kubectl.SelectorOption;
 import io.gleaner.coordinator.cli.manage.AttachedOverview;
 import io.gleaner.coordinator.job.control.ControlPlane;
-import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.service.display.Description;
 import io.gleaner.coordinator.service.display.Tree;
@@ -97,8 +96,7 @@ final class GleanerCommand {
   private void seal(JobSession session, @Nullable Long total) {
     JobName job = session.job();
     GleanerException.refuseIf(
-        JobParameters.order(session.spec().parameters()).isPresent()
-            && session.summary().total() < 0,
+        session.spec().sortsItems() && session.summary().total() < 0,
         "Job %s sorts its items, and is sealed once all are published. If its fill was interrupted, repeat that command."
             .formatted(job));
     long wanted = total == null ? session.summary().mark() : total;

@@ -42,6 +42,12 @@ class StartOrderIT {
   }
 
   @Test
+  void quickItemsAtTheFrontAreNotPrefetchedOutOfOrder() {
+    assertThat(gleaner("", "run -p 1 --longest-first {} echo ::: 1 2 3 4 5 6")).isZero();
+    assertThat(out.toString(UTF_8).lines()).containsExactly("6", "5", "4", "3", "2", "1");
+  }
+
+  @Test
   void aDryRunShowsTheOrderOfStarts() {
     assertThat(
             gleaner(

@@ -99,7 +99,7 @@ public final class Filler {
     this.session = session;
     this.queue = queue;
     this.input =
-        JobParameters.order(session.spec().parameters())
+        JobParameters.order(session.spec())
             .<ItemSource>map(order -> new SortedItems(input, order, files.order()))
             .orElse(input);
     this.files = files;

@@ -14,6 +14,7 @@ import io.gleaner.coordinator.items.input.InputRule;
 import io.gleaner.coordinator.items.input.ItemFormat;
 import io.gleaner.coordinator.items.order.StartOrder;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.Setting;
 import io.gleaner.settings.Setting.Resuming;
@@ -111,12 +112,11 @@ public final class JobParameters {
   }
 
   /** Returns the rule by which a Job sorts its items, if it does. */
-  public static Optional<StartOrder> order(String parameters) {
-    // Most Jobs have none, and are spared the start of a mapper.
-    if (!parameters.contains("\"order\":{")) {
+  public static Optional<StartOrder> order(LedgerSpec spec) {
+    if (!spec.sortsItems()) {
       return Optional.empty();
     }
-    JsonNode order = member(parameters, "order");
+    JsonNode order = member(spec.parameters(), "order");
     return Optional.ofNullable(order.path("by").textValue())
         .map(
             by ->

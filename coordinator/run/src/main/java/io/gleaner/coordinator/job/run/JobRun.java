@@ -10,7 +10,6 @@ import io.gleaner.coordinator.items.input.ItemSource;
 import io.gleaner.coordinator.items.input.Spool;
 import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.leftovers.Leftovers;
 import io.gleaner.coordinator.job.notify.EndNotice;
 import io.gleaner.coordinator.job.notify.EndNotice.EndListener;
@@ -293,7 +292,7 @@ public final class JobRun implements AutoCloseable {
    */
   public void discardIfUnsortable(GleanerException error) {
     if (error.kind() != ErrorKind.CONFIGURATION
-        || JobParameters.order(session().spec().parameters()).isEmpty()
+        || !session().spec().sortsItems()
         || !session().opened().created()
         || files().haveEarlier()
         || session().summary().mark() > 0) {

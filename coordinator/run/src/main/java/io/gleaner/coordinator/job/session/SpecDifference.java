@@ -65,7 +65,7 @@ public final class SpecDifference {
   }
 
   private static String order(LedgerSpec spec) {
-    return JobParameters.order(spec.parameters())
+    return JobParameters.order(spec)
         .map(order -> "with " + order)
         .orElse("in the order of its input");
   }
