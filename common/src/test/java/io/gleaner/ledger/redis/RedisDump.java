@@ -62,6 +62,7 @@ final class RedisDump {
     state.suspended = number("suspended") == 1;
     state.draining = number("draining") == 1;
     state.continuations = number("continuations");
+    state.estimate = job.containsKey("estimate") ? number("estimate") : -1;
     state.cancelling = TreePSet.from(byIndex("cancelling", Bytes::wrap).keySet());
     state.cancelled = TreePSet.from(byIndex("cancelled", Bytes::wrap).keySet());
     state.clockAhead = number("clockAhead");
