@@ -89,9 +89,14 @@ class SlurmE2E {
 
   @Test
   void onlyTheRowsThatNeedGpusHoldThem() {
+    assertOnlyGpuRowsHoldGpus("");
+  }
+
+  private void assertOnlyGpuRowsHoldGpus(String servers) {
     cluster.begin(
         WRITE_GPU_TABLE,
-        "-p 4 --csv rows.csv --item-gpus '{gpus}' -- sh -c 'echo $0 sees ${CUDA_VISIBLE_DEVICES:-none} of ${SLURM_JOB_GPUS:-none}' {kind}");
+        servers
+            + " -p 4 --csv rows.csv --item-gpus '{gpus}' -- sh -c 'echo $0 sees ${CUDA_VISIBLE_DEVICES:-none} of ${SLURM_JOB_GPUS:-none}' {kind}");
 
     cluster.awaitExit(0);
     assertThat(cluster.lines("out"))
@@ -219,8 +224,9 @@ class SlurmE2E {
       cluster.begin(50, "-p 8 --broker-file broker --ledger-file ledger -- echo");
 
       cluster.awaitExit(0);
+      assertThat(cluster.lines("out")).containsExactlyInAnyOrderElementsOf(numbers(50));
+      assertOnlyGpuRowsHoldGpus("--broker-file broker --ledger-file ledger");
     }
-    assertThat(cluster.lines("out")).containsExactlyInAnyOrderElementsOf(numbers(50));
   }
 
   @Test
