@@ -92,8 +92,10 @@ final class UnfitItems {
       return tooMuch.formatted(count(item.milliGpus(), "GPU"), count(most.milliGpus(), "GPU"));
     }
     if (item.memoryBytes() > most.memoryBytes()) {
+      String needed = MemorySize.text(item.memoryBytes());
+      String offered = MemorySize.text(most.memoryBytes());
       return tooMuch.formatted(
-          MemorySize.text(item.memoryBytes()) + " of memory", MemorySize.text(most.memoryBytes()));
+          needed + " of memory", offered.equals(needed) ? "less than that" : offered);
     }
     if (item.milliCpus() > most.milliCpus()) {
       return tooMuch.formatted(count(item.milliCpus(), "CPU"), count(most.milliCpus(), "CPU"));
