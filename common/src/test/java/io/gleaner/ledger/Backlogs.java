@@ -69,6 +69,7 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
     Lease lease = state.leases.get(index);
     Lease backup = draft.backup(index);
     if (lease != null
+        && draft.has(LedgerRule.BURYING_ENDS_EXPIRED_LEASES)
         && draft.now >= lease.expiresAt()
         && (backup == null || draft.now >= backup.expiresAt())) {
       Exchanging.lose(draft, index, lease, lease.expiresAt(), 0);
@@ -145,7 +146,7 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
 
   void reviewDue() {
     state.taken.entrySet().stream()
-        .filter(it -> it.getValue() <= draft.now)
+        .filter(it -> it.getValue() <= draft.now && draft.has(LedgerRule.TAKEN_ITEMS_COME_BACK))
         .sorted(
             Map.Entry.<Long, Long>comparingByValue().thenComparing(it -> it.getKey().toString()))
         .limit(MAX_REVIEWS)

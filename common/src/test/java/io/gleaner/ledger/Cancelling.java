@@ -35,7 +35,8 @@ final class Cancelling {
         draft.settling()
             || draft.state.leases.containsKey(index)
             || (size > 0 && draft.state.leases.containsKey(Chunk.of(index, size)));
-    if (!draft.state.phase.terminal() && !held) {
+    if (!draft.state.phase.terminal()
+        && !(held && draft.has(LedgerRule.ONLY_IDLE_ITEMS_ARE_BURIED))) {
       long unused = Chunks.leave(draft, index);
       Claiming.buryIdle(draft, index, item.body(), "", reason);
       draft.state.suspended &= !draft.state.phase.terminal();

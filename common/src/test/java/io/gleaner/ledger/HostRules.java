@@ -235,14 +235,14 @@ abstract class HostRules extends ControlRules {
     return Specs.of("hosts", LEASE, new RetryPolicy(attempts, 0, 0), -1, -1, -1, -1, false);
   }
 
-  private Ledger on(int attempts, String... hosts) {
+  Ledger on(int attempts, String... hosts) {
     Ledger ledger = sealedJob(spec(attempts), 1_000);
     passWith(ledger, 0, hosts);
     return ledger;
   }
 
   /** Lets time pass, after which these hosts are up. */
-  private void passWith(Ledger ledger, long millis, String... hosts) {
+  void passWith(Ledger ledger, long millis, String... hosts) {
     pass(millis);
     for (String host : hosts) {
       WorkerInfo worker = new WorkerInfo(host, host, 1, "working", 0, 0, 1, new TreeMap<>());
@@ -255,12 +255,12 @@ abstract class HostRules extends ControlRules {
   }
 
   /** Asserts that the items from {@code from} to before {@code to} are granted, and fails them. */
-  private static void fail(Ledger ledger, String host, long from, long to) {
+  static void fail(Ledger ledger, String host, long from, long to) {
     LongStream.range(from, to)
         .forEach(index -> committed(ledger, host, failed(granted(ledger, host, index), 1)));
   }
 
-  private static void succeed(Ledger ledger, String host, long index) {
+  static void succeed(Ledger ledger, String host, long index) {
     Commit done = commit(granted(ledger, host, index));
     ask(ledger, new LedgerRequest.Exchange(host, List.of(done), List.of()).on(host, false));
   }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * What every ledger does, one test a rule; whoever implements the port extends this. Here:
  * restarts, retries, deletion and hints.
  */
-public abstract class LedgerContract extends ExtendedLeaseRules {
+public abstract class LedgerContract extends BacklogRules {
   @Test
   void afterARestartNothingIsDoneUntilItIsRecoveredAndThenItSettles() {
     Ledger ledger = opened(SPEC);

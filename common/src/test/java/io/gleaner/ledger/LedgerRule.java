@@ -71,6 +71,14 @@ public enum LedgerRule {
   FAILING_HOSTS_PAUSE,
   /** A host that was left out gets items again once no other host has been up for a while. */
   THE_LAST_HOST_WORKS,
+  /** An item that was taken from the backlog becomes ready again if it has no lease. */
+  TAKEN_ITEMS_COME_BACK,
+  /** The leader ends the expired lease of an item that fits nowhere, because no claim will. */
+  BURYING_ENDS_EXPIRED_LEASES,
+  /** The leader makes no dead letter of an item that may be running. */
+  ONLY_IDLE_ITEMS_ARE_BURIED,
+  /** A paused host works again if no other host can hold its next item. */
+  THE_ONLY_LARGE_HOST_WORKS,
   /** A Job with an unreturned grant of a live worker is not quiescent. */
   QUIESCENCE
 }

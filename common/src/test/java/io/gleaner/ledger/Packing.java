@@ -146,6 +146,7 @@ final class Packing {
     BacklogEntry entry = candidate.entry();
     if (hosts.isHeldBack(host)
         && hosts.isUsable(host)
+        && draft.has(LedgerRule.THE_ONLY_LARGE_HOST_WORKS)
         && !hasOtherHost(entry, host, hosts::isHealthy)) {
       hosts.clear(host);
     }

@@ -43,9 +43,7 @@ final class Reservations {
 
   /** Returns true if the worker has nothing but deliveries, and expects no retry. */
   static boolean isIdle(WorkerDraft draft) {
-    return draft.state.reserved.keySet().stream()
-            .map(draft.items::get)
-            .noneMatch(item -> item != null && keepsRoom(draft, item))
+    return draft.state.reserved.isEmpty()
         && draft.items.values().stream().noneMatch(InFlightItem::held)
         && draft.due(draft.state.lastRetryDue);
   }

@@ -20,6 +20,8 @@ import io.gleaner.queue.amqp.AmqpItemConsumer;
 import io.gleaner.queue.amqp.AmqpItemPublisher;
 import io.gleaner.queue.amqp.AmqpQueueAdmin;
 import io.gleaner.queue.amqp.QueueType;
+import io.gleaner.queue.redis.RedisItemConsumer;
+import io.gleaner.queue.redis.RedisQueue;
 import io.gleaner.retry.RetryPolicy;
 import io.gleaner.worker.runtime.WatchedConsumer.Seen;
 import io.gleaner.worker.state.LeaseTerms;
@@ -32,7 +34,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A Job on real servers, opened and filled as a coordinator does, with workers in this process. */
 public final class RealJob implements AutoCloseable {
@@ -42,7 +47,8 @@ public final class RealJob implements AutoCloseable {
   private final String name;
   private final RedisLedgers ledgers;
   private final RedisLedger coordinator;
-  private final AmqpConnections connections;
+  private final Function<String, ItemPublisher> publishers;
+  private final Function<String, ItemConsumer> consumers;
   private final QueueAdmin admin;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Seen seen = new Seen();
@@ -53,12 +59,23 @@ public final class RealJob implements AutoCloseable {
     this(name, broker, ledger, false);
   }
 
-  RealJob(String name, String broker, URI ledger, boolean speculate) {
+  /** Opens a Job. Without a broker, its queue is the embedded one. */
+  RealJob(String name, @Nullable String broker, URI ledger, boolean speculate) {
     this.name = name;
     ledgers = new RedisLedgers(RedisOptions.of(ledger, "test"));
     coordinator = ledgers.connect(name);
-    connections = AmqpConnections.to(URI.create(broker), AmqpConnections.heartbeat(LEASE));
-    admin = new AmqpQueueAdmin(connections.of(name, "test"), QueueType.QUORUM, notice -> {});
+    if (broker == null) {
+      RedisQueue queue = RedisQueue.connect(ledger, name, "test");
+      admin = queue;
+      publishers = uid -> queue.publisher(uid, false);
+      consumers = worker -> new RedisItemConsumer(ledger, name, worker, LEASE);
+    } else {
+      AmqpConnections connections =
+          AmqpConnections.to(URI.create(broker), AmqpConnections.heartbeat(LEASE));
+      admin = new AmqpQueueAdmin(connections.of(name, "test"), QueueType.QUORUM, notice -> {});
+      publishers = uid -> new AmqpItemPublisher(connections.of(name, "test"), uid, notice -> {});
+      consumers = worker -> new AmqpItemConsumer(connections.of(name, worker));
+    }
     admin.create();
     RetryPolicy retry = new RetryPolicy(3, 1, 1);
     long unset = LedgerSpec.UNSET;
@@ -103,8 +120,7 @@ public final class RealJob implements AutoCloseable {
   }
 
   private void publish(String uid, WorkItem... items) {
-    try (ItemPublisher publisher =
-        new AmqpItemPublisher(connections.of(name, "test"), uid, notice -> {})) {
+    try (ItemPublisher publisher = publishers.apply(uid)) {
       for (WorkItem item : items) {
         publisher.publish(item);
       }
@@ -117,6 +133,10 @@ public final class RealJob implements AutoCloseable {
   }
 
   Future<ExitCode> work(String worker, int slots, FakeHandler handler) {
+    return work(worker, slots, handler, running -> {});
+  }
+
+  Future<ExitCode> work(String worker, int slots, FakeHandler handler, Consumer<Worker> configure) {
     WorkerSettings settings =
         new WorkerSettings(
             worker,
@@ -141,12 +161,13 @@ public final class RealJob implements AutoCloseable {
             spec -> new WatchedConsumer(consumer(worker), seen),
             handler,
             deadline -> {});
+    configure.accept(running);
     Callable<ExitCode> run = () -> running.run().code();
     return threads.submit(run);
   }
 
   ItemConsumer consumer(String worker) {
-    return new AmqpItemConsumer(connections.of(name, worker));
+    return consumers.apply(worker);
   }
 
   LedgerReply send(LedgerRequest request) {

@@ -12,7 +12,7 @@ import org.pcollections.PVector;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
 
-/** The queue of the model: first in, first out, and what comes back goes to the end. */
+/** The queue of the model: first in, first out. What comes back goes to either end. */
 final class Broker {
   private Broker() {}
 
@@ -58,9 +58,13 @@ final class Broker {
     ModelWorker worker = world.workers[w];
     Long index = worker.unacked().get(delivery);
     if (index != null) {
-      world.ready = world.ready.plus(index);
+      requeue(world, index);
       world.workers[w] = worker.queue(worker.unacked().minus(delivery), worker.lanes());
     }
+  }
+
+  private static void requeue(World world, long index) {
+    world.ready = world.ready.plus(world.returnsFirst ? 0 : world.ready.size(), index);
   }
 
   /** A worker begins to unpack a chunk that it still holds. */
@@ -73,7 +77,7 @@ final class Broker {
 
   /** Publishes the next item of a chunk; whether that was the last one. */
   static boolean publishNext(Model model, World world, World.Unpacked next) {
-    world.ready = world.ready.plus(next.items().get(0));
+    requeue(world, next.items().get(0));
     world.unpacking = world.unpacking.minus(next);
     if (next.items().size() > 1) {
       world.unpacking =
@@ -97,7 +101,7 @@ final class Broker {
     for (Map.Entry<DeliveryId, Long> entry : worker.unacked().entrySet()) {
       if (entry.getKey().lane() == lane) {
         unacked = unacked.minus(entry.getKey());
-        world.ready = world.ready.plus(entry.getValue());
+        requeue(world, entry.getValue());
       }
     }
     world.workers[w] = worker.queue(unacked, worker.lanes().minus(lane));

@@ -5,7 +5,6 @@ import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerState;
 import io.gleaner.ledger.Phase;
-import io.gleaner.queue.QueueEvent;
 
 /** What coordinators do in the model: fill, retry dead letters, start workers anew. */
 final class Coordinators {
@@ -119,7 +118,7 @@ final class Coordinators {
 
   void relaunch(World world, int w) {
     world.workers[w] = ModelWorker.named("w" + ++world.started, model.setup);
-    model.happen(world, w, new WorkerEvent.OfQueue(new QueueEvent.Up()));
+    model.launch(world, w);
   }
 
   /** All processes of a run die, and new ones start on a Redis that has this. */

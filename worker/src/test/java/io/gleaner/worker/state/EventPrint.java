@@ -68,6 +68,10 @@ final class EventPrint {
       print.view(sought.view());
     } else if (reply instanceof LedgerReply.Offers offers) {
       offers.items().forEach(item -> print.item(item.index()));
+    } else if (reply instanceof LedgerReply.Assigned assigned) {
+      assigned.items().forEach(item -> print.reservation(item.reservation()));
+      print.items(assigned.over());
+      print.items(assigned.unknown());
     } else if (reply instanceof LedgerReply.Left left) {
       print.view(left.view());
     } else if (reply instanceof LedgerReply.NotQuiescent not) {

@@ -27,6 +27,7 @@ final class LedgerPrint extends Print {
     add(state.suspended);
     add(state.draining);
     ModelHosts.print(state, this);
+    ModelSizes.print(state, this);
     LedgerState.Tombstone tombstone = state.tombstone;
     add(tombstone == null ? 0 : 1 + tombstone.verdict().phase().ordinal());
     if (state.present() && state.spec.activeDeadlineMillis() >= 0) {
@@ -79,6 +80,7 @@ final class LedgerPrint extends Print {
   void owned(LedgerState state, String owner) {
     RegisteredWorker worker = state.workers.get(owner);
     add(worker == null);
+    add(state.sizes.containsKey(owner));
     add(state.excused.containsKey(owner));
     time(worker == null ? 0 : worker.seenAt() + Model.LEASE);
     for (int index : names.items()) {

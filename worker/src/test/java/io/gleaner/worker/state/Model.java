@@ -106,8 +106,9 @@ final class Model {
     int[] budget = new int[ModelFault.values().length];
     setup.faults().forEach((fault, times) -> budget[fault.ordinal()] = times);
     World world = new World(workers, fillers, budget);
+    world.returnsFirst = setup.embedded();
     for (int w = 0; w < workers.length; w++) {
-      happen(world, w, new WorkerEvent.OfQueue(new QueueEvent.Up()));
+      launch(world, w);
     }
     while (setup.filled() && world.fillers[0].step() != ModelFiller.Step.FINISHED) {
       coordinators.fill(world, 0);
@@ -116,9 +117,19 @@ final class Model {
     return world;
   }
 
+  /** Gives a new worker its first events. */
+  void launch(World world, int w) {
+    ModelSizes sizes = setup.sizes();
+    if (sizes != null) {
+      happen(world, w, new WorkerEvent.Sized(sizes.ofWorker(w)));
+    }
+    happen(world, w, new WorkerEvent.OfQueue(new QueueEvent.Up()));
+  }
+
   private WorkerMachine.Next next(int w, ModelWorker worker, List<WorkerEvent> events, long now) {
     // With one item parked, a worker that may have no more than that takes no other.
     int parked = removed == WorkerRule.PARKING_TAKES_NO_SLOT ? 1 : 10;
+    ModelSizes sizes = setup.sizes();
     WorkerSettings settings =
         new WorkerSettings(
             worker.id(),
@@ -127,7 +138,7 @@ final class Model {
             "",
             setup.slots(),
             3,
-            parked,
+            sizes == null ? parked : sizes.maxParked(),
             maxItems,
             GRID,
             setup.ahead(),

@@ -72,6 +72,13 @@ enum ModelFault {
   CANCEL,
   /** The leader makes a dead letter of a cancelled item before a worker has claimed it. */
   BURY,
+  /**
+   * A coordinator replaces the backlog with the published items. Only in a case with this fault
+   * does it also bury the items that fit nowhere.
+   */
+  FEED,
+  /** A coordinator wrongly decides that an item of the backlog fits nowhere. */
+  MISJUDGE,
   /** Somebody resumes it. */
   RESUME
 }

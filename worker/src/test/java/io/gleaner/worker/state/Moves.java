@@ -45,6 +45,7 @@ final class Moves {
     moves.ofWorkers();
     moves.ofRedis();
     moves.ofCoordinators();
+    moves.ofBacklog();
     return moves.moves;
   }
 
@@ -295,6 +296,25 @@ final class Moves {
           ModelFault.RESUME,
           () -> "somebody resumes",
           world -> model.ask(world, "u", new LedgerRequest.Suspend(0, false)));
+    }
+  }
+
+  private void ofBacklog() {
+    ModelSizes sizes = model.setup.sizes();
+    if (sizes == null || !anyoneLeft() || from.ledger.phase.terminal()) {
+      return;
+    }
+    fault(
+        ModelFault.FEED,
+        () -> "the leader feeds the backlog",
+        world -> model.ask(world, "u", sizes.feed(world.ledger.mark)));
+    for (long index : from.ledger.backlog.keySet()) {
+      Supplier<String> name = () -> "the leader buries item " + index + " as unfit";
+      Consumer<World> bury = world -> model.ask(world, "u", ModelSizes.bury(index));
+      fault(ModelFault.MISJUDGE, name, bury);
+      if (model.setup.times(ModelFault.FEED) > 0 && sizes.unfit(from).contains(index)) {
+        add(name, bury);
+      }
     }
   }
 

@@ -206,6 +206,10 @@ final class ProtocolInvariants {
   static void check(Model model, World world) {
     noLoss(model, world);
     exclusive(model, world);
+    ModelSizes sizes = model.setup.sizes();
+    if (sizes != null) {
+      sizes.check(world);
+    }
     for (ModelWorker worker : world.workers) {
       boolean unreachable =
           worker.life() == ModelWorker.Life.FROZEN || Outages.isPaused(model, world, worker);
@@ -274,6 +278,7 @@ final class ProtocolInvariants {
             && worker.wire().isEmpty()
             && worker.handlers().isEmpty()
             && state.queueUp
+            && (state.size == null || worker.unacked().isEmpty())
             && state.spec != null
             && state.view != null
             && !state.view.phase().terminal()

@@ -10,11 +10,13 @@ import static io.gleaner.worker.state.ModelFault.DRAIN;
 import static io.gleaner.worker.state.ModelFault.EARLY_EXPIRY;
 import static io.gleaner.worker.state.ModelFault.EXCUSE;
 import static io.gleaner.worker.state.ModelFault.FAILURE;
+import static io.gleaner.worker.state.ModelFault.FEED;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
 import static io.gleaner.worker.state.ModelFault.FREEZE;
 import static io.gleaner.worker.state.ModelFault.HASTY_SEAL;
 import static io.gleaner.worker.state.ModelFault.HOST_FAILURE;
 import static io.gleaner.worker.state.ModelFault.LEAD_LOST;
+import static io.gleaner.worker.state.ModelFault.MISJUDGE;
 import static io.gleaner.worker.state.ModelFault.OLD_COPY;
 import static io.gleaner.worker.state.ModelFault.PARTITION;
 import static io.gleaner.worker.state.ModelFault.PAUSE;
@@ -160,6 +162,36 @@ class ProtocolModelTest {
   @ParameterizedTest
   @MethodSource("cases")
   void everyInvariantHolds(Setup setup) {
+    explore(setup);
+  }
+
+  static Stream<Setup> backlogCases() {
+    return Stream.of(
+            // There is no coordinator, so the backlog has only delivered items.
+            Setup.of(1, CRASH).needing(1),
+            Setup.of(1, REDELIVERY, CUT).needing(2),
+            Setup.of(1, HOST_FAILURE).needing(2),
+            Setup.of(1, BAD_HOST).attempts(2).needing(1),
+            Setup.of(1).finding(1).needing(2, 1),
+            Setup.of(2, REDELIVERY).needing(2, 1),
+            Setup.of(1, ROLLBACK, FAILURE).workers(1).needing(1),
+            Setup.of(1, CANCEL, DRAIN, RESUME).workers(1).relaunching().needing(1),
+            Setup.of(2, REDELIVERY).workers(1).inChunksOf(2).needing(2, 1),
+            Setup.of(2, SCALE).workers(1).slots(2).relaunching().needing(1, 1),
+            Setup.of(2).workers(1).slots(2).oneIn(8).needing(1, 1),
+            // A coordinator feeds the backlog, and buries what fits nowhere.
+            Setup.of(1, FEED, CRASH).needing(2),
+            Setup.of(1, FEED, RESTART).workers(1).attempts(1).needing(1),
+            Setup.of(2, FEED, STOP).workers(1).relaunching().needing(3, 1),
+            Setup.of(3, FEED).workers(1).slots(2).needing(1, 2, 1),
+            Setup.of(1, FEED).workers(1).overlapping().finding(1).needing(2, 1),
+            Setup.of(1, MISJUDGE, RETRY).workers(1).relaunching().needing(1))
+        .flatMap(Setup::onBothQueues);
+  }
+
+  @ParameterizedTest
+  @MethodSource("backlogCases")
+  void theBacklogKeepsEveryInvariant(Setup setup) {
     explore(setup);
   }
 

@@ -6,9 +6,12 @@ import static io.gleaner.worker.state.ModelFault.CUT;
 import static io.gleaner.worker.state.ModelFault.DRAIN;
 import static io.gleaner.worker.state.ModelFault.EARLY_EXPIRY;
 import static io.gleaner.worker.state.ModelFault.FAILURE;
+import static io.gleaner.worker.state.ModelFault.FEED;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
 import static io.gleaner.worker.state.ModelFault.FREEZE;
 import static io.gleaner.worker.state.ModelFault.HASTY_SEAL;
+import static io.gleaner.worker.state.ModelFault.HOST_FAILURE;
+import static io.gleaner.worker.state.ModelFault.MISJUDGE;
 import static io.gleaner.worker.state.ModelFault.PARTITION;
 import static io.gleaner.worker.state.ModelFault.PAUSE;
 import static io.gleaner.worker.state.ModelFault.REDELIVERY;
@@ -138,6 +141,22 @@ class ProtocolRulesFaultIT {
         Arguments.of(
             LedgerRule.LOSERS_ARE_AWAITED, Setup.of(1).speculating(), ProtocolInvariants.QUIET_END),
         Arguments.of(
+            LedgerRule.TAKEN_ITEMS_COME_BACK,
+            Setup.of(1, CUT).workers(1).needing(1),
+            ProtocolInvariants.LIVE_END),
+        Arguments.of(
+            LedgerRule.BURYING_ENDS_EXPIRED_LEASES,
+            Setup.of(1, FEED, CRASH).needing(2),
+            ProtocolInvariants.LIVE_END),
+        Arguments.of(
+            LedgerRule.ONLY_IDLE_ITEMS_ARE_BURIED,
+            Setup.of(2, MISJUDGE, RETRY).needing(1, 2),
+            ProtocolInvariants.LEASE),
+        Arguments.of(
+            LedgerRule.THE_ONLY_LARGE_HOST_WORKS,
+            Setup.of(1, HOST_FAILURE).needing(2),
+            ProtocolInvariants.LIVE_END),
+        Arguments.of(
             LedgerRule.QUIESCENCE,
             Setup.of(1, EARLY_EXPIRY, REDELIVERY),
             ProtocolInvariants.QUIET_END));
@@ -185,6 +204,14 @@ class ProtocolRulesFaultIT {
             WorkerRule.EXTEND_BEHIND_A_BARRIER,
             Setup.of(1, PARTITION, ROLLBACK).growing(),
             ProtocolInvariants.LEASE),
+        Arguments.of(
+            WorkerRule.DELIVERIES_FILL_THE_BACKLOG,
+            Setup.of(1).needing(1),
+            ProtocolInvariants.LIVE_END),
+        Arguments.of(
+            WorkerRule.ENDED_ITEMS_FREE_THEIR_DELIVERIES,
+            Setup.of(1).finding(1).needing(2, 1),
+            ProtocolInvariants.LIVE_END),
         Arguments.of(
             WorkerRule.A_TOKEN_IS_FOR_ONE_START,
             Setup.of(1, ROLLBACK, FAILURE, CUT).workers(1),

@@ -16,7 +16,8 @@ import java.util.Set;
 final class Restarts {
   static final String KEEP_WORK = "A restart or a pause keeps work";
 
-  private static final Set<ModelFault> HARMLESS = Set.of(ModelFault.RESTART, ModelFault.CUT);
+  private static final Set<ModelFault> HARMLESS =
+      Set.of(ModelFault.RESTART, ModelFault.CUT, ModelFault.FEED);
 
   private Restarts() {}
 

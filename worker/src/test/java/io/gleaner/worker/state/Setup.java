@@ -3,6 +3,8 @@ package io.gleaner.worker.state;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What an exploration starts from.
@@ -26,6 +28,9 @@ import java.util.function.Consumer;
  * @param chunk how many items a chunk has, 0 for none
  * @param step how long it is from one start to the next, 0 for a Job without a rate
  * @param finds how many more items the first one finds
+ * @param sizes the sizes of workers and items, or null if the Job has no backlog
+ * @param embedded whether the queue delivers requeued and unpacked items first, as the embedded one
+ *     does
  * @param faults how often each may happen
  */
 record Setup(
@@ -46,6 +51,8 @@ record Setup(
     long step,
     int finds,
     LeaseTerms leases,
+    @Nullable ModelSizes sizes,
+    boolean embedded,
     Map<ModelFault, Integer> faults) {
   /** Two workers of one slot, one filler, filled before. */
   static Setup of(long items, ModelFault... kinds) {
@@ -71,6 +78,8 @@ record Setup(
         0,
         0,
         LeaseTerms.FIXED,
+        null,
+        false,
         faults);
   }
 
@@ -144,6 +153,22 @@ record Setup(
     return with(it -> it.leases = new LeaseTerms(leases.maxMillis(), LeaseTerms.Expiry.PAUSE));
   }
 
+  /** Gives the items these numbers of CPUs, of which the first worker has 2 and the second 1. */
+  Setup needing(int... cpus) {
+    return sized(new ModelSizes(ModelSizes.cpus(2, 1), ModelSizes.cpus(cpus), 0));
+  }
+
+  Setup sized(ModelSizes given) {
+    return with(it -> it.sizes = given);
+  }
+
+  /**
+   * Returns this case for each kind of queue, or once if it has too few items to tell them apart.
+   */
+  Stream<Setup> onBothQueues() {
+    return items == 1 ? Stream.of(this) : Stream.of(this, with(it -> it.embedded = true));
+  }
+
   /** How many items the Job has in the end. */
   long all() {
     return items + finds;
@@ -173,6 +198,8 @@ record Setup(
     private long step;
     private int finds;
     private LeaseTerms leases;
+    private @Nullable ModelSizes sizes;
+    private boolean embedded;
 
     private Draft(Setup from) {
       workers = from.workers;
@@ -191,6 +218,8 @@ record Setup(
       step = from.step;
       finds = from.finds;
       leases = from.leases;
+      sizes = from.sizes;
+      embedded = from.embedded;
     }
 
     private Setup setup(long items, Map<ModelFault, Integer> faults) {
@@ -212,6 +241,8 @@ record Setup(
           step,
           finds,
           leases,
+          sizes,
+          embedded,
           faults);
     }
   }
@@ -234,6 +265,11 @@ record Setup(
     text.append(finds == 0 ? "" : ", finding " + finds);
     text.append(leases.maxMillis() == 0 ? "" : ", growing");
     text.append(leases.expiry() == LeaseTerms.Expiry.STOP ? "" : ", pausing");
+    text.append(
+        sizes == null
+            ? ""
+            : ", needing " + sizes.items().stream().map(size -> size.milliCpus() / 1_000).toList());
+    text.append(embedded ? ", embedded queue" : "");
     text.append(fillers == 1 ? "" : ", " + fillers + " fillers");
     text.append(filled ? "" : ", overlapping").append(relaunch ? ", relaunching" : "");
     text.append(maxAttempts == 9 ? "" : ", attempts: " + maxAttempts);

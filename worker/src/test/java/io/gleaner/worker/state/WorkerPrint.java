@@ -1,5 +1,6 @@
 package io.gleaner.worker.state;
 
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.queue.DeliveryId;
 import io.gleaner.queue.QueueEvent;
@@ -117,6 +118,23 @@ final class WorkerPrint extends Print {
     add(state.prefetch.meanNanos());
     boolean behind = state.items.count(InFlightItem.Step.RUNNING) > 1;
     time(behind ? state.prefetch.lastProgressAt() : 0);
+    if (state.size != null) {
+      add(state.size.capacity().hashCode());
+      add(state.awaited.contains(LedgerRequest.TakeItems.class));
+      time(state.backlogDue);
+      state.reserved.values().forEach(this::reservation);
+      items(List.copyOf(state.returned));
+    }
+  }
+
+  void reservation(Backlog.Reservation reservation) {
+    item(reservation.index());
+    add(reservation.rank());
+  }
+
+  void items(List<Long> indexes) {
+    add(indexes.size());
+    indexes.forEach(this::item);
   }
 
   /** What it is about to publish of a chunk. */
@@ -179,6 +197,7 @@ final class WorkerPrint extends Print {
     add(item.suspect);
     add(item.isolated);
     add(item.offered);
+    add(item.over);
     add(item.batch);
     grant(item.grant);
     add(item.attempt);
@@ -246,6 +265,12 @@ final class WorkerPrint extends Print {
               });
       add(renew.complete());
       epoch(renew.epoch());
+    } else if (request instanceof LedgerRequest.TakeItems take) {
+      add(take.room().freeSlots());
+      take.room().reserved().forEach(this::reservation);
+      items(take.returned());
+      items(take.added().stream().map(entry -> entry.item().index()).toList());
+      items(take.delivered());
     } else if (request instanceof LedgerRequest.Release release) {
       release.grants().forEach(this::grant);
       add(release.started());

@@ -34,6 +34,10 @@ enum WorkerRule {
   LEASES_ARE_NOT_OUTLIVED,
   /** A worker relies on an extended lease only once a barrier has made it durable. */
   EXTEND_BEHIND_A_BARRIER,
+  /** A worker adds the delivered items that the backlog lacks. */
+  DELIVERIES_FILL_THE_BACKLOG,
+  /** A worker settles the deliveries of items that other workers have taken and finished. */
+  ENDED_ITEMS_FREE_THEIR_DELIVERIES,
   /** A worker starts nothing under a token that is not newer than all that it has started under. */
   A_TOKEN_IS_FOR_ONE_START
 }

@@ -109,6 +109,16 @@ final class WorkerWithout {
               answered.sentAt());
         }
       }
+      case DELIVERIES_FILL_THE_BACKLOG, ENDED_ITEMS_FREE_THEIR_DELIVERIES -> {
+        if (event instanceof WorkerEvent.Answered answered
+            && answered.reply() instanceof LedgerReply.Assigned reply) {
+          LedgerReply part =
+              removed == WorkerRule.DELIVERIES_FILL_THE_BACKLOG
+                  ? new LedgerReply.Assigned(reply.items(), reply.over(), List.of())
+                  : new LedgerReply.Assigned(reply.items(), List.of(), reply.unknown());
+          return new WorkerEvent.Answered(answered.request(), part, answered.sentAt());
+        }
+      }
       case ACKNOWLEDGE_BEHIND_A_BARRIER,
           EXTEND_BEHIND_A_BARRIER,
           EXIT_BEHIND_A_BARRIER,

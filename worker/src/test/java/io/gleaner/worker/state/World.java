@@ -35,6 +35,10 @@ final class World {
   PVector<Unpacked> unpacking = TreePVector.empty();
 
   PVector<Long> ready = TreePVector.empty();
+
+  /** Whether requeued and unpacked items go to the front of the queue. */
+  boolean returnsFirst;
+
   ModelWorker[] workers;
   ModelFiller[] fillers;
   ModelRetrier retrier = ModelRetrier.IDLE;
@@ -106,6 +110,7 @@ final class World {
     copy.now = now;
     copy.asked = asked;
     copy.ready = ready;
+    copy.returnsFirst = returnsFirst;
     copy.unpacking = unpacking;
     copy.retrier = retrier;
     copy.started = started;
