@@ -98,9 +98,10 @@ abstract class BacklogRules extends ExtendedLeaseRules {
   @Test
   void anItemThatHasFailedWaitsForAnotherHostOnlyIfOneCanHoldIt() {
     Ledger ledger = on(3, "a", "b");
-    take(ledger, "b", 2);
     fail(ledger, "a", 0, 2);
-    assertThat(take(feed(ledger, 1, 4), "a", 8)).containsExactly(room(1, 4));
+    assertThat(take(feed(ledger, 1, 4), "a", 8)).as("before b has reported its size").isEmpty();
+    take(ledger, "b", 2, room(9, 2));
+    assertThat(take(ledger, "a", 8)).containsExactly(room(1, 4));
     granted(ledger, "a", 1);
     assertThat(take(ledger, "b", 2)).containsExactly(room(0, 1));
   }
@@ -121,7 +122,7 @@ abstract class BacklogRules extends ExtendedLeaseRules {
     granted(ledger, "a", Chunk.of(0, 8));
     granted(ledger, "a", 8);
     bury(ledger, 0, 8);
-    assertThat(summary(ledger).dead()).isZero();
+    assertThat(reading(ledger).results(0, 1_000).stream()).isEmpty();
     pass(LEASE);
     bury(ledger, 0, 8);
     assertThat(reading(ledger).results(0, 1_000).stream().map(ItemResult::error))

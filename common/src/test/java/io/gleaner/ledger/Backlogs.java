@@ -111,6 +111,8 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
       long until = Math.min(latest, draft.now + new Hosts(draft).unitMillis() / 5);
       state.taken = state.taken.plus(index, until);
       state.ready = state.ready.minus(entry.key());
+      draft.offered |= state.awaited.containsKey(index);
+      state.awaited = state.awaited.minus(index);
     }
   }
 

@@ -171,7 +171,11 @@ final class Packing {
   }
 
   private boolean hasOtherHost(BacklogEntry entry, String host, Predicate<String> test) {
-    if (capacitiesFor(entry, test.and(other -> !other.equals(host))).findAny().isPresent()) {
+    Predicate<String> mayHold =
+        other ->
+            backlog.workers(other::equals).isEmpty()
+                || capacitiesFor(entry, other::equals).findAny().isPresent();
+    if (hosts.anyUp(test.and(mayHold).and(other -> !other.equals(host)))) {
       return true;
     }
     hosts.beginWait();

@@ -57,6 +57,8 @@ do
     if member then
       redis.call('ZADD', TAKEN, digits(time or now + HOLD), index)
       redis.call('ZREM', READY, member)
+      -- A worker that was making room for the item can now use it for others.
+      offered = redis.call('HDEL', BACKLOG, 'awaited ' .. index) == 1 or offered
     end
   end
 

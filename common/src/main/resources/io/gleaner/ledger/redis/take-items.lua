@@ -61,12 +61,15 @@ local function mayHoldSome(class)
     and fits(me.least, {cpus * 1.25, memory * 1.25, gpus * 1.25})
 end
 
--- Returns true if another host that passes the test can hold an item, or more hosts are starting.
+-- Returns true if another host that passes the test can hold an item or has yet to report its size, or if more hosts are
+-- starting.
 local function hasOtherHost(entry, test)
+  local holds = {}
   for _, other in ipairs(Backlog.workers()) do
-    if other.host ~= host and canHold(other, entry) and test(other.host) then
-      return true
-    end
+    holds[other.host] = holds[other.host] or canHold(other, entry)
+  end
+  if Hosts.anyUp(function(other) return other ~= host and holds[other] ~= false and test(other) end) then
+    return true
   end
   Placements.beginWaitForHosts()
   return Hosts.moreExpected()

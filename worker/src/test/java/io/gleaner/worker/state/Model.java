@@ -107,6 +107,8 @@ final class Model {
     setup.faults().forEach((fault, times) -> budget[fault.ordinal()] = times);
     World world = new World(workers, fillers, budget);
     world.returnsFirst = setup.embedded();
+    // The backlog ends a wait for another host by setting it to now, and 0 means no wait.
+    world.now = setup.sizes() == null ? 0 : GRID;
     for (int w = 0; w < workers.length; w++) {
       launch(world, w);
     }

@@ -7,9 +7,11 @@ import static io.gleaner.worker.state.ModelFault.DRAIN;
 import static io.gleaner.worker.state.ModelFault.EARLY_EXPIRY;
 import static io.gleaner.worker.state.ModelFault.FAIL;
 import static io.gleaner.worker.state.ModelFault.FAILURE;
+import static io.gleaner.worker.state.ModelFault.FEED;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
 import static io.gleaner.worker.state.ModelFault.FREEZE;
 import static io.gleaner.worker.state.ModelFault.LEAD_LOST;
+import static io.gleaner.worker.state.ModelFault.MISJUDGE;
 import static io.gleaner.worker.state.ModelFault.PARTITION;
 import static io.gleaner.worker.state.ModelFault.REDELIVERY;
 import static io.gleaner.worker.state.ModelFault.RESUME;
@@ -93,10 +95,27 @@ class ProtocolModelFaultIT {
     ProtocolModelTest.explore(setup);
   }
 
+  static Stream<Setup> backlogCases() {
+    return Stream.of(
+            Setup.of(2, REDELIVERY).needing(2, 1),
+            Setup.of(1, FEED, ROLLBACK).needing(2),
+            Setup.of(1, MISJUDGE, EARLY_EXPIRY).needing(1),
+            Setup.of(2, MISJUDGE, RETRY).workers(1).slots(2).relaunching().needing(1, 2),
+            Setup.of(1, RUN_KILLED, RUN_KILLED).workers(1).slots(2).needing(1))
+        .flatMap(Setup::onBothQueues);
+  }
+
+  @ParameterizedTest
+  @MethodSource("backlogCases")
+  void theBacklogKeepsEveryInvariant(Setup setup) {
+    ProtocolModelTest.explore(setup);
+  }
+
   /** Workers that leave after one item, and are replaced as long as the Job is open. */
   static Stream<Setup> shares() {
     return Stream.of(
         Setup.of(2, CRASH).relaunching(),
+        Setup.of(2, FEED).workers(1).slots(2).relaunching().needing(1, 1),
         Setup.of(2, REDELIVERY, CUT).relaunching(),
         Setup.of(2, FAILURE).attempts(1).relaunching(),
         Setup.of(1, ROLLBACK, FREEZE).relaunching());
@@ -120,6 +139,7 @@ class ProtocolModelFaultIT {
         Setup.of(2, CRASH, REVOKE, REDELIVERY),
         Setup.of(1, CRASH, REVOKE, ROLLBACK),
         Setup.of(1, ROLLBACK, FREEZE, SYNC),
+        Setup.of(1, FREEZE).needing(1),
         Setup.of(1, ROLLBACK, ROLLBACK, REDELIVERY, FAILURE),
         Setup.of(1, FAILURE, RETRY, ROLLBACK, FREEZE).attempts(1).relaunching().deep(24),
         Setup.of(2, FAILURE, RETRY, ROLLBACK).workers(1).slots(3).attempts(1).relaunching(),

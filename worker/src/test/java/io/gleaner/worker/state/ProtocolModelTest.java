@@ -170,10 +170,10 @@ class ProtocolModelTest {
             // There is no coordinator, so the backlog has only delivered items.
             Setup.of(1, CRASH).needing(1),
             Setup.of(1, REDELIVERY, CUT).needing(2),
-            Setup.of(1, HOST_FAILURE).needing(2),
+            Setup.of(1, HOST_FAILURE).attempts(2).needing(2),
             Setup.of(1, BAD_HOST).attempts(2).needing(1),
             Setup.of(1).finding(1).needing(2, 1),
-            Setup.of(2, REDELIVERY).needing(2, 1),
+            Setup.of(2).needing(2, 1),
             Setup.of(1, ROLLBACK, FAILURE).workers(1).needing(1),
             Setup.of(1, CANCEL, DRAIN, RESUME).workers(1).relaunching().needing(1),
             Setup.of(2, REDELIVERY).workers(1).inChunksOf(2).needing(2, 1),

@@ -150,11 +150,11 @@ class ProtocolRulesFaultIT {
             ProtocolInvariants.LIVE_END),
         Arguments.of(
             LedgerRule.ONLY_IDLE_ITEMS_ARE_BURIED,
-            Setup.of(2, MISJUDGE, RETRY).needing(1, 2),
+            Setup.of(1, MISJUDGE, RETRY).overlapping().needing(1),
             ProtocolInvariants.LEASE),
         Arguments.of(
             LedgerRule.THE_ONLY_LARGE_HOST_WORKS,
-            Setup.of(1, HOST_FAILURE).needing(2),
+            Setup.of(1, HOST_FAILURE).attempts(2).needing(2),
             ProtocolInvariants.LIVE_END),
         Arguments.of(
             LedgerRule.QUIESCENCE,
@@ -234,7 +234,10 @@ class ProtocolRulesFaultIT {
     Explorer.Report report = Explorer.explore(model);
     ModelReport.without(rule, model.setup, report);
     assertThat(report.violation()).as("without %s: %s", rule, report).startsWith(invariant);
-    assertThat(report.trace()).isNotEmpty();
+    // An end can be out of reach from the start.
+    if (!invariant.equals(ProtocolInvariants.LIVE_END)) {
+      assertThat(report.trace()).isNotEmpty();
+    }
   }
 
   @Test

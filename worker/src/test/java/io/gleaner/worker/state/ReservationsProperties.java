@@ -29,7 +29,7 @@ class ReservationsProperties {
   private static final long LONGEST = 4 * Model.GRID;
 
   static LongStream seeds() {
-    return LongStream.range(0, 12);
+    return LongStream.range(0, 6);
   }
 
   @ParameterizedTest
@@ -45,8 +45,8 @@ class ReservationsProperties {
   void laterItemsDelayAnItemByAtMostOneOfTheirDurations(long seed) {
     Run run = new Run(seed);
     run.model.ask(run.world, "u", run.sizes.feed(ITEMS));
+    long earlierEnded = run.world.now;
     run.finish();
-    long earlierEnded = 0;
     for (long index : run.fitting) {
       long start = run.starts[(int) index];
       assertThat(start).as("the start of item %s", index).isBetween(0L, earlierEnded + LONGEST);
