@@ -6,6 +6,7 @@ import io.gleaner.resources.MemorySize;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,6 +16,9 @@ import java.util.regex.Pattern;
  * 1:30, is a configuration error.
  */
 final class Cells {
+  private static final Pattern NUMBER =
+      Pattern.compile("(\\d{1,30}(\\.\\d*)?|\\.\\d+)([eE][-+]?\\d{1,2})?");
+
   private static final Pattern SPACE_BEFORE_UNIT = Pattern.compile("(?<=\\d)\\h+(?=[A-Za-z])");
   private static final Pattern CLOCK =
       Pattern.compile("(?:(\\d{1,4})-)?(\\d{1,5}):([0-5]\\d):([0-5]\\d(?:\\.\\d{1,9})?)");
@@ -24,6 +28,17 @@ final class Cells {
   private static final Pattern PARTS = Pattern.compile("(?:" + PART.pattern() + "){1,5}");
 
   private Cells() {}
+
+  static boolean isNumber(String text) {
+    return NUMBER.matcher(text).matches();
+  }
+
+  /** Reads a number of CPUs or GPUs. */
+  static double amount(String text) {
+    return isNumber(text)
+        ? Double.parseDouble(text)
+        : SettingType.AMOUNT.fromArguments(List.of(text));
+  }
 
   /** Reads a size such as 500M or 2 GB, in bytes. */
   static long size(String text) {

@@ -14,14 +14,10 @@ import org.jspecify.annotations.Nullable;
 record ItemSetting<T>(String name, Setting<T> setting, Function<String, T> parser, String example) {
   static final List<ItemSetting<?>> ALL =
       List.of(
-          new ItemSetting<>("cpus", JobSettings.ITEM_CPUS, ItemSetting::amount, "1"),
+          new ItemSetting<>("cpus", JobSettings.ITEM_CPUS, Cells::amount, "1"),
           new ItemSetting<>("memory", JobSettings.ITEM_MEMORY, Cells::size, "2G"),
-          new ItemSetting<>("gpus", JobSettings.ITEM_GPUS, ItemSetting::amount, "0"),
+          new ItemSetting<>("gpus", JobSettings.ITEM_GPUS, Cells::amount, "0"),
           new ItemSetting<>("timeout", JobSettings.ITEM_TIMEOUT, Cells::duration, "none"));
-
-  private static double amount(String text) {
-    return SettingType.AMOUNT.fromArguments(List.of(text));
-  }
 
   /**
    * Returns the text that stands for an empty cell, or null if there is none. The last one given

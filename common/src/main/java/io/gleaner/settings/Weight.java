@@ -2,7 +2,6 @@ package io.gleaner.settings;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.OneLine;
-import java.util.regex.Pattern;
 
 /**
  * A measure of how long an item takes. Only weights of one kind can be compared.
@@ -10,8 +9,7 @@ import java.util.regex.Pattern;
  * @param amount a number that is not negative: bytes for a size, and milliseconds for a duration
  */
 public record Weight(double amount, Kind kind) {
-  private static final Pattern NUMBER =
-      Pattern.compile("(\\d{1,30}(\\.\\d*)?|\\.\\d+)([eE][-+]?\\d{1,2})?");
+
   private static final int MAX_QUOTE_LENGTH = 40;
 
   /** What a weight measures. */
@@ -27,7 +25,7 @@ public record Weight(double amount, Kind kind) {
    */
   public static Weight parse(String text) {
     String cell = text.strip();
-    if (NUMBER.matcher(cell).matches()) {
+    if (Cells.isNumber(cell)) {
       return new Weight(Double.parseDouble(cell), Kind.NUMBER);
     }
     if (Cells.isDuration(cell)) {

@@ -23,6 +23,7 @@ class ItemNeedsTest {
           """
           cpus    | ' 4'        | 4
           cpus    | 4.0         | 4
+          cpus    | 5E-01       | 0.5
           memory  | 2 GB        | 2G
           memory  | 1.5Gi       | 1536M
           gpus    | 0           | 0

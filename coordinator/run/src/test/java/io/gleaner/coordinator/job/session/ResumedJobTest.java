@@ -52,6 +52,16 @@ class ResumedJobTest {
         .hasMessageContaining("chunk was 512 and is now 32");
   }
 
+  @Test
+  void aJobKeepsItsChunksIfANewOneWouldHaveNone() {
+    String uid = open(Specs.of(ITEMS), false);
+
+    assertThat(open(Specs.chunksOf(Specs.of(ITEMS), 0), false)).isEqualTo(uid);
+    try (JobSession session = stage.attach("reader")) {
+      assertThat(session.summary().spec().chunk()).isEqualTo(512);
+    }
+  }
+
   private String open(LedgerSpec spec, boolean newCommand) {
     try (JobSession session = stage.open("runner", spec, newCommand)) {
       return session.uid();

@@ -54,9 +54,12 @@ public record KeptItems(Path folder, Consumer<String> notices) {
   public void keep(JobName job, String uid, WorkQueueSpec spec) {
     StateFolder own = folderOf(job, uid);
     String file = spec.items().file();
+
     try {
       if (file != null) {
         copy(file, own.create(), uid, spec);
+      } else {
+        ItemSource.of(spec.items().list()).check(spec.handler().needs()).forEach(notices);
       }
       spec.description().order().ifPresent(order -> sort(order, own.create(), uid, spec));
     } catch (RuntimeException e) {
