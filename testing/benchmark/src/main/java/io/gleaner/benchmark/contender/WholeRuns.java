@@ -26,10 +26,10 @@ final class WholeRuns {
 
   List<Workload> all() throws IOException {
     return List.of(
-        workload("`true`", "true", 2, silent(10_000, "item"), Peer.XARGS),
+        workload("`true`", "true", 2, silent(20_000, "item"), Peer.XARGS),
         // GNU parallel starts commands several times more slowly, so it gets a shorter list.
         workload("`true`", "true", 2, silent(2_000, "item"), Peer.PARALLEL),
-        workload("`sha256sum` of a small file", "sha256sum", 2, smallFiles(5_000), Peer.XARGS),
+        workload("`sha256sum` of a small file", "sha256sum", 2, smallFiles(20_000), Peer.XARGS),
         workload("`sleep 0.1`", "sleep", 64, silent(2_000, "0.1"), Peer.XARGS),
         workload("`sleep 1`", "sleep", 200, silent(1_000, "1"), Peer.XARGS));
   }

@@ -20,9 +20,19 @@ final class GuardProcess {
   private static final int GROUPS = 0;
   private static final int TIMERS = 1;
 
+  /** The pipe through which the guard's timers wake it. The worker keeps neither end. */
+  private static final int WAKE_UPS = 2;
+
+  /** The guard is woken at most this often for new lines, which bounds how many are unread. */
+  private static final long WAKE_INTERVAL_NANOS = 50_000_000;
+
+  /** How long the guard may take to make room in a full pipe. */
+  private static final int FULL_PIPE_MILLIS = 100;
+
   final Child child;
   private final Pipes pipes;
   private long deadlines;
+  private long wokenAt = System.nanoTime();
 
   private GuardProcess(Child child, Pipes pipes) {
     this.child = child;
@@ -39,19 +49,20 @@ final class GuardProcess {
     // Pass only PATH. The guard must not see secrets, nor have GLEANER_WORKER, by which it finds
     // the processes to kill.
     Environment environment = Environment.ofThisProcess().filter("PATH"::equals);
-    Spawner spawner = Spawner.forOwnPrograms(environment);
-    Pipes pipes = new Pipes(2);
+    Spawner spawner = Spawner.forGuard(environment);
+    Pipes pipes = new Pipes(3);
     int timers = Pipes.NONE;
     int groups = Pipes.NONE;
+    int wakeUps = Pipes.NONE;
     try {
       timers = pipes.openToWrite(TIMERS);
       groups = pipes.openToWrite(GROUPS);
-      // Only descriptors 0 to 2 can be passed to a child, so the guard reads deadlines from 0 and
-      // groups from 2. Descriptor 1 lets its timers write to the groups pipe.
-      int echo = pipes.descriptor(GROUPS);
-      Bytes file = arguments.get(0);
+      wakeUps = pipes.openToWrite(WAKE_UPS);
+      int[] streams = {
+        timers, pipes.descriptor(GROUPS), groups, wakeUps, pipes.descriptor(WAKE_UPS)
+      };
       return new GuardProcess(
-          spawner.spawn(file, arguments, List.of(), timers, echo, groups), pipes);
+          spawner.spawn(arguments.get(0), arguments, List.of(), streams), pipes);
     } catch (SpawnException e) {
       pipes.close(TIMERS);
       pipes.close(GROUPS);
@@ -62,18 +73,30 @@ final class GuardProcess {
     } finally {
       Pipes.closeDescriptor(timers);
       Pipes.closeDescriptor(groups);
+      Pipes.closeDescriptor(wakeUps);
+      pipes.close(WAKE_UPS);
     }
   }
 
   /**
-   * Sends a line that adds or removes a process group, without blocking. If the guard does not
-   * accept the line, it is killed, and {@link HandlerGuard} starts a new one.
+   * Sends a line that adds or removes a process group. The guard may leave it in the pipe, but
+   * reads it before it acts on a deadline or on the worker's end. If the guard does not accept the
+   * line, it is killed, and {@link HandlerGuard} starts a new one.
    */
   void send(String line) {
     write(GROUPS, line);
+    if (System.nanoTime() - wokenAt >= WAKE_INTERVAL_NANOS) {
+      wake();
+    }
   }
 
-  /** Replaces the guard's deadline with one that is {@code seconds} from now, without blocking. */
+  /** Makes the guard read the lines that it has been sent. */
+  void wake() {
+    wokenAt = System.nanoTime();
+    write(TIMERS, "");
+  }
+
+  /** Replaces the guard's deadline with one that is {@code seconds} from now. */
   void deadlineIn(double seconds) {
     deadlines++;
     // Announce the deadline on the groups pipe first, so that the guard sees it before any group
@@ -100,6 +123,13 @@ final class GuardProcess {
   private void write(int pipe, String line) {
     byte[] bytes = (line + "\n").getBytes(StandardCharsets.US_ASCII);
     pipes.await(0);
+    if (pipe == GROUPS && !pipes.ready(GROUPS) && pipes.descriptor(GROUPS) != Pipes.NONE) {
+      // A user who has many pipes gets small ones, which can fill up between two wake-ups.
+      wake();
+      pipes.watch(TIMERS, false);
+      pipes.await(FULL_PIPE_MILLIS);
+      pipes.watch(TIMERS, true);
+    }
     if (pipes.write(pipe, bytes, 0) < bytes.length) {
       // The guard is dead, or stuck with a full pipe. Kill it, so that a new one is started and
       // sent the full state.

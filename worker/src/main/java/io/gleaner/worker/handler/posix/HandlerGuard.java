@@ -166,6 +166,7 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
         // The old guard may have paused the handlers, so the new one begins with a pause.
         send("p");
         send("t 0");
+        process.wake();
       }
       if (deadlineNanos != null && currentPauseNanos(System.nanoTime()) == 0) {
         sendDeadline(deadlineNanos);

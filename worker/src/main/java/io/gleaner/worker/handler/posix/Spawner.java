@@ -46,10 +46,11 @@ public final class Spawner {
       Environment environment,
       boolean onlyOldCalls,
       InheritedDescriptors descriptors,
+      List<Integer> kept,
       List<Bytes> launcher) {
     this.onlyOldCalls = onlyOldCalls;
     this.descriptors = descriptors;
-    this.kept = descriptors.open();
+    this.kept = kept;
     this.launcher = launcher;
     // A descriptor above the limit on open files can stay open, but cannot be moved.
     boolean canCloseAtOnce =
@@ -71,13 +72,18 @@ public final class Spawner {
    */
   public static Spawner forCommands(Environment environment, boolean onlyOldCalls) {
     InheritedDescriptors descriptors = InheritedDescriptors.of(System.getenv());
-    return new Spawner(environment, onlyOldCalls, descriptors, OpenFileLimit.launcher());
+    return new Spawner(
+        environment, onlyOldCalls, descriptors, descriptors.open(), OpenFileLimit.launcher());
   }
 
-  /** Returns a spawner for Gleaner's own programs, which get only descriptors 0 to 2. */
-  static Spawner forOwnPrograms(Environment environment) {
+  /** Returns a spawner for the guard process, which gets descriptors 0 to 4. */
+  static Spawner forGuard(Environment environment) {
     return new Spawner(
-        environment, /* onlyOldCalls= */ false, InheritedDescriptors.NONE, List.of());
+        environment,
+        /* onlyOldCalls= */ false,
+        InheritedDescriptors.NONE,
+        List.of(3, 4),
+        List.of());
   }
 
   /**
@@ -86,18 +92,17 @@ public final class Spawner {
    *
    * @param arguments all arguments, beginning with the program's name
    * @param variables the {@code NAME=value} entries to add to the environment
-   * @param stdin the descriptor to use as standard input, or {@link #DEV_NULL}; likewise {@code
-   *     stdout} and {@code stderr}
+   * @param streams the descriptors that become the program's 0, 1, 2 and so on; each may be {@link
+   *     #DEV_NULL}
    */
-  public Child spawn(
-      Bytes path, List<Bytes> arguments, List<Bytes> variables, int stdin, int stdout, int stderr)
+  public Child spawn(Bytes path, List<Bytes> arguments, List<Bytes> variables, int... streams)
       throws SpawnException {
     try (Memory actions = new Memory(STRUCT_BYTES)) {
       check(Libc.posix_spawn_file_actions_init(actions));
       try {
-        connect(actions, 0, stdin);
-        connect(actions, 1, stdout);
-        connect(actions, 2, stderr);
+        for (int number = 0; number < streams.length; number++) {
+          connect(actions, number, streams[number]);
+        }
         closeOthers(actions);
         descriptors.addTo(actions);
         if (launcher.isEmpty()) {
@@ -113,7 +118,7 @@ public final class Spawner {
         List<Bytes> script = new ArrayList<>(arguments);
         script.set(0, SHELL);
         script.add(1, path);
-        return spawn(SHELL, script, variables, stdin, stdout, stderr);
+        return spawn(SHELL, script, variables, streams);
       } finally {
         Libc.posix_spawn_file_actions_destroy(actions);
       }
@@ -153,12 +158,12 @@ public final class Spawner {
     return memory;
   }
 
-  private void connect(Pointer actions, int standard, int fd) throws SpawnException {
+  private void connect(Pointer actions, int number, int fd) throws SpawnException {
     if (fd == DEV_NULL) {
-      int flags = standard == 0 ? O_RDONLY : O_WRONLY;
-      check(Libc.posix_spawn_file_actions_addopen(actions, standard, devNull, flags, 0));
+      int flags = number == 0 ? O_RDONLY : O_WRONLY;
+      check(Libc.posix_spawn_file_actions_addopen(actions, number, devNull, flags, 0));
     } else {
-      check(Libc.posix_spawn_file_actions_adddup2(actions, fd, standard));
+      check(Libc.posix_spawn_file_actions_adddup2(actions, fd, number));
     }
   }
 

@@ -1,11 +1,13 @@
 # Kills what a worker has started when the worker is gone. Kills or pauses it when a deadline passes.
 # Arguments: the worker's id, the worker's pid, a folder that goes with the worker. Two pipes that only the worker writes:
 #   standard input:      N SECONDS  deadline N is so far away; its end is the worker's end
+#                        (empty)    read the second pipe now
 #   descriptor 2, read:  + GROUP    a process group runs          - GROUP    it is gone
 #                        d N        deadline N is set, whatever it was before
 #                        p          from now on, a passed deadline pauses the processes until the next one is set
-# Descriptor 1 is the second pipe's other end, for what the timers say. Two, so that a group's line,
-# of which there are thousands a second, passes through one process only.
+# Descriptor 1 is the second pipe's other end, for what the timers say.
+# Groups come and go thousands of times a second, so their lines stay in the pipe until the guard is
+# woken through a third one, whose ends are descriptors 3 (read) and 4 (write).
 # Needs sleep; with grep, tr and /proc it also finds processes that left their group or were never
 # told of, by GLEANER_WORKER in their environment.
 trap '' HUP INT QUIT TERM TSTP TTIN TTOU USR1 USR2 ALRM
@@ -15,16 +17,27 @@ worker=$2
 folder=$3
 if sleep 0.01 2>/dev/null; then fractions=yes; else fractions=; fi
 
+# Makes the guard read all waiting lines, and then the line $1. A dot marks the end of that batch.
+# The guard is woken first, because the second pipe may be full.
+wake() {
+  echo >&4
+  printf '%s\n.\n' "$1"
+}
+
 # Says "t N" when deadline N is over, and "q" when the worker is gone. A timer is never stopped; it
 # is out of date when a later deadline has come.
 time_out() {
   while IFS= read -r line; do
+    if [ -z "$line" ]; then
+      wake ''
+      continue
+    fi
     number=${line%% *}
     seconds=${line#* }
     if [ -z "$fractions" ]; then seconds=${seconds%.*}; fi
-    { sleep "$seconds"; echo "t $number"; } </dev/null &
+    { sleep "$seconds"; wake "t $number"; } </dev/null &
   done
-  echo q
+  wake q
 }
 
 forget() {
@@ -55,11 +68,8 @@ strike() {
   done
 }
 
-keep() {
-  groups=' '
-  timer=0
-  signal=KILL
-  late=
+# Handles the lines up to the next dot. Fails if the worker is gone.
+read_batch() {
   while IFS= read -r line; do
     word=${line#??}
     case $line in
@@ -82,8 +92,27 @@ keep() {
         fi
         ;;
       p) signal=STOP ;;
+      .) return 0 ;;
       q) break ;;
     esac
+  done
+  return 1
+}
+
+keep() {
+  groups=' '
+  timer=0
+  signal=KILL
+  late=
+  while :; do
+    if [ -z "$late" ]; then
+      read -r _ <&3
+      read_batch || break
+    else
+      # After a deadline has passed, no line may wait.
+      read_batch || break
+      read -r _ <&3
+    fi
   done
   strike KILL
   if [ -d "$folder" ]; then rm -rf "$folder"; fi
@@ -92,7 +121,7 @@ keep() {
 }
 
 # What runs in the background reads /dev/null instead of standard input: hence the detour.
-exec 3<&0 4<&2 2>/dev/null
-time_out <&3 3<&- 4<&- &
-exec 0<&4 1>/dev/null 3<&- 4<&-
+exec 5<&0 6<&2 2>/dev/null
+time_out <&5 3<&- 5<&- 6<&- &
+exec 0<&6 1>/dev/null 4>&- 5<&- 6<&-
 keep

@@ -96,9 +96,7 @@ class HandlerGuardTest extends GuardCase {
   @Test
   void aGuardThatIsStartedAgainIsToldOfGroupsAndOfTheDeadline() throws Exception {
     try (HandlerGuard guard = HandlerGuard.start(id)) {
-      Process handler = new ProcessBuilder("setsid", "sleep", "1000").start();
-      workers.add(handler);
-      await().until(() -> Looks.field(handler.pid(), 2).equals(Long.toString(handler.pid())));
+      Process handler = groupLeader();
       guard.add((int) handler.pid());
       guard.deadlineIn(Duration.ofHours(1));
       Looks.signal("KILL", guard.process.child.pid());
@@ -123,13 +121,13 @@ class HandlerGuardTest extends GuardCase {
   }
 
   @Test
-  void theGuardHoldsNothingOfTheWorkerButItsPipe() throws Exception {
+  void theGuardHoldsNothingOfTheWorkerButItsPipes() throws Exception {
     Process worker = worker(FAR, "guarded", TWO_SLEEPS);
     awaitPids(2);
     long guard = guardOf(worker.inputReader());
     try (Stream<Path> fds = Files.list(Path.of("/proc/" + guard + "/fd"))) {
-      List<String> targets = fds.map(Looks::target).toList();
-      assertThat(targets).filteredOn(target -> target.startsWith("pipe:")).hasSize(1);
+      List<String> targets = fds.map(Looks::target).distinct().toList();
+      assertThat(targets).filteredOn(target -> target.startsWith("pipe:")).hasSize(2);
       assertThat(targets)
           .filteredOn(target -> !target.startsWith("pipe:"))
           .allMatch(target -> target.equals("/dev/null"));
@@ -139,7 +137,7 @@ class HandlerGuardTest extends GuardCase {
     for (long each : Looks.groupMembers(guard)) {
       pipes.addAll(pipesOf(each));
     }
-    assertThat(pipes.stream().distinct()).hasSize(2);
+    assertThat(pipes.stream().distinct()).hasSize(3);
     for (long handler : awaitPids(2)) {
       assertThat(pipesOf(handler)).doesNotContainAnyElementsOf(pipes);
     }
@@ -150,9 +148,7 @@ class HandlerGuardTest extends GuardCase {
     try (HandlerGuard guard = HandlerGuard.start(id)) {
       guard.deadlineIn(Duration.ofMillis(1));
       guard.deadlineIn(Duration.ofHours(1));
-      Process handler = new ProcessBuilder("setsid", "sleep", "1000").start();
-      workers.add(handler);
-      await().until(() -> Looks.field(handler.pid(), 2).equals(Long.toString(handler.pid())));
+      Process handler = groupLeader();
       guard.add((int) handler.pid());
       guard.deadlineIn(Duration.ZERO);
       Looks.awaitEnd(List.of(handler.pid()));
@@ -161,9 +157,7 @@ class HandlerGuardTest extends GuardCase {
 
   @Test
   void a_pausing_guard_stops_handlers_from_a_deadline_until_the_next_is_set() throws Exception {
-    Process handler = new ProcessBuilder("setsid", "sleep", "1000").start();
-    workers.add(handler);
-    await().until(() -> Looks.field(handler.pid(), 2).equals(Long.toString(handler.pid())));
+    Process handler = groupLeader();
     try (HandlerGuard guard = HandlerGuard.start(id)) {
       guard.pauseAtDeadlines();
       guard.add((int) handler.pid());
@@ -181,9 +175,7 @@ class HandlerGuardTest extends GuardCase {
 
   @Test
   void aGroupThatWasRemovedIsLeftAlone() throws Exception {
-    Process handler = new ProcessBuilder("setsid", "sleep", "1000").start();
-    workers.add(handler);
-    await().until(() -> Looks.field(handler.pid(), 2).equals(Long.toString(handler.pid())));
+    Process handler = groupLeader();
     try (HandlerGuard guard = HandlerGuard.start(id)) {
       guard.add((int) handler.pid());
       guard.add((int) handler.pid() + 1_000_000);
@@ -193,9 +185,50 @@ class HandlerGuardTest extends GuardCase {
   }
 
   @Test
+  void theGuardReadsAllWaitingLinesBeforeItKills() throws Exception {
+    Process removed = groupLeader();
+    Process added = groupLeader();
+    try (HandlerGuard guard = HandlerGuard.start(id)) {
+      for (int i = 0; i < 300; i++) {
+        guard.add((int) removed.pid());
+        guard.process.wake();
+        guard.remove((int) removed.pid());
+      }
+      guard.add((int) added.pid());
+    }
+
+    Looks.awaitEnd(List.of(added.pid()));
+    assertThat(removed.isAlive()).isTrue();
+  }
+
+  @Test
+  void groupsThatAreAddedAfterTheDeadlineDoNotWaitForAWakeUp() throws Exception {
+    Process early = groupLeader();
+    List<Long> late = List.of(groupLeader().pid(), groupLeader().pid());
+    try (HandlerGuard guard = HandlerGuard.start(id)) {
+      guard.add((int) early.pid());
+      guard.deadlineIn(Duration.ZERO);
+      Looks.awaitEnd(List.of(early.pid()));
+
+      guard.process.wake();
+      late.forEach(pid -> guard.add(pid.intValue()));
+
+      Looks.awaitEnd(late);
+    }
+  }
+
+  @Test
   void anIdThatCannotBeLookedForIsRefused() {
     assertThatThrownBy(() -> HandlerGuard.start("a b"))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  /** Starts a process that the guard can know only by its group. */
+  private Process groupLeader() throws IOException {
+    Process handler = new ProcessBuilder("setsid", "sleep", "1000").start();
+    workers.add(handler);
+    await().until(() -> Looks.field(handler.pid(), 2).equals(Long.toString(handler.pid())));
+    return handler;
   }
 
   private Process worker(String deadline, String told, String command) throws IOException {
