@@ -6,6 +6,7 @@ import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.settings.JobSettings;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,23 +18,32 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Plans batch jobs for items that differ in their needs. Each {@link SizeGroup} gets allocations of
  * its own, and the groups share the run's slots and its places in Slurm's queue.
  */
 final class GroupPlanner implements Planner {
+  /** How long items wait for nodes that Slurm lists but does not offer. */
+  static final Duration OUTAGE_PATIENCE = Duration.ofMinutes(30);
+
+  private static final Duration OUTAGE_RETRY = Duration.ofMinutes(1);
+
+  /** The first item of a group for which Slurm had no node, and when the waiting ends. */
+  private record Outage(Size item, Instant deadline) {}
+
   private final AllocationSize sizes;
   private final Size common;
   private final int maxPending;
   private final Consumer<String> notices;
   private final SizeBounds bounds;
   private final Turns turns;
+  private final WaitingTimes waiting = new WaitingTimes();
 
   // These collections identify a group by its least size.
   private final Map<Size, SizeCap> caps = new HashMap<>();
   private final Map<Size, Instant> servedAt = new HashMap<>();
+  private final Map<Size, Outage> outages = new HashMap<>();
   private final Set<Size> partlyRefused = new HashSet<>();
 
   /** The groups that Slurm has rejected since it last accepted one. The others are tried first. */
@@ -41,7 +51,9 @@ final class GroupPlanner implements Planner {
 
   private Backlog backlog = Backlog.EMPTY;
   private List<SizeGroup> groups = List.of();
-  private Map<Long, Instant> waitingSince = Map.of();
+
+  /** The value of {@link #queueChanges} when the latest worker began. */
+  private long changesSeen;
 
   /** Creates a planner for items that all need at least the size {@code common}. */
   GroupPlanner(AllocationSize sizes, Size common, int maxPending, Consumer<String> notices) {
@@ -60,19 +72,22 @@ final class GroupPlanner implements Planner {
       if (!each.isPending()) {
         bounds.noteStarted(each.plan.requireShape());
       }
+      if (each.registered && !each.hasWorkedFor(GroupDemand.TIME_TO_TAKE, run.now())) {
+        changesSeen = queueChanges(run.job());
+      }
+      Outage outage = outages.get(each.least());
+      if (outage != null && bounds.isProven(outage.item())) {
+        outages.remove(each.least());
+        caps.remove(each.least());
+      }
     }
     caps.forEach(
         (least, cap) ->
             cap.observe(
                 run.allocations().stream().filter(it -> it.least().equals(least)).toList()));
-    if (!backlog.equals(run.backlog())) {
+    if (bounds.resume(run.now()) || !backlog.equals(run.backlog())) {
       backlog = run.backlog();
-      waitingSince =
-          backlog.next().stream()
-              .collect(
-                  Collectors.toMap(
-                      Backlog.Waiting::index,
-                      it -> waitingSince.getOrDefault(it.index(), run.now())));
+      waiting.observe(backlog, run.now());
       regroup();
     }
   }
@@ -90,9 +105,7 @@ final class GroupPlanner implements Planner {
   }
 
   private List<GroupDemand> demands(Situation run) {
-    Instant earlier = run.now().minus(GroupDemand.TIME_TO_TAKE);
-    Predicate<SizeGroup.Sample> passedOver =
-        item -> waitingSince.getOrDefault(item.index(), run.now()).isBefore(earlier);
+    Predicate<SizeGroup.Sample> passedOver = item -> waiting.isPassedOver(item.index(), run.now());
     return groups.stream()
         .map(it -> GroupDemand.of(it, it.samples().stream().anyMatch(passedOver), run))
         .toList();
@@ -112,7 +125,7 @@ final class GroupPlanner implements Planner {
 
   @Override
   public Optional<WorkerPlan> next(Situation run) {
-    if (needsTrial() && run.allocations().isEmpty()) {
+    if ((needsTrial() || mayBeClogged(run.job())) && run.allocations().isEmpty()) {
       Shape smallest = new Shape(1, Size.NONE, common, sizes.capacityFor(common, 1));
       return run.demand().freeRange(List.of(), 1).map(it -> new WorkerPlan(it, smallest));
     }
@@ -132,6 +145,22 @@ final class GroupPlanner implements Planner {
   /** Returns true if only the smallest allocation can still show that the user's options work. */
   private boolean needsTrial() {
     return groups.isEmpty() && bounds.isInDoubt();
+  }
+
+  /**
+   * Returns true if the messages of dead letters may keep the rest of the input out of the queue.
+   * Only a worker removes them.
+   */
+  private boolean mayBeClogged(JobSummary job) {
+    return groups.isEmpty()
+        && job.total() < 0
+        && job.failed() > 0
+        && queueChanges(job) != changesSeen;
+  }
+
+  /** Returns a number that grows whenever an item is published or fails. */
+  private static long queueChanges(JobSummary job) {
+    return job.filled() + job.failed();
   }
 
   /**
@@ -183,9 +212,9 @@ final class GroupPlanner implements Planner {
   }
 
   @Override
-  public boolean adaptToRejection(WorkerPlan plan, String message) {
+  public boolean adaptToRejection(WorkerPlan plan, String message, Instant now) {
     Shape shape = plan.requireShape();
-    if (capOf(shape.least()).lowerAfterRejection(plan, message) || refuse(shape, message)) {
+    if (capOf(shape.least()).lowerAfterRejection(plan, message) || refuse(shape, message, now)) {
       return true;
     }
     rejected.remove(shape.least());
@@ -201,23 +230,49 @@ final class GroupPlanner implements Planner {
   @Override
   public boolean adaptToPending(Allocation allocation, SlurmJob job, Instant now) {
     return capOf(allocation.least()).lowerForPending(allocation, job, now)
-        || (allocation.canNeverStart && refuse(allocation.plan.requireShape(), job.reason()));
+        || (allocation.canNeverStart && refuse(allocation.plan.requireShape(), job.reason(), now));
   }
 
-  /** Gives up the largest item of an allocation and returns true, if Slurm objects to its size. */
-  private boolean refuse(Shape shape, String reason) {
-    Optional<SizeLimit> limit = SizeLimit.namedIn(reason);
-    if (limit.isEmpty() || !bounds.refuse(shape.largest())) {
+  /**
+   * Postpones or gives up the largest item of an allocation and returns true, if Slurm objects to
+   * its size.
+   */
+  private boolean refuse(Shape shape, String reason, Instant now) {
+    SizeLimit limit = SizeLimit.namedIn(reason).orElse(null);
+    Size item = shape.largest();
+    if (limit == null || !bounds.mayBlame(item)) {
       return false;
     }
-    notices.accept(
+    String refusal =
         "Slurm does not admit an allocation for an item that needs %s (%s)."
-            .formatted(ItemResources.describe(shape.largest()), limit.get().clauseIn(reason)));
+            .formatted(ItemResources.describe(item), limit.clauseIn(reason));
+    if (limit == SizeLimit.NODE && awaitsNodes(shape, refusal, now)) {
+      bounds.postpone(item, now.plus(OUTAGE_RETRY));
+    } else {
+      notices.accept(refusal);
+      bounds.refuse(item);
+      // Without that item, the group's allocations may have room for several again.
+      caps.remove(shape.least());
+    }
     partlyRefused.add(shape.least());
-    // Without that item, the group's allocations may have room for several again.
-    caps.remove(shape.least());
     regroup();
     return true;
+  }
+
+  /** Returns true while a node that is large enough may come back into service. */
+  private boolean awaitsNodes(Shape shape, String refusal, Instant now) {
+    if (sizes.partitions().nodes().stream()
+        .noneMatch(it -> shape.largest().fitsIn(it.capacity()))) {
+      return false;
+    }
+    Outage outage =
+        outages.putIfAbsent(shape.least(), new Outage(shape.largest(), now.plus(OUTAGE_PATIENCE)));
+    if (outage == null) {
+      notices.accept(
+          "%s The nodes that are large enough may be out of service, so the run keeps trying for %s minutes."
+              .formatted(refusal, OUTAGE_PATIENCE.toMinutes()));
+    }
+    return outage == null || now.isBefore(outage.deadline());
   }
 
   private SizeCap capOf(Size least) {

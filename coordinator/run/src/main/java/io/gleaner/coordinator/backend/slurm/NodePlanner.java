@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * a worker gives way when an item fits only on a node without one.
  */
 final class NodePlanner implements Planner {
-  private final List<Resources> nodes;
+  private final UsableNodes nodes;
   private final Supplier<List<Resources>> freeNodes;
   private final Resources item;
 
@@ -24,16 +24,13 @@ final class NodePlanner implements Planner {
 
   private int slots;
 
-  /** The most memory that a worker has reported, which stands in where Slurm sets no limit. */
-  private long reportedMemory;
-
   /**
    * Creates a planner for these nodes.
    *
    * @param freeNodes returns the usable nodes that have no worker
    * @param item what every item needs
    */
-  NodePlanner(List<Resources> nodes, Supplier<List<Resources>> freeNodes, Resources item) {
+  NodePlanner(UsableNodes nodes, Supplier<List<Resources>> freeNodes, Resources item) {
     this.nodes = nodes;
     this.freeNodes = freeNodes;
     this.item = item;
@@ -42,16 +39,18 @@ final class NodePlanner implements Planner {
   @Override
   public void observe(Situation run) {
     if (run.demand().slots() > slots && run.demand().workerSlots() == Demand.ANY_SIZE) {
-      int share = run.demand().slots() / nodes.size();
+      int share = run.demand().slots() / Math.max(1, nodes.names().size());
       run.staying()
           .filter(it -> it.range.size() < Math.min(share, it.plan.items()))
           .forEach(outgrown::add);
     }
     slots = run.demand().slots();
-    run.backlog()
-        .workers()
-        .values()
-        .forEach(it -> reportedMemory = Math.max(reportedMemory, it.memoryBytes()));
+    for (Allocation each : run.allocations()) {
+      Size reported = run.backlog().workers().get(each.worker);
+      if (reported != null) {
+        nodes.noteMemory(each.report.node(), reported.memoryBytes());
+      }
+    }
   }
 
   @Override
@@ -67,7 +66,7 @@ final class NodePlanner implements Planner {
             it ->
                 it.hasWorkedFor(Turns.FIRST_TURN, run.now())
                     || run.backlog().next().stream()
-                        .noneMatch(next -> it.canHold(next.needs().size())))
+                        .noneMatch(next -> canHold(it, next.needs().size(), run)))
         .min(Comparator.comparing(Allocation::runsItems));
   }
 
@@ -100,21 +99,19 @@ final class NodePlanner implements Planner {
         .sorted(Comparator.comparingLong(Backlog.Waiting::index))
         .map(it -> it.needs().size())
         .distinct()
-        .filter(size -> run.staying().noneMatch(it -> it.canHold(size)))
+        .filter(size -> run.staying().noneMatch(it -> canHold(it, size, run)))
         .flatMap(size -> free.stream().filter(node -> size.fitsIn(node.capacity())))
         .findFirst();
   }
 
+  /** Prefers the worker's report, because it may have less memory than Slurm allows. */
+  private static boolean canHold(Allocation allocation, Size size, Situation run) {
+    Size reported = run.backlog().workers().get(allocation.worker);
+    return reported == null ? allocation.canHold(size) : size.fitsIn(reported);
+  }
+
   @Override
   public Optional<List<Size>> largestWorkers() {
-    return Optional.of(
-        nodes.stream()
-            .map(Resources::capacity)
-            .map(
-                it ->
-                    it.memoryBytes() == Resources.UNLIMITED_AMOUNT && reportedMemory > 0
-                        ? new Size(it.milliCpus(), reportedMemory, it.milliGpus())
-                        : it)
-            .toList());
+    return Optional.of(nodes.capacities()).filter(all -> !all.isEmpty());
   }
 }

@@ -13,7 +13,7 @@ interface Planner {
   /**
    * The state of a run at one tick.
    *
-   * @param backlog the latest snapshot, which is empty if all items have the same needs
+   * @param backlog the latest snapshot, which is empty if the Job has no backlog
    * @param allocations those that have not ended, the oldest first
    */
   record Situation(
@@ -52,7 +52,7 @@ interface Planner {
   default void accepted() {}
 
   /** Returns true if Slurm has rejected a worker for its size, which later plans then avoid. */
-  default boolean adaptToRejection(WorkerPlan plan, String message) {
+  default boolean adaptToRejection(WorkerPlan plan, String message, Instant now) {
     return false;
   }
 

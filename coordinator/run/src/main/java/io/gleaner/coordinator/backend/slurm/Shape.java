@@ -1,6 +1,8 @@
 package io.gleaner.coordinator.backend.slurm;
 
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Size;
+import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.MemorySize;
 import io.gleaner.settings.HandlerSettings;
 import java.util.stream.Collectors;
@@ -33,6 +35,26 @@ record Shape(int items, Size least, Size largest, Size capacity) {
         + Stream.of(least, largest, capacity)
             .map(it -> " " + it.milliCpus() + " " + it.memoryBytes() + " " + it.milliGpus())
             .collect(Collectors.joining());
+  }
+
+  /** Throws a configuration error if an option would contradict the size that a worker is told. */
+  static void requireCompatible(ItemResources needs, SbatchOptions options) {
+    if (needs.perItem().isEmpty()) {
+      return;
+    }
+    String conflict =
+        "%s cannot be used on Slurm when items have their own sizes. Leave it out, or set the size of the allocations with sbatch's %s.";
+    boolean reservesCpus = needs.cpus() > 0 || needs.varies(ItemResources.Resource.CPUS);
+    boolean reservesMemory = needs.memoryBytes() > 0 || needs.varies(ItemResources.Resource.MEMORY);
+    GleanerException.refuseIf(
+        needs.worker().milliCpus() > 0, conflict.formatted("--worker-cpus", "--cpus-per-task"));
+    GleanerException.refuseIf(
+        needs.worker().memoryBytes() > 0, conflict.formatted("--worker-memory", "--mem"));
+    GleanerException.refuseIf(
+        reservesCpus && options.has("cpus-per-gpu"),
+        conflict.formatted("--cpus-per-gpu", "--cpus-per-task"));
+    GleanerException.refuseIf(
+        reservesMemory && options.has("mem-per-gpu"), conflict.formatted("--mem-per-gpu", "--mem"));
   }
 
   /** Returns the settings of a worker with this size. */

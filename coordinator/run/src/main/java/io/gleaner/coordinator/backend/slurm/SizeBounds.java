@@ -3,8 +3,11 @@ package io.gleaner.coordinator.backend.slurm;
 import io.gleaner.item.Size;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.MemorySize;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -16,6 +19,7 @@ import java.util.stream.Stream;
 final class SizeBounds {
   private final Size common;
   private final Set<Size> started = new HashSet<>();
+  private final Map<Size, Instant> postponedUntil = new HashMap<>();
   private List<Size> largest;
   private boolean anyRefused;
 
@@ -32,7 +36,8 @@ final class SizeBounds {
   }
 
   boolean allows(Size size) {
-    return largest.stream().anyMatch(size::fitsIn);
+    return largest.stream().anyMatch(size::fitsIn)
+        && postponedUntil.keySet().stream().noneMatch(it -> it.fitsIn(size));
   }
 
   void noteStarted(Shape shape) {
@@ -54,11 +59,24 @@ final class SizeBounds {
     return isInDoubt() ? Optional.empty() : Optional.of(largest);
   }
 
-  /** Rules out this size and all larger ones. Returns false if the size cannot be to blame. */
-  boolean refuse(Size item) {
-    if (item.fitsIn(common) || isProven(item)) {
-      return false;
-    }
+  /** Returns true if Slurm may have refused an allocation because of this item's size. */
+  boolean mayBlame(Size item) {
+    return !item.fitsIn(common) && !isProven(item);
+  }
+
+  /** Holds back this size and all larger ones for a time, without giving up their items. */
+  void postpone(Size item, Instant until) {
+    postponedUntil.put(item, until);
+    anyRefused = true;
+  }
+
+  /** Allows the sizes whose time has come again, and returns true if there were any. */
+  boolean resume(Instant now) {
+    return !isInDoubt() && postponedUntil.values().removeIf(now::isAfter);
+  }
+
+  /** Rules out this size and all larger ones. */
+  void refuse(Size item) {
     List<Size> left =
         Stream.concat(Stream.of(common), largest.stream().flatMap(room -> without(room, item)))
             .filter(common::fitsIn)
@@ -67,7 +85,6 @@ final class SizeBounds {
     largest =
         left.stream().filter(room -> left.stream().filter(room::fitsIn).count() == 1).toList();
     anyRefused = true;
-    return true;
   }
 
   /** Returns the largest parts of a capacity that are too small for an item, in Slurm's units. */

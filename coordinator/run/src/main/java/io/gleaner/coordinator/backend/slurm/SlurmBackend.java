@@ -77,6 +77,7 @@ public final class SlurmBackend implements WorkerBackend {
 
   @Override
   public void prepare(JobName job, StopToken stop) {
+    Shape.requireCompatible(request.job().handler().resources(), options);
     Future<Partitions> survey = Background.begin("slurm", () -> survey(job));
     try {
       while (!survey.isDone()) {
@@ -197,14 +198,13 @@ public final class SlurmBackend implements WorkerBackend {
               slurm, surrounding, item, mostThatAWorkerHolds(Integer.MAX_VALUE), setup.folder());
       scheduler = steps;
       planner =
-          handler.usesBacklog()
-              ? new NodePlanner(partitions.nodes(), steps::freeNodes, item)
+          handler.hasItemSizes()
+              ? new NodePlanner(steps.nodes(), steps::freeNodes, item)
               : new UniformPlanner(steps, notices);
     } else {
       ItemResources common = handler.resources();
       AllocationSize size =
-          new AllocationSize(
-              item, options, partitions, common.perItem().contains(ItemResources.Resource.GPUS));
+          new AllocationSize(item, options, partitions, common.varies(ItemResources.Resource.GPUS));
       int slots =
           request.countsWorkers()
               ? handler.concurrency()
@@ -220,7 +220,7 @@ public final class SlurmBackend implements WorkerBackend {
           new BatchScheduler(
               slurm, job.name(), size, slots, !request.countsWorkers(), setup.folder());
       planner =
-          handler.usesBacklog()
+          handler.hasItemSizes()
               ? new GroupPlanner(size, common.size(), settings.maxPending(), notices)
               : new UniformPlanner(scheduler, notices);
     }

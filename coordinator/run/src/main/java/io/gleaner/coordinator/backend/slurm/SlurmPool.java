@@ -411,7 +411,7 @@ final class SlurmPool implements WorkerPool {
     // Slurm may have accepted a job although sbatch failed. Without its files, it ends at once.
     setup.folder().removeWorker(worker);
     if (answer instanceof Submission.Rejected rejected
-        && planner.adaptToRejection(plan, rejected.message())) {
+        && planner.adaptToRejection(plan, rejected.message(), now)) {
       return;
     }
     mustList |=

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,7 @@ final class StepScheduler implements Scheduler {
   private final int maxSlots;
   private final RunFolder folder;
   private final Map<String, Step> steps = new LinkedHashMap<>();
-  private final Set<String> avoided = new HashSet<>();
+  private final UsableNodes nodes = new UsableNodes();
   private int started;
 
   private record Step(String worker, String node, int slots, Process srun) {}
@@ -36,6 +35,11 @@ final class StepScheduler implements Scheduler {
     this.item = item;
     this.maxSlots = maxSlots;
     this.folder = folder;
+    job.nodes().forEach((name, share) -> nodes.add(name, share.resources()));
+  }
+
+  UsableNodes nodes() {
+    return nodes;
   }
 
   @Override
@@ -48,7 +52,7 @@ final class StepScheduler implements Scheduler {
   }
 
   private Stream<String> usableNodes() {
-    return job.nodes().keySet().stream().filter(node -> !avoided.contains(node));
+    return nodes.names().stream();
   }
 
   /** Returns the resources of each usable node that has no worker. */
@@ -83,7 +87,7 @@ final class StepScheduler implements Scheduler {
   }
 
   private Resources resources(String node) {
-    return job.node(node).resources();
+    return nodes.resources(node);
   }
 
   @Override
@@ -93,7 +97,7 @@ final class StepScheduler implements Scheduler {
 
   @Override
   public synchronized void avoid(String node) {
-    avoided.add(node);
+    nodes.leaveOut(node);
   }
 
   /** Does nothing, because a step's node is fixed when it is submitted. */

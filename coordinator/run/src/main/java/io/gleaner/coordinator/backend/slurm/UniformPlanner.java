@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 final class UniformPlanner implements Planner {
   private final Scheduler scheduler;
   private final SizeCap cap;
+  private final WaitingTimes waiting = new WaitingTimes();
 
   UniformPlanner(Scheduler scheduler, Consumer<String> notices) {
     this.scheduler = scheduler;
@@ -17,6 +18,7 @@ final class UniformPlanner implements Planner {
   @Override
   public void observe(Situation run) {
     cap.observe(run.allocations());
+    waiting.observe(run.backlog(), run.now());
   }
 
   /** Returns a pending allocation that the Job no longer needs, preferring the newest. */
@@ -45,12 +47,24 @@ final class UniformPlanner implements Planner {
     return scheduler.isElastic() && run.job().total() < 0 && plan.items() > shortage(run);
   }
 
-  private static long shortage(Situation run) {
-    return run.demand().shortage(run.job(), run.allocations());
+  private long shortage(Situation run) {
+    return run.demand().shortage(run.job(), run.allocations()) + slotsOutOfTime(run);
+  }
+
+  /** Counts the idle slots of busy workers that have too little time left for the waiting items. */
+  private int slotsOutOfTime(Situation run) {
+    if (run.backlog().next().stream()
+        .noneMatch(it -> waiting.isPassedOver(it.index(), run.now()))) {
+      return 0;
+    }
+    return run.staying()
+        .filter(it -> it.runsItems() && it.hasWorkedFor(GroupDemand.TIME_TO_TAKE, run.now()))
+        .mapToInt(Allocation::idleSlots)
+        .sum();
   }
 
   @Override
-  public boolean adaptToRejection(WorkerPlan plan, String message) {
+  public boolean adaptToRejection(WorkerPlan plan, String message, Instant now) {
     return cap.lowerAfterRejection(plan, message);
   }
 

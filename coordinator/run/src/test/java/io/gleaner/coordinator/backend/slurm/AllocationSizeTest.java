@@ -1,12 +1,14 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.item.Size;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.MemorySize;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +56,25 @@ class AllocationSizeTest {
     assertThat(perItem("-c 8 --mem=1G --gres=gpu:1").largestCapacities())
         .containsExactly(
             new Size(2000, memory, 0), new Size(8000, memory, 0), new Size(8000, memory, 1000));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--worker-cpus, 2000, 0, ''",
+    "--worker-memory, 0, 1048576, ''",
+    "--cpus-per-gpu, 0, 0, --cpus-per-gpu=2",
+    "--mem-per-gpu, 0, 0, --mem-per-gpu=8G"
+  })
+  void optionsThatContradictTheSizesOfItemsAreRefused(
+      String flag, long milliCpus, long bytes, String words) {
+    SbatchOptions options = SbatchOptionsTest.options(words);
+    Size worker = new Size(milliCpus, bytes, 0);
+    ItemResources uneven =
+        new ItemResources(1, 0, 1, List.of(), Set.of(ItemResources.Resource.MEMORY), worker);
+
+    Shape.requireCompatible(new ItemResources(1, 1, 1, List.of(), Set.of(), worker), options);
+    assertThatThrownBy(() -> Shape.requireCompatible(uneven, options))
+        .hasMessageStartingWith(flag + " cannot be used");
   }
 
   private static AllocationSize perItem(String options) {

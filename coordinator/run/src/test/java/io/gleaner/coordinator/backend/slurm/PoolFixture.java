@@ -51,6 +51,7 @@ abstract class PoolFixture implements WorkerListener {
   Instant now = Instant.parse("2026-01-01T00:00:00Z");
   long items = 1_000;
   long done;
+  long failed;
   boolean sealed = true;
 
   abstract Planner planner();
@@ -137,7 +138,7 @@ abstract class PoolFixture implements WorkerListener {
         items,
         sealed ? items : -1,
         done,
-        0,
+        failed,
         0,
         0,
         0,

@@ -30,18 +30,26 @@ class UnevenItemsTest extends PoolFixture {
   private static final int TURN = (int) Turns.FIRST_TURN.toSeconds() + 10;
 
   private final Map<Long, Size> waiting = new TreeMap<>();
+  private final UsableNodes nodes = new UsableNodes();
+  private final Map<String, Size> reported = new TreeMap<>();
   private boolean insideJob;
+  private boolean onlyDurations;
 
   UnevenItemsTest() {
     items = 0;
+    nodes.add("node1", NODES.get(0));
+    nodes.add("node2", NODES.get(1));
   }
 
   @Override
   Planner planner() {
+    if (onlyDurations) {
+      return new UniformPlanner(slurm, said::add);
+    }
     Resources item = Resources.of(Size.NONE);
     slurm.elastic = !insideJob;
     return insideJob
-        ? new NodePlanner(NODES, this::freeNodes, item)
+        ? new NodePlanner(nodes, this::freeNodes, item)
         : new GroupPlanner(
             new AllocationSize(item, settings.options(), new Partitions(NODES, false)),
             Size.NONE,
@@ -129,20 +137,23 @@ class UnevenItemsTest extends PoolFixture {
     assertThat(slurm.live()).extracting(Job::capacity).containsExactly(SMALL);
   }
 
-  @Test
-  void anItemThatABusyWorkerPassesOverGetsOneFreshAllocation() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anItemThatABusyWorkerPassesOverGetsOneFreshAllocation(boolean equalSizes) {
+    onlyDurations = equalSizes;
     open(20);
-    add(8, SMALL);
+    add(4, SMALL);
     startAll();
     finish(SMALL::equals);
     heartbeat(slurm.jobs.get(0), 1);
 
     add(1, SMALL);
+    done--; // One item still runs.
     pass(4);
     assertThat(slurm.jobs).hasSize(1);
     pass(60);
 
-    assertThat(slurm.jobs).extracting(job -> job.slots).containsExactly(8, 1);
+    assertThat(slurm.jobs).extracting(job -> job.slots).containsExactly(4, 1);
   }
 
   @Test
@@ -195,6 +206,91 @@ class UnevenItemsTest extends PoolFixture {
     assertThat(said)
         .contains(
             "Slurm does not admit an allocation for an item that needs 1 CPU and 60G of memory (QOSMaxMemoryPerJob).");
+  }
+
+  @Test
+  void itemsOutlastAnOutageOfTheirNodes() {
+    beginGpuOutage();
+
+    slurm.refusal = () -> null;
+
+    assertThat(runToTheEnd(4, job -> true)).isEmpty();
+    assertThat(said).filteredOn(it -> it.contains("out of service")).hasSize(1);
+  }
+
+  @Test
+  void itemsAreGivenUpIfTheirNodesStayAway() {
+    beginGpuOutage();
+
+    now = now.plus(GroupPlanner.OUTAGE_PATIENCE);
+
+    assertThat(runToTheEnd(4, job -> true)).containsExactly(GPU, GPU);
+  }
+
+  private void beginGpuOutage() {
+    open(4);
+    slurm.refusal =
+        () ->
+            slurm.requestedCapacity.milliGpus() > 0
+                ? new Submission.Rejected("Requested node configuration is not available")
+                : null;
+    add(2, GPU);
+    startAll();
+    leave(slurm.jobs.get(0), 75);
+    pass(600);
+    assertThat(pool.largestWorkers().orElseThrow()).anyMatch(GPU::fitsIn);
+    assertThat(slurm.submissions).isBetween(10, 15);
+  }
+
+  @Test
+  void oneWorkerClearsTheQueueOfDeadLettersWhileTheInputIsOpen() {
+    sealed = false;
+    items = 10;
+    open(4);
+    pass(10);
+    assertThat(slurm.jobs).isEmpty();
+
+    failed = 10;
+    pass(10);
+    startAll();
+    leave(slurm.jobs.get(0), 75);
+    pass(60);
+
+    assertThat(slurm.jobs).extracting(job -> job.slots).containsExactly(1);
+  }
+
+  @Test
+  void noItemWaitsForANodeThatIsLeftOut() {
+    insideJob = true;
+    open(4);
+    add(1, GPU);
+    add(1, SMALL);
+
+    nodes.leaveOut("node2");
+
+    assertThat(runToTheEnd(4, job -> true)).containsExactly(GPU);
+  }
+
+  @Test
+  void anItemThatExceedsTheMeasuredMemoryOfOneNodeGetsAnother() {
+    insideJob = true;
+    Resources second = new Resources(8, Double.POSITIVE_INFINITY, 0);
+    nodes.add("node1", new Resources(1, Double.POSITIVE_INFINITY, 0));
+    nodes.add("node2", second);
+    open(1);
+    add(1, LARGE);
+    startAll();
+    Job first = slurm.jobs.get(0);
+
+    reported.put(first.worker, SMALL);
+    showBacklog();
+    pass(1);
+    assertThat(pool.slots()).containsEntry(first.worker, 0);
+    leave(first, 75);
+    pass(2);
+
+    assertThat(pool.largestWorkers()).contains(List.of(SMALL, second.capacity()));
+    assertThat(slurm.live()).extracting(Job::capacity).containsExactly(second.capacity());
   }
 
   @Test
@@ -295,7 +391,8 @@ class UnevenItemsTest extends PoolFixture {
   }
 
   private List<Resources> freeNodes() {
-    return NODES.stream()
+    return nodes.names().stream()
+        .map(nodes::resources)
         .filter(
             node -> slurm.live().stream().noneMatch(it -> it.capacity().equals(node.capacity())))
         .toList();
@@ -325,6 +422,6 @@ class UnevenItemsTest extends PoolFixture {
                 all ->
                     new Backlog.SizeClass(all.size(), all.stream().limit(Backlog.SAMPLE).toList()))
             .toList();
-    pool.observe(new Backlog(waiting.size(), classes, Map.of()));
+    pool.observe(new Backlog(waiting.size(), classes, Map.copyOf(reported)));
   }
 }
