@@ -125,6 +125,11 @@ class HandlerGuardTest extends GuardCase {
     Process worker = worker(FAR, "guarded", TWO_SLEEPS);
     awaitPids(2);
     long guard = guardOf(worker.inputReader());
+    // The shell opens and closes descriptors for redirections while they are listed.
+    await().ignoreExceptions().untilAsserted(() -> assertHoldsOnlyItsPipes(guard));
+  }
+
+  private void assertHoldsOnlyItsPipes(long guard) throws IOException {
     try (Stream<Path> fds = Files.list(Path.of("/proc/" + guard + "/fd"))) {
       List<String> targets = fds.map(Looks::target).distinct().toList();
       assertThat(targets).filteredOn(target -> target.startsWith("pipe:")).hasSize(2);
