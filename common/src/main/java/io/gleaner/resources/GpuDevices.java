@@ -13,9 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * The GPUs that a worker may hand out.
@@ -44,6 +46,8 @@ public record GpuDevices(List<String> names, String source, boolean nvidia) {
 
   /** Remembers what nvidia-smi has listed, because it can take seconds to start. */
   private static final Map<Path, GpuDevices> ANSWERS = new ConcurrentHashMap<>();
+
+  private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
 
   /**
    * Finds the devices in the explicit list, or else in the environment, or else by nvidia-smi.
@@ -83,6 +87,9 @@ public record GpuDevices(List<String> names, String source, boolean nvidia) {
     try {
       return find(listed, env, root);
     } catch (GleanerException noDriver) {
+      if (nvidiaSmi(env).isPresent() && HAS_WARNED.compareAndSet(false, true)) {
+        LoggerFactory.getLogger(GpuDevices.class).warn("{}", noDriver.getMessage());
+      }
       return NONE;
     }
   }
@@ -140,15 +147,15 @@ public record GpuDevices(List<String> names, String source, boolean nvidia) {
   }
 
   private static GpuDevices askNvidiaSmi(Map<String, String> env) {
-    Optional<Path> program =
-        Stream.of(env.getOrDefault("PATH", "").split(File.pathSeparator, -1))
-            .map(folder -> Path.of(folder, NVIDIA_SMI).toAbsolutePath())
-            .filter(Files::isExecutable)
-            .findFirst();
-    if (program.isEmpty()) {
-      throw notFound("is not installed");
-    }
-    return ANSWERS.computeIfAbsent(program.get(), GpuDevices::ask);
+    return ANSWERS.computeIfAbsent(
+        nvidiaSmi(env).orElseThrow(() -> notFound("is not installed")), GpuDevices::ask);
+  }
+
+  private static Optional<Path> nvidiaSmi(Map<String, String> env) {
+    return Stream.of(env.getOrDefault("PATH", "").split(File.pathSeparator, -1))
+        .map(folder -> Path.of(folder, NVIDIA_SMI).toAbsolutePath())
+        .filter(Files::isExecutable)
+        .findFirst();
   }
 
   private static GpuDevices ask(Path program) {

@@ -7,7 +7,9 @@ import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.Needs;
 import io.gleaner.item.Size;
+import io.gleaner.item.WorkItem;
 import io.gleaner.itemlog.FeedSink;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.itemlog.LogSink;
@@ -26,6 +28,7 @@ import io.gleaner.queue.amqp.AmqpItemConsumer;
 import io.gleaner.queue.redis.RedisItemConsumer;
 import io.gleaner.reconnect.ServerWait;
 import io.gleaner.resources.Capacity;
+import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemNeeds;
@@ -47,7 +50,9 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -166,7 +171,10 @@ public record WorkerRun(
       worker.replenish(memory);
       if (handling.usesBacklog()) {
         Size capacity = Capacity.of(handling.resources(), System.getenv()).size();
-        worker.size(new WorkerSize(capacity, handling.get(JobSettings.LEAST_SIZE), needs::of));
+        // A worker with a uid was started by a run, which reports items that are too large itself.
+        Function<WorkItem, Needs> each =
+            uid.isEmpty() ? warningOnce(needs, capacity, err) : needs::of;
+        worker.size(new WorkerSize(capacity, handling.get(JobSettings.LEAST_SIZE), each));
       }
       if (handling.get(JobSettings.CHECKPOINTS)) {
         worker.tell(new CheckpointSetup(this, opened, err::println));
@@ -265,5 +273,19 @@ public record WorkerRun(
     }
     return new AmqpItemConsumer(
         AmqpConnections.to(endpoints.broker(), heartbeat).of(endpoints.queueOf(job), id));
+  }
+
+  private static Function<WorkItem, Needs> warningOnce(
+      ItemNeeds needs, Size capacity, PrintStream err) {
+    AtomicBoolean warned = new AtomicBoolean();
+    return item -> {
+      Needs own = needs.of(item);
+      if (!own.size().fitsIn(capacity) && !warned.getAndSet(true)) {
+        err.printf(
+            "gleaner: %s needs %s, which is more than this worker has. Such items wait for a larger worker.%n",
+            item, ItemResources.describe(own.size()));
+      }
+      return own;
+    };
   }
 }

@@ -10,6 +10,6 @@ import java.util.function.Function;
  *
  * @param capacity what its items may reserve together
  * @param least it takes only items that need at least this much
- * @param needs a pure function that never throws
+ * @param needs always gives the same needs for an item, and never throws
  */
 public record WorkerSize(Size capacity, Size least, Function<WorkItem, Needs> needs) {}

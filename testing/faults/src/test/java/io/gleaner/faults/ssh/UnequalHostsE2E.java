@@ -3,6 +3,7 @@ package io.gleaner.faults.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +75,25 @@ class UnequalHostsE2E {
     here.run(0, "--job j -a items --worker-cpus 8 --item-cpus {} -- echo");
 
     assertThat(here.sh("gleaner results j").lines()).hasSize(51);
+  }
+
+  @Test
+  void aRetriedItemKeepsItsRowWhenTheFileIsEditedDuringTheRun() {
+    here.write("items", "1\n2\n");
+    Process run =
+        here.begin(
+            "--job j -a items -k --max-attempts 1 --worker-cpus 9 --item-cpus {} -- sh -c 'touch began$0; if [ $0 = 2 ]; then until [ -e go ]; do sleep 0.1; done; else test -e fixed && echo $0 >go; fi'");
+    here.await(
+        () ->
+            Files.exists(folder.resolve("began1"))
+                && here.sh("gleaner status j -o json").matches("(?s).*\"failed\" : 1.*"));
+    here.write("items", "7\n");
+    here.write("fixed", "");
+
+    here.sh("gleaner retry j");
+    here.awaitExit(run, 0);
+
+    assertThat(here.lines("go")).containsExactly("1");
   }
 
   private void useServer(String kind) {

@@ -305,7 +305,8 @@ final class HostPool implements WorkerPool {
     List<Optional<Size>> sizes =
         hosts.stream()
             .filter(it -> !(it.state() instanceof LeftOut))
-            .map(it -> it.size.get())
+            // A host that is down may come back, so its items wait with a notice.
+            .map(it -> it.size.get().filter(size -> it.state() instanceof Up))
             .toList();
     return sizes.contains(Optional.<Size>empty())
         ? Optional.empty()

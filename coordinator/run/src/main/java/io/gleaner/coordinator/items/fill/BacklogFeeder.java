@@ -3,7 +3,10 @@ package io.gleaner.coordinator.items.fill;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.items.input.ListedItems;
+import io.gleaner.coordinator.items.input.ListedItems.Listed;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Needs;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.Backlog;
@@ -14,10 +17,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the ledger's {@link Backlog} filled from the input. Workers then choose among far more
@@ -37,6 +41,7 @@ public final class BacklogFeeder {
 
   private final JobSession session;
   private final ItemSource input;
+  private final ListedItems listed;
   private final LongSupplier readable;
   private final Function<WorkItem, Needs> needs;
   private final List<Backlog.Entry> batch = new ArrayList<>();
@@ -47,8 +52,12 @@ public final class BacklogFeeder {
   /**
    * Creates a feeder for a Job whose lead this process holds. It reads only items that the filler
    * has read.
+   *
+   * @param listed the input as the filler has read it
    */
-  public BacklogFeeder(JobSession session, Filler filler, Function<WorkItem, Needs> needs) {
+  public BacklogFeeder(
+      JobSession session, Filler filler, ListedItems listed, Function<WorkItem, Needs> needs) {
+    this.listed = listed;
     this.session = session;
     this.input = filler.input();
     this.readable = () -> Math.max(filler.itemsRead(), session.opened().mark());
@@ -64,18 +73,23 @@ public final class BacklogFeeder {
   public void feed(StopToken stop, Consumer<Backlog> observer) {
     session.asLeader(
         token -> new LedgerRequest.AddToBacklog(token, /* replace= */ true, List.of()));
-    while (stop.pause(Duration.ZERO)) {
-      try (ItemCursor cursor = input.inStartOrder()) {
-        pass(cursor, stop, observer);
+    for (boolean unchanged = true; unchanged; ) {
+      try (ItemCursor cursor = unlessUnreadable(input::inStartOrder)) {
+        unchanged = cursor != null && pass(cursor, stop, observer);
       }
     }
+    session.tell(
+        "the input has changed during the run. The Job keeps its items, but the run now learns what they need only as workers receive them.");
+    do {
+      observer.accept(session.backlog());
+    } while (stop.pause(INTERVAL));
   }
 
   /**
-   * Follows the input, and returns when the backlog lacks items nevertheless: they were retried, or
-   * lost in a restart of Redis.
+   * Follows the input, and returns true when the backlog lacks items nevertheless: they were
+   * retried, or lost in a restart of Redis. Returns false if the input has changed.
    */
-  private void pass(ItemCursor cursor, StopToken stop, Consumer<Backlog> observer) {
+  private boolean pass(ItemCursor cursor, StopToken stop, Consumer<Backlog> observer) {
     long began = System.nanoTime();
     BitSet settled = session.read(LedgerReading::settled);
     long rank = 0;
@@ -85,7 +99,12 @@ public final class BacklogFeeder {
     while (true) {
       boolean hasRoom = backlog.items() < limit();
       for (; hasRoom && !isBatchFull() && rank < readable.getAsLong(); rank++) {
-        add(Objects.requireNonNull(cursor.next()), rank, settled);
+        WorkItem item = unlessUnreadable(cursor::next);
+        if (item == null || listed.contains(item) == Listed.NO) {
+          return false;
+        }
+        add(item, rank, settled);
+        stop.goOnOrThrow(Duration.ZERO);
       }
       nextFound = job.total() < 0 ? 0 : Math.max(nextFound, job.mark());
       if (hasRoom && batch.isEmpty() && nextFound < job.total()) {
@@ -102,8 +121,16 @@ public final class BacklogFeeder {
           && backlog.items() < known - job.done() - job.failed()
           && Duration.ofNanos(System.nanoTime() - began).toSeconds()
               >= known / REREAD_ITEMS_PER_SECOND) {
-        return;
+        return true;
       }
+    }
+  }
+
+  private static <T> @Nullable T unlessUnreadable(Supplier<@Nullable T> read) {
+    try {
+      return read.get();
+    } catch (GleanerException changedOrRemoved) {
+      return null;
     }
   }
 

@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PollingLoop implements WorkerListener {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration FEEDER_TIMEOUT = Duration.ofSeconds(2);
 
   private final JobSession session;
   private final StopSignal stop;
@@ -136,7 +137,7 @@ public final class PollingLoop implements WorkerListener {
     } finally {
       over.request();
       collector.stop();
-      Background.join(feeding, Duration.ZERO);
+      Background.join(feeding, FEEDER_TIMEOUT);
       if (filled) {
         Background.join(filling, Duration.ZERO);
       }

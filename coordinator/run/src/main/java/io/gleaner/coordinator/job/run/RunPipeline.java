@@ -12,6 +12,7 @@ import io.gleaner.coordinator.items.fill.BacklogFeeder;
 import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.items.fill.Republisher;
 import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.items.input.ListedItems;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
@@ -115,11 +116,15 @@ final class RunPipeline {
     StopToken whileRunning = time -> !over.requested() && stop.pause(time) && !over.requested();
     FileSender sender =
         send.isEmpty() ? null : new FileSender(send, Path.of(""), session.calls(), input);
+    ItemSource source = sender == null ? input : sender.input();
+    Optional<ItemNeeds> sized = backend.needs().or(() -> needs);
+    Optional<ListedItems> listed =
+        sized.map(unused -> new ListedItems(source, /* pickled= */ false));
     Filler items =
         new Filler(
             session,
             queue,
-            sender == null ? input : sender.input(),
+            listed.isPresent() ? listed.get() : source,
             job.files(),
             whileRunning,
             owner::notice);
@@ -133,10 +138,10 @@ final class RunPipeline {
             if (sender != null) {
               Thread unused = Background.run("file-sender", sender::serve, running::failed);
             }
-            backend
-                .needs()
-                .or(() -> needs)
-                .ifPresent(each -> running.feedWith(new BacklogFeeder(session, items, each::of)));
+            sized.ifPresent(
+                each ->
+                    running.feedWith(
+                        new BacklogFeeder(session, items, listed.orElseThrow(), each::of)));
             return running.run(items, results, workers);
           });
     } finally {

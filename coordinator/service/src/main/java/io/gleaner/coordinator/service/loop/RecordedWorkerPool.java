@@ -109,7 +109,8 @@ final class RecordedWorkerPool implements WorkerPool {
 
   @Override
   public void observe(Backlog backlog) {
-    size.observe(backlog, backlog.workers().keySet());
+    size.observe(
+        backlog, workers.all().stream().map(WorkerRecord::uid).collect(Collectors.toSet()));
   }
 
   @Override

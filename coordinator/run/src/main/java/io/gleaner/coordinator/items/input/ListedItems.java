@@ -1,7 +1,5 @@
-package io.gleaner.coordinator.transfer;
+package io.gleaner.coordinator.items.input;
 
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.ItemSource;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.PickledItem;
 import io.gleaner.item.WorkItem;
@@ -17,14 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An input that remembers a fingerprint of each item that has been read from it. This shows whether
- * an item that a worker names is really in the user's list. It takes eight bytes for each item. Of
- * pickled items it remembers the files instead, because workers ask for those. Thread-safe.
+ * an item that a worker names, or that was read again, is really in the user's list. It takes eight
+ * bytes for each item. Of pickled items it remembers the files instead, because workers ask for
+ * those. Thread-safe.
  */
-final class ListedItems implements ItemSource {
+public final class ListedItems implements ItemSource {
   private static final int PAGE_SIZE = 1 << 14;
 
   /** Whether an item is in the list. */
-  enum Listed {
+  public enum Listed {
     YES,
     NO,
     NOT_READ_YET
@@ -38,7 +37,7 @@ final class ListedItems implements ItemSource {
   private long count;
   private boolean ended;
 
-  ListedItems(ItemSource input, boolean pickled) {
+  public ListedItems(ItemSource input, boolean pickled) {
     this.pickled = pickled;
     this.input = input;
     try {
@@ -48,7 +47,8 @@ final class ListedItems implements ItemSource {
     }
   }
 
-  synchronized Listed contains(WorkItem item) {
+  /** Compares an item with the one that was first read at its index. */
+  public synchronized Listed contains(WorkItem item) {
     if (item.index() >= count) {
       return ended ? Listed.NO : Listed.NOT_READ_YET;
     }
