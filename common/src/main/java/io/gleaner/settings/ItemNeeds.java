@@ -129,6 +129,20 @@ public final class ItemNeeds {
         .toList();
   }
 
+  /**
+   * Returns a warning for each column that the first item of a pipe lacks, and that has a default.
+   */
+  public List<String> checkFirst(Bytes item) {
+    return sources.stream()
+        .filter(
+            source -> source.ifEmpty() != null && !source.value().hasColumns(new WorkItem(0, item)))
+        .map(
+            source ->
+                "the first item has no column %s, so it gets %s=%s."
+                    .formatted(source.value(), source.target().name(), source.ifEmpty()))
+        .toList();
+  }
+
   private static Limits limits(HandlerSettings handler) {
     return new Limits(handler.resources().size(), handler.itemTimeout());
   }

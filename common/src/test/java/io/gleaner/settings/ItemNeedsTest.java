@@ -75,6 +75,8 @@ class ItemNeedsTest {
     assertThat(needs.of(item("{}")).size().milliCpus()).isEqualTo(2000);
     assertThat(needs.check(new ArrayDeque<>(List.of(item("{\"sise\":5}")))::poll))
         .containsExactly("no item has the column {size}M, so all get memory=9M.");
+    assertThat(needs.checkFirst(item("{\"sise\":5}").body()))
+        .containsExactly("the first item has no column {size}M, so it gets memory=9M.");
   }
 
   @Test

@@ -281,11 +281,14 @@ public final class ItemOptions {
   }
 
   /**
-   * Checks the resources and time limits that the items state, unless they can be read only once.
+   * Checks the resources and time limits that the items state. Of a pipe, it checks only the
+   * columns of the first item.
    */
   void checkNeeds(ItemNeeds needs, CliContext context) {
     if (canReadAgain()) {
       source().check(needs).forEach(context::say);
+    } else {
+      firstCheck = firstCheck.andThen(first -> needs.checkFirst(first).forEach(context::say));
     }
   }
 

@@ -48,7 +48,10 @@ abstract class Foreground implements RunOwner {
   @Override
   public final ItemSource openInput(JobFiles files) {
     ItemSource input = options.items.open(files, context, bytes -> interruption.checkEnd());
-    if (options.sortsItems() && input instanceof Spool pipe && !pipe.complete()) {
+    if (options.sortsItems()
+        && !options.results.hasClient()
+        && input instanceof Spool pipe
+        && !pipe.complete()) {
       context.say("sorting needs the whole list, so no item starts before the input has ended.");
     }
     return options.results.remaining(input);

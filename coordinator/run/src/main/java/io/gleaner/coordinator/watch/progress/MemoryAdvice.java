@@ -39,10 +39,13 @@ public final class MemoryAdvice {
   static Optional<String> of(Usage usage, long given) {
     if (usage.failed() > 0) {
       return Optional.of(
-          "%s ran out of memory in the last attempt. Raise %s, or --max-attempts: each attempt gets twice as much, up to what a worker has."
+          "%s ran out of memory in the last attempt. Raise %s, or --max-attempts: each attempt gets twice as much, up to what a worker has.%s"
               .formatted(
                   Texts.count(usage.failed(), "item"),
-                  given == 0 ? "the memory that is stated for each" : "--item-memory"));
+                  given == 0 ? "the memory that is stated for each" : "--item-memory",
+                  given == 0
+                      ? " After editing a table, repeat the command with --update --key COLUMN instead of retrying."
+                      : ""));
     }
     if (usage.largest().isEmpty() || usage.largest().get(0).peakMemoryBytes() < 0) {
       return Optional.empty();

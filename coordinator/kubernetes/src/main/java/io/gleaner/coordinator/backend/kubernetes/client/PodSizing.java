@@ -77,8 +77,8 @@ final class PodSizing {
     // A worker that is told an amount of 0 would measure its node instead.
     Size floor =
         new Size(
-            needs.perItem().contains(Resource.CPUS) ? LEAST_MILLI_CPUS : 0,
-            needs.perItem().contains(Resource.MEMORY) ? MemorySize.MIB : 0,
+            needs.varies(Resource.CPUS) ? LEAST_MILLI_CPUS : 0,
+            needs.varies(Resource.MEMORY) ? MemorySize.MIB : 0,
             0);
     Size usable =
         new Size(Long.MAX_VALUE, Long.MAX_VALUE, ItemRequests.mostGpus(container) * PARTS);

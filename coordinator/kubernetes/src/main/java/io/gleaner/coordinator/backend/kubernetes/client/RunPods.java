@@ -122,7 +122,7 @@ record RunPods(ClusterJob job, RunSettings settings) {
     ResourceRequirements resources = new ResourceRequirementsBuilder(worker.getResources()).build();
     worker.setResources(resources);
     ItemRequests.request(resources, items() * needs().milliCpus(), items() * needs().memoryBytes());
-    if (needs().perItem().contains(ItemResources.Resource.MEMORY)
+    if (needs().varies(ItemResources.Resource.MEMORY)
         && !resources.getRequests().containsKey("memory")
         && !resources.getLimits().containsKey("memory")) {
       // The probe runs no item, but a namespace may demand that every pod states its memory.

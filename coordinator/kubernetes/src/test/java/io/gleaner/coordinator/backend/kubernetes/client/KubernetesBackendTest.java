@@ -41,6 +41,9 @@ class KubernetesBackendTest extends WorkerBackendContract {
   @AfterEach
   protected void closeAll() {
     try (FakeApiServer closing = server) {
+      // The pool would otherwise wait a whole grace period for these pods to stop.
+      pods.clear();
+      show();
       super.closeAll();
     }
   }
