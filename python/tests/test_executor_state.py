@@ -9,7 +9,7 @@ import weakref
 from pathlib import Path
 
 import pytest
-from support import until
+from support import script, until
 
 import gleaner
 
@@ -52,3 +52,32 @@ def test_a_result_neither_ends_the_caller_nor_stays_referenced() -> None:
         assert isinstance(pool.submit(Exit).exception(), gleaner.ItemError)
         result = weakref.ref(pool.submit(set).result())
         until(lambda: gc.collect() >= 0 and result() is None)
+
+
+def test_markers_and_replaced_functions_are_not_confused(job: str) -> None:
+    source = """
+        import sys, gleaner
+
+        FAST, EXACT = object(), object()
+        with gleaner.Executor(1, job=sys.argv[1]) as pool:
+            def f(): return 1
+            pool.submit(old := f)
+            def f(): return 2
+            call = lambda g, mode: (f(), g(), mode is FAST, mode is EXACT)
+            print(*pool.submit(call, old, globals()[sys.argv[2]]).result())
+    """
+    assert script(source, job, "FAST") == "2 1 True False\n"
+    assert script(source, job, "EXACT") == "2 1 False True\n"
+
+
+def test_neither_a_callback_nor_a_forked_child_waits_for_the_executor() -> None:
+    source = """
+        import os, gleaner
+
+        with gleaner.Executor(1) as pool:
+            if os.fork() == 0:
+                pool.submit(abs, 1)
+            print(os.waitstatus_to_exitcode(os.wait()[1]))
+            pool.submit(abs, 1).add_done_callback(lambda _: pool.shutdown())
+    """
+    assert script(source) == "1\n"

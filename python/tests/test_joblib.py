@@ -284,3 +284,9 @@ def test_searches_resume_in_a_new_process_with_a_larger_grid(job: str) -> None:
 
 def test_the_example_works_as_printed() -> None:
     assert script(*examples("docs/guides/joblib.md")) == "{'C': 1}\n"
+
+
+def test_a_loop_can_read_its_input_from_another_loop() -> None:
+    with parallel_config(backend="gleaner", n_jobs=2):
+        first = Parallel(return_as="generator")(delayed(abs)(-n) for n in range(300))
+        assert Parallel()(delayed(str)(n) for n in first) == list(map(str, range(300)))

@@ -63,10 +63,16 @@ class CallQueue:
         self._owner = os.getpid()
         self.job.stop_with(self.stop)
         atexit.register(self._at_exit)
-        for work in (self._send, self._receive):
-            threading.Thread(target=work, name="gleaner-executor", daemon=True).start()
+        self._threads = [
+            threading.Thread(target=work, name="gleaner-executor", daemon=True)
+            for work in (self._send, self._receive)
+        ]
+        for thread in self._threads:
+            thread.start()
 
     def check_open(self) -> None:
+        if self._is_inherited():
+            raise RuntimeError("A forked process cannot use its parent's Executor. Create another.")
         if self._broken is not None:
             raise BrokenExecutor(self._broken)
         if self.is_closed:
@@ -87,6 +93,8 @@ class CallQueue:
 
     def close(self, cancel: bool = False) -> None:
         """Takes no more calls, and optionally cancels those that have not been sent."""
+        if self._is_inherited():
+            return
         with self._lock:
             self.is_closed = True
             cancelled = self._take_waiting() if cancel else []
@@ -98,14 +106,14 @@ class CallQueue:
     def stop(self) -> None:
         """Cancels the waiting calls, stops the running ones, and waits for the workers' end."""
         self.close(cancel=True)
-        if self._sent:
+        if self._sent and not self._is_inherited():
             self.run.abort(GleanerError("The Executor was interrupted."))
-        self._ended.wait()
+        self._await_end()
 
     def wait(self) -> None:
         """Waits until the workers are gone."""
         try:
-            self._ended.wait()
+            self._await_end()
         except KeyboardInterrupt:
             self.run.abort(GleanerError("The Executor was interrupted."))
             self.stop()
@@ -121,12 +129,19 @@ class CallQueue:
         self._memory = Memory(self.job)
         self._memory.take_over()
 
+    def _is_inherited(self) -> bool:
+        return os.getpid() != self._owner
+
+    def _await_end(self) -> None:
+        # A future's callback runs on one of the threads, which must go on in order to end.
+        if not self._is_inherited() and threading.current_thread() not in self._threads:
+            self._ended.wait()
+
     def _at_exit(self) -> None:
-        if os.getpid() == self._owner:
-            if isinstance(getattr(sys, "last_value", None), KeyboardInterrupt):
-                self.stop()
-            self.close()
-            self.wait()
+        if isinstance(getattr(sys, "last_value", None), KeyboardInterrupt):
+            self.stop()
+        self.close()
+        self.wait()
 
     def _has_room(self) -> bool:
         """Limits unfinished items to two per slot, plus as many as ended in the last 2 seconds."""

@@ -15,7 +15,7 @@ from typing import Any
 
 from . import _bytecode, _scope
 from ._digest import Digester
-from ._pickling import SCALARS, is_copy
+from ._pickling import SCALARS, is_copy, marker_name
 from ._scope import Scope
 
 # Attributes of classes and copied modules that hold positions or caches.
@@ -70,6 +70,8 @@ class Fingerprinter(Digester):
         return super()._content(value)
 
     def _parts(self, value: Any) -> object:
+        if name := marker_name(value):
+            return name, type(value)
         return self._scope.token(value) or self._described(value)
 
     def _described(self, value: Any) -> object:

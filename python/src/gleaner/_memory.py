@@ -38,8 +38,9 @@ class Memory:
                 "PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL;"
                 "CREATE TABLE IF NOT EXISTS outcomes (key, start, piece, PRIMARY KEY (key, start))"
             )
-            self._owes_report = bool(database.execute("SELECT 1 FROM outcomes LIMIT 1").fetchall())
+            self._had_calls = bool(database.execute("SELECT 1 FROM outcomes LIMIT 1").fetchall())
         self._asked = self._found = 0
+        self._has_reported = False
 
     def take_over(self) -> None:
         """Copies what is missing from the previous Executor's Job, and removes that Job."""
@@ -60,10 +61,11 @@ class Memory:
         return [pickle.loads(data)] if data else []
 
     def report(self, say: Callable[[str], None]) -> None:
-        """Says once how many calls an earlier Executor's results have answered, if it left any."""
-        if self._owes_report and self._asked:
-            self._owes_report = False
+        """Says how many of the latest calls were remembered, the first time that any could be."""
+        if not self._has_reported and (self._found or (self._had_calls and self._asked)):
+            self._has_reported = True
             say(f"gleaner: job {self._job.name} remembered {self._found} of {self._asked} calls.")
+        self._asked = self._found = 0
 
     def store(self, result: BatchResult) -> None:
         with self._transaction() as database:

@@ -217,7 +217,7 @@ class Pickler(CodePickler):
         if token and codec.copy:
             return _scope.resolve, (token, codec.copy(token, value))
         # A call may add attributes to an instance in its item, so that must be a copy.
-        if (kind is object or not codec.copy) and (name := _marker_name(value)):
+        if (kind is object or not codec.copy) and (name := marker_name(value)):
             return _scope.marker, (name, kind)
         if kind is FunctionType:
             self._share(value.__globals__)
@@ -255,7 +255,7 @@ class Pickler(CodePickler):
                 self.globals_ref[id(namespace)] = _Globals("")
 
 
-def _marker_name(value: Any) -> str | None:
+def marker_name(value: Any) -> str | None:
     """Returns the name of a script's global that has no state, such as ``MISSING = object()``."""
     kind = type(value)
     is_own = getattr(kind, "__module__", "") == "__main__" and kind.__base__ is object

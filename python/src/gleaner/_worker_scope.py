@@ -83,8 +83,8 @@ class WorkerScope(Scope):
         super()._register(token, definition)
         # The pickle module, which multiprocessing uses, looks for definitions in __main__.
         name = name_in(token)
-        if "." not in name and name not in self._pinned.get(id(self._script), ()):
-            self._script[name] = definition
+        if "." not in name:
+            self._script.setdefault(name, definition)
 
 
 class MapScope(WorkerScope):

@@ -9,9 +9,11 @@ from __future__ import annotations
 import copy
 import functools
 import sys
+import threading
 from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import Future
+from queue import SimpleQueue
 from typing import Any, cast
 
 import joblib
@@ -65,6 +67,7 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
         self._occurrences: Counter[bytes] = Counter()
         self._workers: Workers | None = None
         self._pending: dict[Future[Any], Batch] = {}
+        self._callbacks: SimpleQueue[Callable[[], object] | None] | None = None
         self._add_settings(settings)
 
     def configure(self, n_jobs: int = 1, parallel: Any = None, **settings: Any) -> int:
@@ -94,6 +97,9 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
         self._encoder = queue.encoder.variant(self._occurrences, _refuse_writable_memmap)
         self._pending = {}
         self._first_slots, self._extra_batches = count, 0
+        # A callback reads the loop's input, which may be waiting for the results of another loop.
+        self._callbacks = SimpleQueue()
+        threading.Thread(target=_call_all, args=[self._callbacks], daemon=True).start()
 
     def submit(self, func: Any, callback: Callable[[Future[Any]], object]) -> Future[Any]:
         workers = self._workers
@@ -101,7 +107,10 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
         batch = self._encoder.batch(func.items, context)
         self._pending[batch.future] = batch
         batch.future.add_done_callback(self._finish)
-        batch.future.add_done_callback(callback)
+        if (callbacks := self._callbacks) is not None:
+            batch.future.add_done_callback(
+                lambda it: callbacks.put(functools.partial(callback, it))
+            )
         try:
             if workers is not None:  # Otherwise, another thread has just aborted the loop.
                 workers.queue.add(batch)
@@ -131,6 +140,8 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
         """Ends a loop, and any calls that it has left behind because it was aborted."""
         workers, self._workers = self._workers, None
         running = [future for future in list(self._pending) if not future.cancel()]
+        if self._callbacks is not None:
+            self._callbacks.put(None)
         if workers is not None:
             workers.queue.report_remembered()
             workers.release(has_abandoned_calls=bool(running))
@@ -175,6 +186,12 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
             threads = dict.fromkeys(self.MAX_NUM_THREADS_VARS, str(self.inner_max_num_threads))
             options["env"] = {**options.get("env", {}), **threads}
         return Request(job, cast(Options, options), idle, block=self._occurrences)
+
+
+def _call_all(callbacks: SimpleQueue[Callable[[], object] | None]) -> None:
+    while callback := callbacks.get():
+        callback()
+        del callback  # It refers to results.
 
 
 def _nested_config(backend: object, n_jobs: int | None) -> object:

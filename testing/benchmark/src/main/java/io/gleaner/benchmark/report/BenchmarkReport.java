@@ -15,7 +15,7 @@ public final class BenchmarkReport {
 # Benchmarks
 
 `testing/bench` writes the sections of this page. Gleaner and its peers take turns on the same machine. \
-Each program is timed from its start to its exit, with its default settings, so Gleaner's time includes starting its embedded server.
+Unless a section says otherwise, each program is timed from its start to its exit, with its default settings, so Gleaner's time includes starting its embedded server.
 
 A figure is the median of the repetitions, with the lowest and highest value in parentheses. \
 The ratio is taken for each pair of runs; above 1, Gleaner is faster. \

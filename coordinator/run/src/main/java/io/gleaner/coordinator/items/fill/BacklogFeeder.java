@@ -36,7 +36,7 @@ public final class BacklogFeeder {
   private static final int MAX_REQUEST_ITEMS = 1_000;
   private static final long MAX_REQUEST_BYTES = 4L << 20;
 
-  /** The input is read again no sooner than a second for every so many of its items. */
+  /** Limits how often the input is read again: a list of 20,000 items at most every 10 s. */
   private static final long REREAD_ITEMS_PER_SECOND = 2_000;
 
   private final JobSession session;
