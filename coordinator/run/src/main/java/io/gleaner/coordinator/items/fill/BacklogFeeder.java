@@ -3,8 +3,6 @@ package io.gleaner.coordinator.items.fill;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.coordinator.items.input.ItemSource;
-import io.gleaner.coordinator.items.input.ListedItems;
-import io.gleaner.coordinator.items.input.ListedItems.Listed;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Needs;
@@ -41,7 +39,7 @@ public final class BacklogFeeder {
 
   private final JobSession session;
   private final ItemSource input;
-  private final ListedItems listed;
+
   private final LongSupplier readable;
   private final Function<WorkItem, Needs> needs;
   private final List<Backlog.Entry> batch = new ArrayList<>();
@@ -52,12 +50,9 @@ public final class BacklogFeeder {
   /**
    * Creates a feeder for a Job whose lead this process holds. It reads only items that the filler
    * has read.
-   *
-   * @param listed the input as the filler has read it
    */
-  public BacklogFeeder(
-      JobSession session, Filler filler, ListedItems listed, Function<WorkItem, Needs> needs) {
-    this.listed = listed;
+  public BacklogFeeder(JobSession session, Filler filler, Function<WorkItem, Needs> needs) {
+
     this.session = session;
     this.input = filler.input();
     this.readable = () -> Math.max(filler.itemsRead(), session.opened().mark());
@@ -100,7 +95,7 @@ public final class BacklogFeeder {
       boolean hasRoom = backlog.items() < limit();
       for (; hasRoom && !isBatchFull() && rank < readable.getAsLong(); rank++) {
         WorkItem item = unlessUnreadable(cursor::next);
-        if (item == null || listed.contains(item) == Listed.NO) {
+        if (item == null) {
           return false;
         }
         add(item, rank, settled);

@@ -4,6 +4,8 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.items.input.ItemCursor;
 import io.gleaner.coordinator.items.input.ItemSource;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading.PendingStep;
@@ -63,6 +65,11 @@ final class CancelledItems {
           add(item);
         }
         stop.goOnOrThrow(Duration.ZERO);
+      }
+    } catch (GleanerException e) {
+      // If the file has changed or is gone, the workers still supply the bodies.
+      if (e.kind() != ErrorKind.CONFIGURATION) {
+        throw e;
       }
     }
   }

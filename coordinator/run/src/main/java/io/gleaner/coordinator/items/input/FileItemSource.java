@@ -10,17 +10,18 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * The items of a regular file, which is read from the start each time and never copied. Before
- * publishing items again, use {@link ItemDigest.HighWaterMark#check} to verify that the file has
- * not changed.
+ * The items of a regular file, which is read from the start each time and never copied. A cursor
+ * throws a configuration error rather than return an item that has changed.
  */
 public final class FileItemSource implements ItemSource {
   private final Path file;
+  private final RepeatableFile content;
   private final ItemCut cut;
   private volatile OptionalLong total = OptionalLong.empty();
 
   private FileItemSource(Path file, ItemCut cut) {
     this.file = file;
+    this.content = new RepeatableFile(file);
     this.cut = cut;
   }
 
@@ -95,7 +96,7 @@ public final class FileItemSource implements ItemSource {
 
   @Override
   public ItemCursor items() {
-    return cut.read(stream(file), file.toString(), first -> {});
+    return cut.read(content.open(), file.toString(), first -> {});
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.gleaner.coordinator.items.fill.BacklogFeeder;
 import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.items.fill.Republisher;
 import io.gleaner.coordinator.items.input.ItemSource;
-import io.gleaner.coordinator.items.input.ListedItems;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
@@ -118,16 +117,8 @@ final class RunPipeline {
         send.isEmpty() ? null : new FileSender(send, Path.of(""), session.calls(), input);
     ItemSource source = sender == null ? input : sender.input();
     Optional<ItemNeeds> sized = backend.needs().or(() -> needs);
-    Optional<ListedItems> listed =
-        sized.map(unused -> new ListedItems(source, /* pickled= */ false));
-    Filler items =
-        new Filler(
-            session,
-            queue,
-            listed.isPresent() ? listed.get() : source,
-            job.files(),
-            whileRunning,
-            owner::notice);
+
+    Filler items = new Filler(session, queue, source, job.files(), whileRunning, owner::notice);
     filler = items;
     try (sender;
         TimeLeftReporter timeLeft = TimeLeftReporter.start(session, items.input(), results)) {
@@ -138,10 +129,7 @@ final class RunPipeline {
             if (sender != null) {
               Thread unused = Background.run("file-sender", sender::serve, running::failed);
             }
-            sized.ifPresent(
-                each ->
-                    running.feedWith(
-                        new BacklogFeeder(session, items, listed.orElseThrow(), each::of)));
+            sized.ifPresent(each -> running.feedWith(new BacklogFeeder(session, items, each::of)));
             return running.run(items, results, workers);
           });
     } finally {

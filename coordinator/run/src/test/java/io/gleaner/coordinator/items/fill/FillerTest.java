@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.items.input.FileItemSource;
+import io.gleaner.coordinator.items.input.ItemCut;
+import io.gleaner.coordinator.items.input.ItemFormat;
+import io.gleaner.coordinator.items.input.ItemSource;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.job.session.QueueAccess;
@@ -25,10 +29,14 @@ import io.gleaner.ledger.LedgerState;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.Samples;
 import io.gleaner.queue.ItemPublisher;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class FillerTest {
   private final MemoryServers stage = new MemoryServers();
@@ -154,6 +162,38 @@ class FillerTest {
     }
     assertThat(stage.queue.size()).isEqualTo(10);
     assertThat(stage.files.mayMissItems()).isFalse();
+  }
+
+  @Test
+  void lost_items_are_not_published_again_from_a_file_that_has_changed(@TempDir Path folder)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve("items"), "a\nb\n");
+    try (JobSession session = stage.open("a")) {
+      Filler filler =
+          stage.filler(session, FileItemSource.open(file, new ItemCut(ItemFormat.LINES, 10)));
+      filler.fill(true);
+      Files.writeString(file, "b\na\n");
+
+      assertThatThrownBy(() -> filler.publishMissing("%s")).hasMessageContaining("has changed");
+    }
+
+    assertThat(stage.queue.size()).isEqualTo(2);
+  }
+
+  @Test
+  void an_item_that_is_cancelled_after_its_file_has_changed_is_left_to_the_workers(
+      @TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("items"), "a\nb\n");
+    ItemSource input = FileItemSource.open(file, new ItemCut(ItemFormat.LINES, 10));
+    try (JobSession session = stage.open("a")) {
+      stage.filler(session, input).fill(true);
+      Files.writeString(file, "b\na\n");
+      stage.server.connect().send(new LedgerRequest.Cancel(List.of(0L)));
+
+      new CancelledItems(session, input).bury(session.summary(), time -> true);
+
+      assertThat(session.summary().failed()).isZero();
+    }
   }
 
   @Test

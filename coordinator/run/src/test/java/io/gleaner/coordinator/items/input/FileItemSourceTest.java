@@ -9,11 +9,14 @@ import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.OptionalLong;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @NullMarked
 class FileItemSourceTest {
@@ -33,6 +36,36 @@ class FileItemSourceTest {
     FileItemSource counting = source.countingAhead();
     Awaitility.await().until(() -> counting.total().isPresent());
     assertThat(counting.total()).isEqualTo(OptionalLong.of(3));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"b\n", "a", ""})
+  void noItemOfAChangedFileIsReturned(String newEnd) throws IOException {
+    String start = "a\n".repeat(100_000);
+    Path file = Files.writeString(folder.resolve("items"), start + "a\n");
+    FileItemSource source = open(file);
+    assertThat(Inputs.drain(source.items())).hasSize(100_001);
+
+    Files.writeString(file, start + newEnd);
+
+    try (ItemCursor again = source.items()) {
+      ItemCursor checked = again.watchedBy(item -> assertThat(item.body().text()).isEqualTo("a"));
+      assertThatThrownBy(() -> Inputs.drain(checked))
+          .isInstanceOf(GleanerException.class)
+          .hasMessageContaining(file + " has changed");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 65_535, 65_536, 65_537})
+  void whatIsAppendedAfterTheFirstReadingIsIgnored(int bytes) throws IOException {
+    Path file = Files.writeString(folder.resolve("items"), "a".repeat(bytes));
+    FileItemSource source = open(file);
+    var first = Inputs.drain(source.items());
+
+    Files.writeString(file, "b\nc\n", StandardOpenOption.APPEND);
+
+    assertThat(Inputs.drain(source.items())).hasSize(Integer.signum(bytes)).isEqualTo(first);
   }
 
   @Test

@@ -1,5 +1,7 @@
-package io.gleaner.coordinator.items.input;
+package io.gleaner.coordinator.transfer;
 
+import io.gleaner.coordinator.items.input.ItemCursor;
+import io.gleaner.coordinator.items.input.ItemSource;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.PickledItem;
 import io.gleaner.item.WorkItem;
@@ -15,15 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An input that remembers a fingerprint of each item that has been read from it. This shows whether
- * an item that a worker names, or that was read again, is really in the user's list. It takes eight
- * bytes for each item. Of pickled items it remembers the files instead, because workers ask for
- * those. Thread-safe.
+ * an item that a worker names is really in the user's list. It takes eight bytes for each item. Of
+ * pickled items it remembers the files instead, because workers ask for those. Thread-safe.
  */
-public final class ListedItems implements ItemSource {
+final class ListedItems implements ItemSource {
   private static final int PAGE_SIZE = 1 << 14;
 
   /** Whether an item is in the list. */
-  public enum Listed {
+  enum Listed {
     YES,
     NO,
     NOT_READ_YET
@@ -37,7 +38,7 @@ public final class ListedItems implements ItemSource {
   private long count;
   private boolean ended;
 
-  public ListedItems(ItemSource input, boolean pickled) {
+  ListedItems(ItemSource input, boolean pickled) {
     this.pickled = pickled;
     this.input = input;
     try {
@@ -48,7 +49,7 @@ public final class ListedItems implements ItemSource {
   }
 
   /** Compares an item with the one that was first read at its index. */
-  public synchronized Listed contains(WorkItem item) {
+  synchronized Listed contains(WorkItem item) {
     if (item.index() >= count) {
       return ended ? Listed.NO : Listed.NOT_READ_YET;
     }
