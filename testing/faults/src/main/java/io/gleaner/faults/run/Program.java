@@ -81,6 +81,10 @@ final class Program {
   }
 
   private List<String> handling(List<String> words) {
+    if (shape.sized()) {
+      // The workers share one machine, and a frozen one must not keep the others from working.
+      words.addAll(List.of("--item-cpus", "0.{#}", "--worker-cpus", "64"));
+    }
     words.addAll(List.of("--output", RunFolder.FILES + "/{#}", "--"));
     words.addAll(folder.handler());
     return words;

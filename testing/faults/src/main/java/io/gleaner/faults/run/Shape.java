@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
  *     and can take over an item at once
  * @param brief whether there are many, mostly short items, which are sent in small chunks
  * @param speculates whether idle workers start backup attempts of the longest-running items
+ * @param sized whether each item states its CPUs, so that workers take items from the backlog
  * @param finds whether some items add new items to the Job
  * @param deaths what happens to items that always fail, if there are any
  * @param workload whether some items run for many leases
@@ -35,6 +36,7 @@ public record Shape(
     boolean sparse,
     boolean brief,
     boolean speculates,
+    boolean sized,
     boolean finds,
     Deaths deaths,
     Workload workload) {
@@ -102,6 +104,7 @@ public record Shape(
     Deaths deaths = deadly ? Deaths.ofTurn(run / 4) : Deaths.NONE;
     // Backup attempts need idle workers, so only sparse runs have them.
     boolean speculates = run % (2 * TURN) == 2;
+    boolean sized = !brief && run % (2 * TURN) >= TURN;
     int concurrency = sparse ? 2 : 1 + new Random(seed).nextInt(2);
     if (deaths != Deaths.NONE) {
       // An item that kills its worker every time would use up its neighbour's attempts.
@@ -119,6 +122,7 @@ public record Shape(
         sparse,
         brief,
         speculates,
+        sized,
         !sparse && deaths == Deaths.NONE,
         deaths,
         Workload.SHORT);
@@ -139,6 +143,7 @@ public record Shape(
         /* sparse= */ false,
         /* brief= */ false,
         /* speculates= */ false,
+        /* sized= */ run % 3 == 2,
         /* finds= */ false,
         Deaths.NONE,
         run % 3 == 1 ? Workload.CHECKPOINTED : Workload.MIXED);
