@@ -33,8 +33,26 @@ public record Backlog(long items, List<SizeClass> classes, Map<String, Size> wor
    */
   public record SizeClass(long count, List<Waiting> first) {}
 
-  /** An item that could start now. */
-  public record Waiting(long index, Needs needs) {}
+  /**
+   * An item that could start now.
+   *
+   * @param needs what it waits for, which has more memory than it states if it has run out of that
+   * @param stated the least with which it can start
+   */
+  public record Waiting(long index, Needs needs, Size stated) {
+    /** Describes an item that has not run out of memory. */
+    public Waiting(long index, Needs needs) {
+      this(index, needs, needs.size());
+    }
+  }
+
+  /**
+   * The workers that a run can start for items that have run out of memory.
+   *
+   * @param largest the largest possible capacities
+   * @param waitMillis how long such an item waits before it settles for a worker that is running
+   */
+  public record Growth(List<Size> largest, long waitMillis) {}
 
   /**
    * An item to add.

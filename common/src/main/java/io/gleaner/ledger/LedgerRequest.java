@@ -264,6 +264,12 @@ public sealed interface LedgerRequest {
   record AddToBacklog(long leader, boolean replace, List<Backlog.Entry> entries)
       implements OfLeader {}
 
+  /**
+   * Lets items that have run out of memory wait for a larger worker. This lapses after a short
+   * lease, unless it is repeated.
+   */
+  record AllowGrowth(long leader, Backlog.Growth growth) implements OfLeader {}
+
   /** Asks for a snapshot of the {@link Backlog}. */
   record ReadBacklog(long leader) implements OfLeader {}
 

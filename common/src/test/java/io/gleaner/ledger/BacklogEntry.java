@@ -16,8 +16,17 @@ public record BacklogEntry(WorkItem item, Needs needs, long rank, int doublings)
   /** The largest and the smallest item that a worker takes. */
   public record Range(Size capacity, Size least) {
     boolean holds(BacklogEntry entry) {
-      return entry.needs.size().fitsIn(capacity) && least.fitsIn(entry.needs.size());
+      return entry.needs.size().fitsIn(capacity) && least.fitsIn(entry.doubled());
     }
+  }
+
+  Size doubled() {
+    Size stated = needs.size();
+    return new Size(stated.milliCpus(), stated.memoryBytes() << doublings, stated.milliGpus());
+  }
+
+  String sizeClass() {
+    return needs.sizeClass() + (doublings > 0 ? "+" : "");
   }
 
   long index() {
@@ -26,6 +35,6 @@ public record BacklogEntry(WorkItem item, Needs needs, long rank, int doublings)
 
   /** Returns a text that sorts entries by class and then by rank, as Redis does. */
   public String key() {
-    return needs.sizeClass() + " " + (1_000_000_000_000L + rank) + " " + index();
+    return sizeClass() + " " + (1_000_000_000_000L + rank) + " " + index();
   }
 }

@@ -86,13 +86,54 @@ abstract class BacklogRules extends ExtendedLeaseRules {
 
   @Test
   void anItemThatHasRunOutOfMemoryGetsMoreUpToTheLargestWorker() {
-    Ledger ledger = sealedJob(SPEC, 1);
-    granted(ledger, "dead", 0);
-    ask(ledger, new LedgerRequest.Revoke(0, "dead", FailedAttempt.OUT_OF_MEMORY, false));
+    Ledger ledger = outOfMemory();
     ask(ledger, new LedgerRequest.Register(Samples.worker("large")));
     take(ledger, "large", 10);
     assertThat(take(feed(ledger, 6), "small", 8)).isEmpty();
     assertThat(take(ledger, "large", 10)).containsExactly(room(0, 10));
+  }
+
+  @Test
+  void anItemThatHasRunOutOfMemoryWaitsForALargerWorkerThatTheLeaderCanStart() {
+    Ledger ledger = feed(outOfMemory(), 8);
+    allowGrowth(ledger, 100, Long.MAX_VALUE);
+
+    assertThat(take(ledger, "small", 8)).isEmpty();
+    assertThat(backlog(ledger).next())
+        .containsExactly(new Backlog.Waiting(0, new Needs(memory(16), 0), memory(8)));
+    Backlog.Room onlyForLargeItems =
+        new Backlog.Room(memory(16), memory(12), 1, Backlog.Room.ANY_TIME, List.of());
+    assertThat(take(ledger, "large", onlyForLargeItems)).containsExactly(room(0, 16));
+  }
+
+  @Test
+  void anItemAsksForLessInStepsOfAQuarterIfNoWorkerCanHaveTwiceItsMemory() {
+    Ledger ledger = feed(outOfMemory(), 40);
+
+    Map.of(79L, 70L, 69L, 60L, 49L, 40L, 39L, 40L)
+        .forEach(
+            (largest, asked) -> {
+              allowGrowth(ledger, largest, Long.MAX_VALUE);
+              assertThat(backlog(ledger).next().get(0).needs().size()).isEqualTo(memory(asked));
+            });
+  }
+
+  @Test
+  void theWaitForALargerWorkerEndsAfterItsTime() {
+    Ledger ledger = feed(outOfMemory(), 8);
+    pass(HOLD);
+    allowGrowth(ledger, 100, HOLD);
+
+    assertThat(take(ledger, "small", 9)).containsExactly(room(0, 9));
+  }
+
+  @Test
+  void theWaitForALargerWorkerEndsWhenTheLeaderIsGone() {
+    Ledger ledger = feed(outOfMemory(), 8);
+    allowGrowth(ledger, 100, Long.MAX_VALUE);
+    pass(LEASE);
+
+    assertThat(take(ledger, "small", 9)).containsExactly(room(0, 9));
   }
 
   @Test
@@ -147,6 +188,20 @@ abstract class BacklogRules extends ExtendedLeaseRules {
   @Test
   void anItemOfAnAbsurdSizeDoesNotDisturbTheOthers() {
     assertThat(take(feed(on(3, "a"), Long.MAX_VALUE, 1), "a", 8)).containsExactly(room(1, 1));
+  }
+
+  /** Returns a Job whose only item has run out of memory once. */
+  private Ledger outOfMemory() {
+    Ledger ledger = sealedJob(SPEC, 1);
+    granted(ledger, "dead", 0);
+    ask(ledger, new LedgerRequest.Revoke(0, "dead", FailedAttempt.OUT_OF_MEMORY, false));
+    return ledger;
+  }
+
+  private static void allowGrowth(Ledger ledger, long largest, long waitMillis) {
+    ask(
+        ledger,
+        new LedgerRequest.AllowGrowth(0, new Backlog.Growth(List.of(memory(largest)), waitMillis)));
   }
 
   /** Replaces the backlog with the first items, in the order of their indexes. */

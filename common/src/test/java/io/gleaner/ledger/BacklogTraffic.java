@@ -14,10 +14,13 @@ record BacklogTraffic(Random random) {
   private static final long GIB = 1L << 30;
 
   LedgerRequest next(int client, long leader) {
-    return switch (random.nextInt(10)) {
+    return switch (random.nextInt(11)) {
       case 0, 1 -> new LedgerRequest.AddToBacklog(leader, random.nextInt(8) == 0, entries(16));
       case 2 -> new LedgerRequest.ReadBacklog(leader);
       case 3 -> bury(leader);
+      case 4 ->
+          new LedgerRequest.AllowGrowth(
+              leader, new Backlog.Growth(List.of(size(), size().times(3)), random.nextInt(20_000)));
       default ->
           new LedgerRequest.TakeItems(
               LedgerTraffic.name(client), room(client), indexes(4), entries(3), indexes(6));

@@ -1,17 +1,20 @@
 package io.gleaner.ledger;
 
 import io.gleaner.item.Chunk;
+import io.gleaner.item.Needs;
 import io.gleaner.item.Size;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /** Keeps the backlog: adds items, finds out which of them may start, and describes them. */
 record Backlogs(LedgerDraft draft, LedgerState state) {
+  static final Backlog.Growth NO_GROWTH = new Backlog.Growth(List.of(), 0);
   private static final int MAX_REVIEWS = 500;
 
   Backlogs(LedgerDraft draft) {
@@ -25,8 +28,17 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
       state.taken = TreePMap.empty();
       state.awaited = TreePMap.empty();
       state.highestRank = -1;
+      state.grownAt = TreePMap.empty();
+      state.growth = NO_GROWTH;
+      state.growthUntil = 0;
     }
     request.entries().forEach(this::add);
+    return new LedgerReply.Accepted();
+  }
+
+  LedgerReply allow(Backlog.Growth growth) {
+    state.growth = growth;
+    state.growthUntil = draft.now + state.spec.shortLeaseMillis();
     return new LedgerReply.Accepted();
   }
 
@@ -42,7 +54,10 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
   private Backlog.SizeClass describeClass(BacklogEntry head) {
     List<Backlog.Waiting> sample = new ArrayList<>();
     for (BacklogEntry it = head; it != null && sample.size() < Backlog.SAMPLE; it = after(it)) {
-      sample.add(new Backlog.Waiting(it.index(), it.needs()));
+      Size stated = it.needs().size();
+      sample.add(
+          new Backlog.Waiting(
+              it.index(), new Needs(sizeOf(it, stated), it.needs().millis()), stated));
     }
     return new Backlog.SizeClass(state.ready.subMap(head.key(), endOfClass(head)).size(), sample);
   }
@@ -130,6 +145,7 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
     }
     if (isOver(index)) {
       state.backlog = state.backlog.minus(index);
+      state.grownAt = state.grownAt.minus(index);
       state.ready = state.ready.minus(key);
       state.awaited = state.awaited.minus(index);
     } else if (lease != null && draft.now < lease.expiresAt()) {
@@ -137,12 +153,17 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
     } else if (draft.now < draft.history(index).notBefore()) {
       hold(index, draft.history(index).notBefore());
     } else {
-      int doublings = Refunds.outOfMemory(draft, index);
-      state.backlog =
-          state.backlog.plus(
-              index, new BacklogEntry(entry.item(), entry.needs(), entry.rank(), doublings));
-      draft.offered |= state.ready.subMap(entry.needs().sizeClass(), true, key, true).isEmpty();
-      state.ready = state.ready.plus(key, index);
+      BacklogEntry next =
+          new BacklogEntry(
+              entry.item(), entry.needs(), entry.rank(), Refunds.outOfMemory(draft, index));
+      if (next.doublings() > entry.doublings()) {
+        state.grownAt = state.grownAt.plus(index, draft.now);
+      }
+      state.backlog = state.backlog.plus(index, next);
+      draft.offered |=
+          !state.ready.containsKey(key)
+              && state.ready.subMap(next.sizeClass(), next.key()).isEmpty();
+      state.ready = state.ready.minus(key).plus(next.key(), index);
     }
   }
 
@@ -170,7 +191,7 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
   }
 
   private static String endOfClass(BacklogEntry entry) {
-    return entry.needs().sizeClass() + "!";
+    return entry.sizeClass() + "!";
   }
 
   private @Nullable BacklogEntry first(String after, String before) {
@@ -208,5 +229,34 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
         .keySet()
         .removeIf(id -> !new Hosts(draft).takesItems(id) || !host.test(draft.hostOf(id)));
     return workers;
+  }
+
+  /** Returns the capacities of the workers that can hold an item, on the hosts that pass a test. */
+  Stream<Size> capacitiesFor(BacklogEntry entry, Predicate<String> host) {
+    return workers(host).values().stream()
+        .filter(it -> it.holds(entry))
+        .map(BacklogEntry.Range::capacity);
+  }
+
+  /** Returns the room to reserve for an item, given that at least {@code offered} is to be had. */
+  Size sizeOf(BacklogEntry entry, Size offered) {
+    Size running =
+        capacitiesFor(entry, host -> !new Hosts(draft).isHeldBack(host)).reduce(offered, Size::max);
+    return entry.doubled().min(running.max(new Size(0, memoryOfNewWorker(entry), 0)));
+  }
+
+  private long memoryOfNewWorker(BacklogEntry entry) {
+    long waited = draft.now - state.grownAt.getOrDefault(entry.index(), 0L);
+    if ((draft.now >= state.growthUntil && draft.has(LedgerRule.GROWTH_LAPSES))
+        || waited >= state.growth.waitMillis()) {
+      return 0;
+    }
+    Size stated = entry.needs().size();
+    long most =
+        state.growth.largest().stream()
+            .filter(stated::fitsIn)
+            .reduce(Size.NONE, Size::max)
+            .memoryBytes();
+    return most - most % Math.max(1, stated.memoryBytes() / 4);
   }
 }

@@ -73,6 +73,8 @@ public enum LedgerRule {
   THE_LAST_HOST_WORKS,
   /** An item that was taken from the backlog becomes ready again if it has no lease. */
   TAKEN_ITEMS_COME_BACK,
+  /** An item waits for a larger worker only while the leader repeats that it can start one. */
+  GROWTH_LAPSES,
   /** The leader ends the expired lease of an item that fits nowhere, because no claim will. */
   BURYING_ENDS_EXPIRED_LEASES,
   /** The leader makes no dead letter of an item that may be running. */

@@ -103,6 +103,8 @@ public final class LedgerRules {
       return new Backlogs(draft).feed(add);
     } else if (request instanceof LedgerRequest.ReadBacklog) {
       return new Backlogs(draft).read();
+    } else if (request instanceof LedgerRequest.AllowGrowth allow) {
+      return new Backlogs(draft).allow(allow.growth());
     } else if (request instanceof LedgerRequest.BuryUnfit bury) {
       return new Backlogs(draft).bury(bury);
     } else if (request instanceof LedgerRequest.ExpectHosts expect) {

@@ -155,6 +155,15 @@ public final class LedgerState implements Cloneable {
   /** The items of the backlog for which a worker is making room. */
   public PSortedMap<Long, BacklogEntry.Awaited> awaited = TreePMap.empty();
 
+  /** When the memory of these items of the backlog last doubled. */
+  public PSortedMap<Long, Long> grownAt = TreePMap.empty();
+
+  /** The workers that the leader can start for them. */
+  public Backlog.Growth growth = Backlogs.NO_GROWTH;
+
+  /** When {@link #growth} lapses. */
+  public long growthUntil;
+
   /** The highest rank that the backlog has had. */
   public long highestRank = -1;
 

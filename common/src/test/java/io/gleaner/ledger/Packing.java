@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the items of the backlog that a worker should claim next. */
@@ -68,7 +67,7 @@ final class Packing {
 
   private List<Assigned.Item> choose() {
     backlog.heads().stream()
-        .filter(head -> mayHoldSome(head.needs().sizeClass()))
+        .filter(this::mayHoldSome)
         .forEach(head -> candidates.add(new Candidate(head, 0)));
     List<Assigned.Item> chosen = new ArrayList<>();
     Size free = roomBeside(rank -> true);
@@ -117,11 +116,13 @@ final class Packing {
     return room.millisLeft() == Backlog.Room.ANY_TIME || millis <= room.millisLeft();
   }
 
-  private boolean mayHoldSome(String sizeClass) {
-    long[] low = Arrays.stream(sizeClass.split("/", -1)).mapToLong(Long::parseLong).toArray();
+  private boolean mayHoldSome(BacklogEntry head) {
+    long[] low =
+        Arrays.stream(head.needs().sizeClass().split("/", -1)).mapToLong(Long::parseLong).toArray();
+    long memory = head.doublings() > 0 ? Long.MAX_VALUE : low[1] * 5 / 4;
     return new Size(low[0], low[1], low[2]).fitsIn(room.capacity())
         && hasTimeFor(low[3])
-        && room.least().fitsIn(new Size(low[0] * 5 / 4, low[1] * 5 / 4, low[2] * 5 / 4));
+        && room.least().fitsIn(new Size(low[0] * 5 / 4, memory, low[2] * 5 / 4));
   }
 
   /** Returns the room to reserve for an item, or null if it is not for this worker. */
@@ -134,11 +135,7 @@ final class Packing {
         || (host != null && !suitsHost(candidate, host))) {
       return null;
     }
-    Size largest =
-        capacitiesFor(entry, other -> !hosts.isHeldBack(other)).reduce(room.capacity(), Size::max);
-    Size stated = entry.needs().size();
-    long memory = Math.min(stated.memoryBytes() << entry.doublings(), largest.memoryBytes());
-    Size size = new Size(stated.milliCpus(), memory, stated.milliGpus());
+    Size size = backlog.sizeOf(entry, room.capacity());
     return size.fitsIn(room.capacity()) ? size : null;
   }
 
@@ -174,18 +171,12 @@ final class Packing {
     Predicate<String> mayHold =
         other ->
             backlog.workers(other::equals).isEmpty()
-                || capacitiesFor(entry, other::equals).findAny().isPresent();
+                || backlog.capacitiesFor(entry, other::equals).findAny().isPresent();
     if (hosts.anyUp(test.and(mayHold).and(other -> !other.equals(host)))) {
       return true;
     }
     hosts.beginWait();
     return hosts.moreExpected();
-  }
-
-  private Stream<Size> capacitiesFor(BacklogEntry entry, Predicate<String> host) {
-    return backlog.workers(host).values().stream()
-        .filter(it -> it.holds(entry))
-        .map(BacklogEntry.Range::capacity);
   }
 
   private Size roomBeside(LongPredicate ranks) {

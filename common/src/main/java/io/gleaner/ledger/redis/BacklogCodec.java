@@ -41,6 +41,11 @@ final class BacklogCodec {
     return call;
   }
 
+  static void growth(ScriptCall call, Backlog.Growth growth) {
+    call.number(growth.waitMillis()).number(growth.largest().size());
+    growth.largest().forEach(capacity -> size(call, capacity));
+  }
+
   static LedgerReply assigned(ReplyFields in) {
     return new LedgerReply.Assigned(
         in.array().all(each -> item(each.array())),
@@ -68,7 +73,7 @@ final class BacklogCodec {
   }
 
   private static Backlog.Waiting waiting(ReplyFields in) {
-    return new Backlog.Waiting(in.number(), new Needs(size(in), in.number()));
+    return new Backlog.Waiting(in.number(), new Needs(size(in), in.number()), size(in));
   }
 
   private static Size size(ReplyFields in) {

@@ -87,6 +87,8 @@ final class RequestEncoder {
       call.numbers(republished.indexes());
     } else if (request instanceof LedgerRequest.AddToBacklog add) {
       BacklogCodec.entries(call.flag(add.replace()), add.entries());
+    } else if (request instanceof LedgerRequest.AllowGrowth allow) {
+      BacklogCodec.growth(call, allow.growth());
     } else if (request instanceof LedgerRequest.BuryUnfit bury) {
       call.number(bury.reasons().size());
       bury.reasons().forEach((index, reason) -> call.number(index).text(reason));

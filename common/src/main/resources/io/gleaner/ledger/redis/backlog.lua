@@ -5,9 +5,11 @@
 -- from their deliveries, so it needs no barrier. No other script updates it: it looks at leases and outcomes itself.
 --
 -- KEYS  23 backlog  hash: index -> entry; "body INDEX" -> body; "awaited INDEX" -> "until worker" for the worker that is
---                   making room for the item; "rank" -> the highest rank
+--                   making room for the item; "grown INDEX" -> when its memory last doubled; "rank" -> the highest rank;
+--                   "growth" -> "until waitMillis" and the capacities of the largest workers that the leader can start
 --       24 ready    sorted set, with all scores 0, of the entries that may be taken, so that each class forms a range in
---                   the order of the ranks. An entry is "class rank index cpus memory gpus millis timesOutOfMemory"
+--                   the order of the ranks. An entry is "class rank index cpus memory gpus millis timesOutOfMemory".
+--                   The class of an item that has run out of memory ends in "+"
 --       25 taken    sorted set of the other indexes, by the time at which to look at them again
 --       26 sizes    hash: worker -> the amounts of its capacity, and then those of its smallest item
 
@@ -27,6 +29,14 @@ do
 
   local function format(size)
     return digits(size[1]) .. ' ' .. digits(size[2]) .. ' ' .. digits(size[3])
+  end
+
+  local function numbersIn(words)
+    local all = {}
+    for word in string.gmatch(words, '%d+') do
+      all[#all + 1] = tonumber(word)
+    end
+    return all
   end
 
   -- Reads a size from the arguments: thousandths of CPUs, bytes of memory and thousandths of GPUs.
@@ -71,7 +81,7 @@ do
     local wasReady = redis.call('ZREM', READY, member) == 1
     redis.call('ZREM', TAKEN, index)
     if Backlog.isOver(index) then
-      redis.call('HDEL', BACKLOG, index, 'body ' .. index, 'awaited ' .. index)
+      redis.call('HDEL', BACKLOG, index, 'body ' .. index, 'awaited ' .. index, 'grown ' .. index)
       return
     end
     local lease, history = leaseOf(index) or job.chunk > 0 and leaseOf(chunkOf(index)), historyOf(index)
@@ -80,7 +90,12 @@ do
     elseif now < history.notBefore then
       Backlog.hold(index, math.min(history.notBefore, now + HOLD))
     else
-      member = string.match(member, '^.* ') .. timesOutOfMemory(history.failures)
+      local class, middle, before = string.match(member, '^([%d/]+)%+?( .* )(%d+)$')
+      local doublings = timesOutOfMemory(history.failures)
+      if doublings > tonumber(before) then
+        redis.call('HSET', BACKLOG, 'grown ' .. index, digits(now))
+      end
+      member = class .. (doublings > 0 and '+' or '') .. middle .. doublings
       redis.call('HSET', BACKLOG, index, member)
       redis.call('ZADD', READY, 0, member)
       -- An item that waits behind a similar one is no reason to wake the workers.
@@ -178,10 +193,7 @@ do
       workers = {}
       local fields = redis.call('HGETALL', SIZES)
       for i = 1, #fields, 2 do
-        local id, amounts = fields[i], {}
-        for amount in string.gmatch(fields[i + 1], '%d+') do
-          amounts[#amounts + 1] = tonumber(amount)
-        end
+        local id, amounts = fields[i], numbersIn(fields[i + 1])
         local host = Hosts.takesItems(id) and Hosts.get(describedWorker(id).host)
         if host then
           workers[#workers + 1] = {id = id, host = host, capacity = {unpack(amounts, 1, 3)}, least = {unpack(amounts, 4)}}
@@ -189,6 +201,54 @@ do
       end
     end
     return workers
+  end
+
+  -- Records which workers the leader can start. ARGV: how long an item waits for one; their number; their capacities.
+  function Backlog.allowGrowthFromArguments()
+    local words = {digits(now + shortLease()), text()}
+    for _ = 1, number() do
+      words[#words + 1] = format(Backlog.readSize())
+    end
+    redis.call('HSET', BACKLOG, 'growth', table.concat(words, ' '))
+  end
+
+  -- Returns the most memory that a new worker could have for an item, or 0 if the item should not wait for one. It is a
+  -- multiple of a quarter of the stated memory, so that a limit that the leader does not know is found in a few requests.
+  local function memoryOfNewWorker(entry)
+    local growth = numbersIn(redis.call('HGET', BACKLOG, 'growth') or '0 0')
+    local grownAt = tonumber(redis.call('HGET', BACKLOG, 'grown ' .. entry.index)) or 0
+    if now >= growth[1] or now - grownAt >= growth[2] then
+      return 0
+    end
+    local most = 0
+    for i = 3, #growth, 3 do
+      most = Backlog.fits(entry.size, {unpack(growth, i, i + 2)}) and math.max(most, growth[i + 1]) or most
+    end
+    return most - most % math.max(1, math.floor(entry.size[2] / 4))
+  end
+
+  local function doubled(entry)
+    return {entry.size[1], entry.size[2] * 2 ^ entry.doublings, entry.size[3]}
+  end
+
+  function Backlog.canHold(worker, entry)
+    return Backlog.fits(entry.size, worker.capacity) and Backlog.fits(worker.least, doubled(entry))
+  end
+
+  -- Returns the room to reserve for an item. Its memory doubles each time that it has run out, up to the most that is on
+  -- offer: the given amount, or that of a worker that runs or could be started.
+  function Backlog.sizeOf(entry, memory)
+    local size = doubled(entry)
+    if entry.doublings > 0 then
+      local most = math.max(memory, memoryOfNewWorker(entry))
+      for _, other in ipairs(Backlog.workers()) do
+        if Backlog.canHold(other, entry) and not Hosts.isHeldBack(other.host) then
+          most = math.max(most, other.capacity[2])
+        end
+      end
+      size[2] = math.min(size[2], most)
+    end
+    return size
   end
 
   function Backlog.clear()

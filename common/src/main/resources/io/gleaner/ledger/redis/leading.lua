@@ -302,9 +302,14 @@ function requests.AddToBacklog()
   Backlog.addFromArguments()
 end
 
+-- Lets items that have run out of memory wait for a larger worker. ARGV: see backlog.lua.
+function requests.AllowGrowth()
+  Backlog.allowGrowthFromArguments()
+end
+
 -- Describes the backlog (model: Backlogs.read).
--- Returns 'backlog'; the number of its items; for each class an array of the number of ready items and the index, size
--- and milliseconds of the first ones; and the id and capacity of each worker on a host that is not left out.
+-- Returns 'backlog'; the number of its items; for each class an array of the number of ready items and the index, size,
+-- milliseconds and stated size of the first ones; and the id and capacity of each worker on a host that is not left out.
 function requests.ReadBacklog()
   local SAMPLE = 16 -- Backlog.SAMPLE
   Backlog.reviewDue()
@@ -312,7 +317,8 @@ function requests.ReadBacklog()
   for i, head in ipairs(Backlog.heads()) do
     local sample, entry = {}, head
     while entry and #sample < SAMPLE do
-      sample[#sample + 1] = {tonumber(entry.index), entry.size[1], entry.size[2], entry.size[3], entry.millis}
+      local size = Backlog.sizeOf(entry, entry.size[2])
+      sample[#sample + 1] = {tonumber(entry.index), size[1], size[2], size[3], entry.millis, unpack(entry.size)}
       entry = Backlog.after(entry)
     end
     classes[i] = {Backlog.countOf(head.class), sample}

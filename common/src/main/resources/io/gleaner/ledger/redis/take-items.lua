@@ -13,7 +13,7 @@
 
 local MAX_BYTES = 4194304 -- the last item may exceed this
 local MAX_SKIPPED = 200 -- in each class
-local fits = Backlog.fits
+local fits, canHold = Backlog.fits, Backlog.canHold
 
 local worker = text()
 local me = {capacity = Backlog.readSize(), least = Backlog.readSize()}
@@ -45,20 +45,16 @@ for _, index in ipairs(texts()) do
   end
 end
 
-local function canHold(candidate, entry)
-  return fits(entry.size, candidate.capacity) and fits(candidate.least, entry.size)
-end
-
 local function hasTimeFor(millis)
   return millisLeft < 0 or millis <= millisLeft
 end
 
 -- Returns false if no item of a class can be for this worker. A class is named after its lowest amounts, which its sizes
--- exceed by at most a quarter (Needs.sizeClass).
+-- exceed by at most a quarter (Needs.sizeClass), unless they have grown.
 local function mayHoldSome(class)
-  local cpus, memory, gpus, millis = string.match(class, '^(%d+)/(%d+)/(%d+)/(%d+)$')
+  local cpus, memory, gpus, millis, grown = string.match(class, '^(%d+)/(%d+)/(%d+)/(%d+)(%+?)$')
   return fits({tonumber(cpus), tonumber(memory), tonumber(gpus)}, me.capacity) and hasTimeFor(tonumber(millis))
-    and fits(me.least, {cpus * 1.25, memory * 1.25, gpus * 1.25})
+    and fits(me.least, {cpus * 1.25, grown == '+' and math.huge or memory * 1.25, gpus * 1.25})
 end
 
 -- Returns true if another host that passes the test can hold an item or has yet to report its size, or if more hosts are
@@ -99,18 +95,13 @@ local function suitsHost(entry)
   return true
 end
 
--- Returns the room to reserve for an item, or nil if it is not for this worker. Memory doubles each time that it has run
--- out, up to that of the largest worker.
+-- Returns the room to reserve for an item, or nil if it is not for this worker.
 local function sizeHere(entry)
   if isReserved[entry.index] or not canHold(me, entry) or not hasTimeFor(entry.millis)
     or host and not suitsHost(entry) then
     return nil
   end
-  local most = me.capacity[2]
-  for _, other in ipairs(entry.doublings > 0 and Backlog.workers() or {}) do
-    most = canHold(other, entry) and not Hosts.isHeldBack(other.host) and math.max(most, other.capacity[2]) or most
-  end
-  local size = {entry.size[1], math.min(entry.size[2] * 2 ^ entry.doublings, most), entry.size[3]}
+  local size = Backlog.sizeOf(entry, me.capacity[2])
   return fits(size, me.capacity) and size or nil
 end
 

@@ -4,6 +4,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.Needs;
 import io.gleaner.item.Size;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.BacklogEntry;
 import io.gleaner.ledger.Backup;
 import io.gleaner.ledger.FoundItem;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.PSortedSet;
@@ -242,6 +244,17 @@ final class RedisDump {
       String[] value = utf8(field.getValue()).split(" ", -1);
       switch (name[0]) {
         case "rank" -> state.highestRank = Long.parseLong(value[0]);
+        case "grown" ->
+            state.grownAt = state.grownAt.plus(Long.valueOf(name[1]), Long.valueOf(value[0]));
+        case "growth" -> {
+          state.growthUntil = Long.parseLong(value[0]);
+          state.growth =
+              new Backlog.Growth(
+                  IntStream.range(0, value.length / 3)
+                      .mapToObj(i -> size(value, 2 + 3 * i))
+                      .toList(),
+                  Long.parseLong(value[1]));
+        }
         case "awaited" ->
             state.awaited =
                 state.awaited.plus(

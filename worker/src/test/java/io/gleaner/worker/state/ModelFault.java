@@ -79,6 +79,11 @@ enum ModelFault {
   FEED,
   /** A coordinator wrongly decides that an item of the backlog fits nowhere. */
   MISJUDGE,
+  /**
+   * A launcher reports that a crashed worker ran out of memory, and promises a larger one that
+   * never starts.
+   */
+  GROW,
   /** Somebody resumes it. */
   RESUME
 }

@@ -23,8 +23,9 @@ import java.util.stream.LongStream;
 record ModelSizes(List<Size> workers, List<Size> items, int maxParked) {
   private static final String CAPACITY = "Capacity";
 
-  static List<Size> cpus(int... counts) {
-    return IntStream.of(counts).mapToObj(count -> new Size(1_000L * count, 0, 0)).toList();
+  /** Returns sizes in units of one CPU and one byte. */
+  static List<Size> units(int... counts) {
+    return IntStream.of(counts).mapToObj(count -> new Size(1_000L * count, count, 0)).toList();
   }
 
   WorkerSize ofWorker(int w) {
@@ -46,6 +47,10 @@ record ModelSizes(List<Size> workers, List<Size> items, int maxParked) {
                     new Backlog.Entry(
                         new WorkItem(index, Bytes.EMPTY), new Needs(ofItem(index), 0), index))
             .toList());
+  }
+
+  static LedgerRequest allowGrowth() {
+    return new LedgerRequest.AllowGrowth(0, new Backlog.Growth(units(100), Long.MAX_VALUE));
   }
 
   static LedgerRequest bury(long index) {
@@ -90,10 +95,12 @@ record ModelSizes(List<Size> workers, List<Size> items, int maxParked) {
   /** Adds the backlog to a fingerprint. */
   static void print(LedgerState state, Print print) {
     print.add(state.highestRank);
+    print.time(state.growthUntil);
     state.backlog.forEach(
         (index, entry) -> {
           print.item(index);
           print.add(entry.rank());
+          print.add(entry.doublings());
           print.time(state.taken.getOrDefault(index, WorkerState.NEVER));
           BacklogEntry.Awaited awaited = state.awaited.get(index);
           print.add(awaited == null ? 0 : awaited.worker().hashCode());

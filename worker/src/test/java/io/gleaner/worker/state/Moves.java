@@ -3,6 +3,7 @@ package io.gleaner.worker.state;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerState;
@@ -156,6 +157,14 @@ final class Moves {
             ModelFault.REVOKE,
             () -> "the launcher revokes " + id,
             world -> model.ask(world, "u", new LedgerRequest.Revoke(0, id)));
+        fault(
+            ModelFault.GROW,
+            () -> "the launcher promises a larger worker than " + id,
+            world -> {
+              model.ask(
+                  world, "u", new LedgerRequest.Revoke(0, id, FailedAttempt.OUT_OF_MEMORY, false));
+              model.ask(world, "u", ModelSizes.allowGrowth());
+            });
       }
     }
   }

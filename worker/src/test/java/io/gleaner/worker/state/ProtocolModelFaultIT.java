@@ -10,6 +10,7 @@ import static io.gleaner.worker.state.ModelFault.FAILURE;
 import static io.gleaner.worker.state.ModelFault.FEED;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
 import static io.gleaner.worker.state.ModelFault.FREEZE;
+import static io.gleaner.worker.state.ModelFault.GROW;
 import static io.gleaner.worker.state.ModelFault.LEAD_LOST;
 import static io.gleaner.worker.state.ModelFault.MISJUDGE;
 import static io.gleaner.worker.state.ModelFault.PARTITION;
@@ -100,6 +101,7 @@ class ProtocolModelFaultIT {
             Setup.of(2, REDELIVERY).needing(2, 1),
             Setup.of(1, FEED, ROLLBACK).needing(2),
             Setup.of(1, MISJUDGE, EARLY_EXPIRY).needing(1),
+            Setup.of(1, CRASH, GROW).needing(1),
             Setup.of(2, MISJUDGE, RETRY).workers(1).slots(2).relaunching().needing(1, 2),
             Setup.of(1, RUN_KILLED, RUN_KILLED).workers(1).slots(2).needing(1))
         .flatMap(Setup::onBothQueues);

@@ -9,6 +9,7 @@ import static io.gleaner.worker.state.ModelFault.FAILURE;
 import static io.gleaner.worker.state.ModelFault.FEED;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
 import static io.gleaner.worker.state.ModelFault.FREEZE;
+import static io.gleaner.worker.state.ModelFault.GROW;
 import static io.gleaner.worker.state.ModelFault.HASTY_SEAL;
 import static io.gleaner.worker.state.ModelFault.HOST_FAILURE;
 import static io.gleaner.worker.state.ModelFault.MISJUDGE;
@@ -143,6 +144,10 @@ class ProtocolRulesFaultIT {
         Arguments.of(
             LedgerRule.TAKEN_ITEMS_COME_BACK,
             Setup.of(1, CUT).workers(1).needing(1),
+            ProtocolInvariants.LIVE_END),
+        Arguments.of(
+            LedgerRule.GROWTH_LAPSES,
+            Setup.of(1, CRASH, GROW).needing(1),
             ProtocolInvariants.LIVE_END),
         Arguments.of(
             LedgerRule.BURYING_ENDS_EXPIRED_LEASES,

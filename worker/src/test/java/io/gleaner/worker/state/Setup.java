@@ -153,9 +153,12 @@ record Setup(
     return with(it -> it.leases = new LeaseTerms(leases.maxMillis(), LeaseTerms.Expiry.PAUSE));
   }
 
-  /** Gives the items these numbers of CPUs, of which the first worker has 2 and the second 1. */
-  Setup needing(int... cpus) {
-    return sized(new ModelSizes(ModelSizes.cpus(2, 1), ModelSizes.cpus(cpus), 0));
+  /**
+   * Gives the items these units of CPUs and memory, of which the first worker has 2 and the second
+   * 1.
+   */
+  Setup needing(int... units) {
+    return sized(new ModelSizes(ModelSizes.units(2, 1), ModelSizes.units(units), 0));
   }
 
   Setup sized(ModelSizes given) {

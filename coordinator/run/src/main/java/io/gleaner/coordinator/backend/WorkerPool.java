@@ -82,6 +82,11 @@ public interface WorkerPool extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** Returns the workers that the pool would start for items that have run out of memory. */
+  default Optional<Backlog.Growth> growth() {
+    return Optional.empty();
+  }
+
   /** Returns the pool's state as of the last call. */
   Status status();
 

@@ -103,13 +103,27 @@ class PagesE2E {
             asAnna
                 + page.block("greet.pl")
                 + page.block("--pod-template")
+                + page.block("--item-memory")
                 + forwards
                 + page.block("export GLEANER_BROKER_FILE")
                 + page.block("--job names")
+                + page.block("--item-memory")
                 + page.block("gleaner wait thumbs"));
     assertThat(output).contains("hello ada", "busy with grace");
+    assertThat(podsOf("2G", output))
+        .as("on each queue")
+        .hasSize(2)
+        .doesNotContainAnyElementsOf(podsOf("[12]00M", output));
     assertGreetsEveryName("names.jsonl");
     assertGreetsEveryName("out.jsonl");
+  }
+
+  private static List<String> podsOf(String items, String output) {
+    return output
+        .lines()
+        .filter(line -> line.matches(items + " in .+"))
+        .map(line -> line.split(" ", -1)[2])
+        .toList();
   }
 
   private void assertGreetsEveryName(String results) throws IOException {

@@ -133,6 +133,24 @@ class SlurmE2E {
 
   @Test
   @Tag("soak")
+  void anItemThatRunsOutOfMemoryGetsTheLargestAllocationThatTheLimitsAdmit() {
+    limit("MaxTRESPerJob=mem=1350");
+    try {
+      cluster.begin(
+          "echo 600M >items",
+          "-p 1 -a items --max-attempts 2 --item-memory {} -- perl -e 'vec($x, 700 << 20, 8) = 1; sleep 2; print qq($ENV{SLURM_MEM_PER_NODE}\\n)'");
+
+      cluster.awaitExit(0);
+    } finally {
+      limit("MaxTRESPerJob=mem=-1");
+    }
+    assertThat(cluster.lines("out"))
+        .as("seven quarters of 600M, and the worker's 256M")
+        .containsExactly("1306");
+  }
+
+  @Test
+  @Tag("soak")
   void anItemThatCannotFinishInThisAllocationWaitsForAFreshOne() {
     cluster.begin(
         "printf '%s\\n' 1s 29s 30s >items",

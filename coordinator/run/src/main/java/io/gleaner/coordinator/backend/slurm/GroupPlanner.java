@@ -286,4 +286,10 @@ final class GroupPlanner implements Planner {
   public Optional<List<Size>> largestWorkers() {
     return bounds.largest();
   }
+
+  /** Slurm refuses the sizes that it can never start, so the wait needs no limit. */
+  @Override
+  public Optional<Backlog.Growth> growth() {
+    return bounds.largest().map(largest -> new Backlog.Growth(largest, Long.MAX_VALUE));
+  }
 }

@@ -65,4 +65,9 @@ interface Planner {
   default Optional<List<Size>> largestWorkers() {
     return Optional.empty();
   }
+
+  /** Returns the workers that can be added for items that have run out of memory. */
+  default Optional<Backlog.Growth> growth() {
+    return Optional.empty();
+  }
 }

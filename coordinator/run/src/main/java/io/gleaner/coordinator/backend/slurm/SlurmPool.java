@@ -125,6 +125,11 @@ final class SlurmPool implements WorkerPool {
   }
 
   @Override
+  public Optional<Backlog.Growth> growth() {
+    return planner.growth();
+  }
+
+  @Override
   public Optional<List<Size>> largestWorkers() {
     return planner.largestWorkers();
   }

@@ -186,6 +186,9 @@ public final class PollingLoop implements WorkerListener {
     Backlog latest = backlog.getAndSet(null);
     if (latest != null) {
       workers.observe(latest);
+      workers
+          .growth()
+          .ifPresent(it -> session.asLeader(token -> new LedgerRequest.AllowGrowth(token, it)));
       unfit.reconcile(latest, workers.largestWorkers(), time.instant());
     }
   }

@@ -78,7 +78,7 @@ final class UnfitItems {
   private static SortedMap<Long, String> reasons(Backlog backlog, List<Size> workers) {
     SortedMap<Long, String> reasons = new TreeMap<>();
     for (Backlog.Waiting item : backlog.next()) {
-      Size size = item.needs().size();
+      Size size = item.stated();
       if (!workers.isEmpty() && workers.stream().noneMatch(size::fitsIn)) {
         reasons.put(item.index(), reason(size, workers.stream().reduce(Size.NONE, Size::max)));
       }

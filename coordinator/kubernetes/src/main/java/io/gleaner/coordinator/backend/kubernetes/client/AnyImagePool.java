@@ -219,6 +219,11 @@ final class AnyImagePool implements WorkerPool {
   }
 
   @Override
+  public Optional<Backlog.Growth> growth() {
+    return Optional.ofNullable(workers).flatMap(WorkerPool::growth);
+  }
+
+  @Override
   public Optional<List<Size>> largestWorkers() {
     return largest.map(List::of);
   }

@@ -76,6 +76,11 @@ final class KubernetesWorkerPool implements WorkerPool {
   }
 
   @Override
+  public Optional<Backlog.Growth> growth() {
+    return pods.growth();
+  }
+
+  @Override
   public void settle(String workerId, WorkerEnd end, Instant time) {
     // The cluster's controller replaces a lost pod by itself.
     if (!(end instanceof WorkerEnd.ContactLost)) {

@@ -26,6 +26,11 @@ interface PodKeeper {
    */
   boolean reconcile(JobSnapshot snapshot, List<WorkerInfo> workers, Instant now);
 
+  /** Returns the workers that can be added for items that have run out of memory. */
+  default Optional<Backlog.Growth> growth() {
+    return Optional.empty();
+  }
+
   /** Changes the limit on the number of pods. */
   void scale(int pods);
 

@@ -12,6 +12,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.resources.ItemResources;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,6 +35,12 @@ import java.util.stream.Stream;
  * whatever deletes it deletes them too.
  */
 final class SizedPods implements PodKeeper {
+  /**
+   * How long an item waits for a pod with more memory, for which there may be no node. Its group
+   * gets a turn within this time.
+   */
+  private static final Duration GROWTH_WAIT = PodPlanner.TURN.multipliedBy(2);
+
   private final KubernetesCluster cluster;
   private final PodSizing sizing;
   private final PodPlanner planner;
@@ -229,6 +236,11 @@ final class SizedPods implements PodKeeper {
 
   private static Map<String, List<PodState>> byJob(JobSnapshot snapshot) {
     return snapshot.pods().stream().collect(Collectors.groupingBy(pod -> pod.job().orElse("")));
+  }
+
+  @Override
+  public Optional<Backlog.Growth> growth() {
+    return Optional.of(new Backlog.Growth(List.of(sizing.largest()), GROWTH_WAIT.toMillis()));
   }
 
   @Override

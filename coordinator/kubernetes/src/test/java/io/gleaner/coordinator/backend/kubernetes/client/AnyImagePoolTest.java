@@ -222,6 +222,7 @@ class AnyImagePoolTest {
             });
 
     Size largest = pool.largestWorkers().orElseThrow().get(0);
+    assertThat(pool.growth().orElseThrow().largest()).containsExactly(largest);
     assertThat(items).filteredOn(it -> it.fitsIn(largest)).isEqualTo(items.subList(0, 2));
     assertThat(server.ownedJobs())
         .extracting(it -> PodSizing.sizeOf(it).capacity())
