@@ -73,6 +73,30 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The tests start the program hundreds of times, which is much faster with its archives of classes. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>archive-classes</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/../../packaging/distribution/target/gleaner/bin/gleaner</executable>
+              <arguments>archive-classes</arguments>
+              <environmentVariables>
+                <PATH>${gleaner.test.path}</PATH>
+              </environmentVariables>
+              <!-- On a Java that cannot make archives, the tests run without them. -->
+              <successCodes>0,2</successCodes>
+              <skip>${skipITs}</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>

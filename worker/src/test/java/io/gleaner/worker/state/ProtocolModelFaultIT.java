@@ -27,6 +27,8 @@ import static io.gleaner.worker.state.ModelFault.SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,7 +39,7 @@ class ProtocolModelFaultIT {
   static Stream<Setup> cases() {
     return Stream.of(
         // Filling and draining overlap.
-        Setup.of(1, ROLLBACK, FILLER_CRASH).overlapping(),
+        Setup.of(1, ROLLBACK, FILLER_CRASH).workers(1).overlapping(),
         // Two fillers: both may publish at once, one leads at a time.
         Setup.of(1, LEAD_LOST, FILLER_CRASH).fillers(2).overlapping(),
         Setup.of(1, ROLLBACK).workers(1).fillers(2).overlapping(),
@@ -94,6 +96,12 @@ class ProtocolModelFaultIT {
   @MethodSource("cases")
   void everyInvariantHolds(Setup setup) {
     ProtocolModelTest.explore(setup);
+  }
+
+  @Test
+  @Tag("soak")
+  void everyInvariantHoldsWithTwoWorkersWhileFillingIsInterrupted() {
+    ProtocolModelTest.explore(Setup.of(1, ROLLBACK, FILLER_CRASH).overlapping());
   }
 
   static Stream<Setup> backlogCases() {

@@ -27,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.ledger.LedgerRule;
 import io.gleaner.ledger.LedgerRules;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -40,10 +41,6 @@ class ProtocolRulesFaultIT {
         Arguments.of(
             LedgerRule.TOKENS_OUTGROW_A_ROLLBACK,
             Setup.of(1, ROLLBACK, FREEZE),
-            ProtocolInvariants.ONE_COMMIT),
-        Arguments.of(
-            LedgerRule.RECOVERY_DROPS_LEASES,
-            Setup.of(1, ROLLBACK, FREEZE, SYNC),
             ProtocolInvariants.ONE_COMMIT),
         Arguments.of(
             LedgerRule.RECOVERY_KEEPS_EXTENDED_LEASES,
@@ -173,6 +170,23 @@ class ProtocolRulesFaultIT {
     breaks(rule.name(), new Model(setup, LedgerRules.without(rule), null, true), invariant);
   }
 
+  /** The rules of the ledger whose violation takes more than a minute to find. */
+  static Stream<Arguments> slowLedgerRules() {
+    return Stream.of(
+        Arguments.of(
+            LedgerRule.RECOVERY_DROPS_LEASES,
+            Setup.of(1, ROLLBACK, FREEZE, SYNC),
+            ProtocolInvariants.ONE_COMMIT));
+  }
+
+  @ParameterizedTest
+  @MethodSource("slowLedgerRules")
+  @Tag("soak")
+  void withoutARuleOfTheLedgerALongSearchFindsAViolation(
+      LedgerRule rule, Setup setup, String invariant) {
+    withoutARuleOfTheLedgerAnInvariantBreaks(rule, setup, invariant);
+  }
+
   /** Each rule of the worker, what shows why it is there, and the invariant that breaks. */
   static Stream<Arguments> workerRules() {
     return Stream.of(
@@ -247,7 +261,7 @@ class ProtocolRulesFaultIT {
 
   @Test
   void everyRuleIsRemovedByATest() {
-    assertThat(ledgerRules().map(row -> row.get()[0]))
+    assertThat(Stream.concat(ledgerRules(), slowLedgerRules()).map(row -> row.get()[0]))
         .containsExactlyInAnyOrder((Object[]) LedgerRule.values());
     assertThat(workerRules().map(row -> row.get()[0]))
         .containsExactlyInAnyOrder((Object[]) WorkerRule.values());
