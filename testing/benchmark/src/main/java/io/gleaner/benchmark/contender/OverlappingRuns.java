@@ -9,10 +9,13 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Runs that mostly sleep, and so can be timed together. Their starts are a few seconds apart. */
+/**
+ * Runs that mostly sleep, and so can be timed together. They start one after another, because
+ * starting keeps the processors busy.
+ */
 final class OverlappingRuns {
 
-  private static final long SECONDS_APART = 4;
+  private static final long SECONDS_APART = 15;
 
   private final List<Runnable> unstarted = new ArrayList<>();
 
