@@ -39,7 +39,6 @@ public final class BacklogFeeder {
 
   private final JobSession session;
   private final ItemSource input;
-
   private final LongSupplier readable;
   private final Function<WorkItem, Needs> needs;
   private final List<Backlog.Entry> batch = new ArrayList<>();
@@ -52,7 +51,6 @@ public final class BacklogFeeder {
    * has read.
    */
   public BacklogFeeder(JobSession session, Filler filler, Function<WorkItem, Needs> needs) {
-
     this.session = session;
     this.input = filler.input();
     this.readable = () -> Math.max(filler.itemsRead(), session.opened().mark());

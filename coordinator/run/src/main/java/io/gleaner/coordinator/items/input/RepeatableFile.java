@@ -43,14 +43,14 @@ final class RepeatableFile {
   private synchronized int verify(int index, byte[] bytes, int length) {
     if (index == blocks.size()) {
       blocks.add(Block.of(bytes, length));
-    } else if (!blocks
-        .get(index)
-        .equals(Block.of(bytes, Math.min(length, blocks.get(index).length())))) {
+    }
+    Block first = blocks.get(index);
+    if (!first.equals(Block.of(bytes, Math.min(length, first.length())))) {
       throw GleanerException.configuration(
           "%s has changed during the run, which still needs its items. Restore it and repeat the command, or add --update to continue with the new list. Finished items are kept."
               .formatted(file));
     }
-    return blocks.get(index).length();
+    return first.length();
   }
 
   private final class VerifiedStream extends InputStream {
