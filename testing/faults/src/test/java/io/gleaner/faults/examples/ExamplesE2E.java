@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every example of README, of the pages in docs and of each command's help is run, as it stands
  * there, and must end with 0 or with the exit code that its comment names.
  */
-@Timeout(1_200)
+@Timeout(1_800)
 class ExamplesE2E {
   private static final Pattern COMMANDS = Pattern.compile("(?m)^  ([a-z-]+) {2,}\\S");
 

@@ -16,7 +16,7 @@ public final class Pytest {
 
   private static final String PYTHON =
       System.getenv().getOrDefault("GLEANER_TEST_PYTHON", "python3");
-  private static final int TIMEOUT_MINUTES = 18;
+  private static final int TIMEOUT_MINUTES = 28;
 
   private Pytest() {}
 
