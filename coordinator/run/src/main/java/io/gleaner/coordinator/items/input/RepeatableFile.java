@@ -3,11 +3,12 @@ package io.gleaner.coordinator.items.input;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file of which every reader gets the same bytes, or an error before the first byte that differs.
@@ -15,7 +16,6 @@ import java.util.zip.CRC32C;
  * reader has reached the end, anything that is appended is ignored. Thread-safe.
  */
 final class RepeatableFile {
-  private static final int BLOCK_BYTES = 1 << 16;
 
   private record Block(int length, long checksum) {
     static Block of(byte[] bytes, int length) {
@@ -43,6 +43,7 @@ final class RepeatableFile {
   private synchronized int verify(int index, byte[] bytes, int length) {
     if (index == blocks.size()) {
       blocks.add(Block.of(bytes, length));
+      return length;
     }
     Block first = blocks.get(index);
     if (!first.equals(Block.of(bytes, Math.min(length, first.length())))) {
@@ -53,37 +54,24 @@ final class RepeatableFile {
     return first.length();
   }
 
-  private final class VerifiedStream extends InputStream {
+  private final class VerifiedStream extends ChunkedInput {
     private final InputStream in;
-    private final byte[] bytes = new byte[BLOCK_BYTES];
-    private final ByteBuffer unread = ByteBuffer.wrap(bytes).position(BLOCK_BYTES);
+    private final byte[] bytes = new byte[CHUNK_BYTES];
     private int nextBlock;
+    private boolean hasMore = true;
 
     VerifiedStream(InputStream in) {
       this.in = in;
     }
 
     @Override
-    public int read() throws IOException {
-      return hasMore() ? Byte.toUnsignedInt(unread.get()) : -1;
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
-      if (length > 0 && !hasMore()) {
-        return -1;
+    byte @Nullable [] nextChunk() throws IOException {
+      if (!hasMore) {
+        return null;
       }
-      int count = Math.min(length, unread.remaining());
-      unread.get(target, offset, count);
-      return count;
-    }
-
-    /** Only a full block has a successor. */
-    private boolean hasMore() throws IOException {
-      if (unread.position() == BLOCK_BYTES) {
-        unread.limit(verify(nextBlock++, bytes, in.readNBytes(bytes, 0, BLOCK_BYTES))).rewind();
-      }
-      return unread.hasRemaining();
+      int length = verify(nextBlock++, bytes, in.readNBytes(bytes, 0, CHUNK_BYTES));
+      hasMore = length == CHUNK_BYTES;
+      return Arrays.copyOf(bytes, length);
     }
 
     @Override
