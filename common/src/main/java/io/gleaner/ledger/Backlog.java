@@ -36,8 +36,8 @@ public record Backlog(long items, List<SizeClass> classes, Map<String, Size> wor
   /**
    * An item that could start now.
    *
-   * @param needs what it waits for, which has more memory than it states if it has run out of that
-   * @param stated the least with which it can start
+   * @param needs what it needs now, including any extra memory after running out of memory
+   * @param stated its size without that extra memory
    */
   public record Waiting(long index, Needs needs, Size stated) {
     /** Describes an item that has not run out of memory. */

@@ -212,8 +212,9 @@ do
     redis.call('HSET', BACKLOG, 'growth', table.concat(words, ' '))
   end
 
-  -- Returns the most memory that a new worker could have for an item, or 0 if the item should not wait for one. It is a
-  -- multiple of a quarter of the stated memory, so that a limit that the leader does not know is found in a few requests.
+  -- Returns the most memory that a new worker could have for an item, or 0 if the item should not wait for one. The result
+  -- is rounded down to a multiple of a quarter of the stated memory. So if Slurm refuses a size, the next request is
+  -- clearly smaller, and a few requests find the limit.
   local function memoryOfNewWorker(entry)
     local growth = numbersIn(redis.call('HGET', BACKLOG, 'growth') or '0 0')
     local grownAt = tonumber(redis.call('HGET', BACKLOG, 'grown ' .. entry.index)) or 0

@@ -50,7 +50,7 @@ local function hasTimeFor(millis)
 end
 
 -- Returns false if no item of a class can be for this worker. A class is named after its lowest amounts, which its sizes
--- exceed by at most a quarter (Needs.sizeClass), unless they have grown.
+-- exceed by at most a quarter (Needs.sizeClass), unless the items have run out of memory.
 local function mayHoldSome(class)
   local cpus, memory, gpus, millis, grown = string.match(class, '^(%d+)/(%d+)/(%d+)/(%d+)(%+?)$')
   return fits({tonumber(cpus), tonumber(memory), tonumber(gpus)}, me.capacity) and hasTimeFor(tonumber(millis))

@@ -36,8 +36,8 @@ import java.util.stream.Stream;
  */
 final class SizedPods implements PodKeeper {
   /**
-   * How long an item waits for a pod with more memory, for which there may be no node. Its group
-   * gets a turn within this time.
+   * How long an item waits for a pod with more memory. The wait is limited because the cluster
+   * might have no node that large. Two turns leave time for another pod to give way.
    */
   private static final Duration GROWTH_WAIT = PodPlanner.TURN.multipliedBy(2);
 
